@@ -40,11 +40,12 @@ fn file(number: usize) -> String {
 /// Checks the files, asserts that all specifications hold, and returns their number.
 fn check(files: &[String], procedure: DecisionProcedure) -> usize {
     let project = Project::load(&[], SourceOptions::default());
-    let stencils = StencilOptions { solver: procedure, ..StencilOptions::default() };
-    let session: Session<'_, Check> = Session::new(&project, CheckOptions { stencils, ..CheckOptions::default() });
-    let check =
+    let stencil_options = StencilOptions { solver: procedure, ..StencilOptions::default() };
+    let session: Session<'_, Check> =
+        Session::new(&project, CheckOptions { stencils: stencil_options, ..CheckOptions::default() });
+    let count_verified =
         |text: &String| session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).verdicts.holding_count;
-    let verified_count = files.iter().map(check).sum();
+    let verified_count = files.iter().map(count_verified).sum();
     assert_eq!(verified_count, files.len() * PER_FILE);
     verified_count
 }
@@ -56,10 +57,8 @@ fn growing(criterion: &mut Criterion) {
     for count in [2, 20, 200] {
         group.throughput(Throughput::Elements((count * PER_FILE) as u64));
         for (name, procedure) in [("z3", DecisionProcedure::Z3), ("native", DecisionProcedure::Native)] {
-            let specifications = BenchmarkId::new(name, count * PER_FILE);
-            group.bench_function(specifications, |bencher| {
-                bencher.iter(|| check(black_box(&files[..count]), procedure))
-            });
+            let id = BenchmarkId::new(name, count * PER_FILE);
+            group.bench_function(id, |bencher| bencher.iter(|| check(black_box(&files[..count]), procedure)));
         }
     }
     group.finish();

@@ -39,8 +39,8 @@ fn files(extension: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let read = |path: PathBuf| std::fs::read(&path).ok().map(|bytes| (path, bytes));
     let files: Vec<(PathBuf, Vec<u8>)> = paths.into_iter().filter_map(read).collect();
     let size: usize = files.iter().map(|(_, bytes)| bytes.len()).sum();
-    let times = SIZE.div_ceil(size.max(1));
-    files.iter().cycle().take(files.len() * times).cloned().collect()
+    let repetitions = SIZE.div_ceil(size.max(1));
+    files.iter().cycle().take(files.len() * repetitions).cloned().collect()
 }
 
 fn phases(criterion: &mut Criterion) {

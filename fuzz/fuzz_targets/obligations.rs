@@ -22,7 +22,7 @@ use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {
     let path = Path::new(if bytes.first().is_some_and(|first| first % 2 == 1) { "x.F90" } else { "x.f90" });
-    let data = bytes.iter().position(|&byte| byte == 0).map_or(bytes, |zero| &bytes[zero + 1..]);
+    let data = bytes.iter().position(|&byte| byte == 0).map_or(bytes, |separator| &bytes[separator + 1..]);
     let data_path = std::env::temp_dir().join(format!("camfort-rs-fuzz-{}", std::process::id()));
     std::fs::write(&data_path, data).expect("a folder for temporary files");
     let (solver, rules, levels) = (DecisionProcedure::default(), RULES, Levels::default());
@@ -39,10 +39,10 @@ fuzz_target!(|bytes: &[u8]| {
         };
         analyse::<Shapes>(&view, options);
         Parallel.check(&FileContext::new(view.with_openmp().as_ref().unwrap_or(&view)));
-        let failures = Default::default();
+        let failure_options = Default::default();
         analyse::<Requires>(
             &view,
-            RequireOptions { solver, failures, rules, levels: levels.clone(), schema_entry: None },
+            RequireOptions { solver, failures: failure_options, rules, levels: levels.clone(), schema_entry: None },
         );
         for plan in analyse::<Inputs>(&view, InputOptions { approximate: true, ..InputOptions::default() }).plans {
             plan_text(&plan);

@@ -18,13 +18,14 @@ fuzz_target!(|bytes: &[u8]| {
         let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
         let view = project.view(path, bytes);
         let result = analyse::<Infer>(&view, InferOptions::default());
-        let edited = edit::apply_insertions(bytes, &result.insertions);
-        assert!(edit::without_insertions(&edited, &result.insertions).as_deref() == Some(bytes));
+        let edited_text = edit::apply_insertions(bytes, &result.insertions);
+        assert!(edit::without_insertions(&edited_text, &result.insertions).as_deref() == Some(bytes));
         analyse::<Check>(&view, CheckOptions::default());
         // Make a specification wrong, to exercise the search for repair hints.
-        if let Some(position) = edited.windows(2).rposition(|pair| pair == b"(i").filter(|_| edited.len() > bytes.len())
+        if let Some(position) =
+            edited_text.windows(2).rposition(|pair| pair == b"(i").filter(|_| edited_text.len() > bytes.len())
         {
-            let mutated_text = [&edited[..position], b"(j", &edited[position + 2..]].concat();
+            let mutated_text = [&edited_text[..position], b"(j", &edited_text[position + 2..]].concat();
             analyse::<Check>(&project.view(path, mutated_text), CheckOptions::default());
         }
     }

@@ -20,7 +20,7 @@ fuzz_target!(|bytes: &[u8]| {
     let path = Path::new(if bytes.first().is_some_and(|first| first % 2 == 1) { "x.F90" } else { "x.f90" });
     // In fixed form, `require :: x` declares x with a macro as its type. In free form, it is a template statement.
     let text = bytes.to_ascii_lowercase();
-    let has_template_word = TEMPLATE_WORDS.iter().any(|word| text.windows(word.len()).any(|part| part == *word));
+    let has_template_word = TEMPLATE_WORDS.iter().any(|word| text.windows(word.len()).any(|window| window == *word));
     for form in [FormChoice::Free, FormChoice::Fixed] {
         let options = SourceOptions { form, ..SourceOptions::default() };
         let tree = workspace::parse(path, bytes, &options);
@@ -53,8 +53,8 @@ fn survives(tree: &Tree) {
     let printed_lines = lines(&text);
     let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
     // Add a blank, so that a carriage return at the end of a Hollerith constant is not read as a line ending.
-    let ended = |line: &&[u8]| [*line, if line.ends_with(b"\r") { b" \n" } else { b"\n" }].concat();
-    let source: Vec<u8> = printed_lines.iter().flat_map(ended).collect();
+    let terminate = |line: &&[u8]| [*line, if line.ends_with(b"\r") { b" \n" } else { b"\n" }].concat();
+    let source: Vec<u8> = printed_lines.iter().flat_map(terminate).collect();
     let reprinted_text = unparse(&nesting::parse(prescan("again.F90", source, &options)));
     let read = lines(&reprinted_text);
     // The nesting may differ, and with it the indentation after a label.
@@ -69,8 +69,8 @@ fn survives(tree: &Tree) {
 
 /// Returns the lines of a printed tree without indentation, omitting the statements that were not parsed.
 fn lines(text: &[u8]) -> Vec<&[u8]> {
-    let unknown = |line: &&[u8]| line.windows(16).any(|part| part == b"! Not understood");
-    text.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii_start).filter(|line| !unknown(line)).collect()
+    let is_unparsed = |line: &&[u8]| line.windows(16).any(|window| window == b"! Not understood");
+    text.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii_start).filter(|line| !is_unparsed(line)).collect()
 }
 
 /// Returns whether a byte is not white space. Trailing white space is not compared, even in a Hollerith constant.

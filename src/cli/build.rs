@@ -19,20 +19,20 @@ pub(super) fn read_build_description(
     roots: &SourceRoots,
 ) -> anyhow::Result<BuildDescription> {
     let working_directory = std::env::current_dir().unwrap_or_default();
-    let readable = |path: PathBuf| roots.contains(&path).then(|| paths::strip_root(&working_directory, &path));
-    let mut build = BuildDescription::default();
+    let readable_path = |path: PathBuf| roots.contains(&path).then(|| paths::strip_root(&working_directory, &path));
+    let mut description = BuildDescription::default();
     for directory in directories {
-        if let Some(manifest) = readable(directory.join(MANIFEST_NAME)) {
-            build.add_manifest(&manifest);
+        if let Some(manifest) = readable_path(directory.join(MANIFEST_NAME)) {
+            description.add_manifest(&manifest);
         }
         if database.is_none()
-            && let Some(discovered_database) = BuildDescription::find_database(directory).and_then(readable)
+            && let Some(discovered_database) = BuildDescription::find_database(directory).and_then(readable_path)
         {
-            build.add_database(&discovered_database)?;
+            description.add_database(&discovered_database)?;
         }
     }
     if let Some(named_database) = database.filter(|&path| path != Path::new(NO_FILE)) {
-        build.add_database(named_database)?;
+        description.add_database(named_database)?;
     }
-    Ok(build)
+    Ok(description)
 }

@@ -31,10 +31,10 @@ impl RunCache {
             return None;
         }
         let source = &settings.source;
-        let facts: Vec<&str> = settings.facts.iter().map(|fact| fact.location.as_str()).collect();
+        let fact_locations: Vec<&str> = settings.facts.iter().map(|fact| fact.location.as_str()).collect();
         let read_options =
             (&source.undefines, &*source.build, source.roots.projects(), source.omits_unused_declarations);
-        let scope = (settings.to_toml(), facts, read_options);
+        let scope = (settings.to_toml(), fact_locations, read_options);
         let cache = Arc::new(Cache::open(Cache::directory()?, &scope).ok()?);
         Some(RunCache { cache, log: InputLog::start(&mut settings.source), output_key: None })
     }
@@ -53,8 +53,8 @@ impl RunCache {
     ) -> anyhow::Result<Option<Exit>> {
         let arguments: Vec<OsString> = std::env::args_os().collect();
         let key = digest(&(arguments, circumstances));
-        let stored: Option<StoredRun> = self.cache.get(key);
-        if let Some((_, transcript, exit)) = stored.filter(|(inputs, ..)| self.log.is_current(inputs)) {
+        let stored_run: Option<StoredRun> = self.cache.get(key);
+        if let Some((_, transcript, exit)) = stored_run.filter(|(inputs, ..)| self.log.is_current(inputs)) {
             tracing::info!("no input has changed: repeating the output of an earlier run");
             terminal.replay(&transcript)?;
             return Ok(Some(exit));

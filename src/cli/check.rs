@@ -199,7 +199,7 @@ impl<C: FindingCommand> CheckTask<C> {
     /// Applies the fixes to a file. Returns the findings that remain in the fixed text, if they are to be reported.
     fn fix<'p>(
         &self,
-        edit: FixDestination,
+        destination: FixDestination,
         session: &Session<'p, C::Analysis>,
         filter: &FindingFilter<'_, C::Analysis>,
         view: &FileView<'_>,
@@ -208,11 +208,11 @@ impl<C: FindingCommand> CheckTask<C> {
     ) -> anyhow::Result<Option<FixedFile<'p, C::Counts>>> {
         let (path, bytes) = (view.path(), view.bytes());
         let check = |text: &[u8]| self.checker.analyse(session, &session.project().view(path, text)).0;
-        let mut latest: Option<FixedFile<'p, C::Counts>> = None;
+        let mut latest_fix: Option<FixedFile<'p, C::Counts>> = None;
         let mut changed_lines = 0;
         for _ in 0..MAX_FIX_ROUNDS {
-            let (view, findings) = match &latest {
-                Some((view, checked)) => (view, &checked.findings),
+            let (view, findings) = match &latest_fix {
+                Some((view, checked_file)) => (view, &checked_file.findings),
                 None => (view, &result.findings),
             };
             let changes = FileFixes::new(self.fix_scope, view, findings, &check);
@@ -221,35 +221,35 @@ impl<C: FindingCommand> CheckTask<C> {
                 break;
             }
             let fixed_view = session.project().view(path, changes.applied_to(view)?);
-            let after = self.analyse(session, &fixed_view, filter);
-            changes.verify_progress(self.fix_scope, &fixed_view, &after.findings, &check)?;
+            let rechecked_file = self.analyse(session, &fixed_view, filter);
+            changes.verify_progress(self.fix_scope, &fixed_view, &rechecked_file.findings, &check)?;
             changed_lines += changes.lines.len();
-            latest = Some((fixed_view, after));
+            latest_fix = Some((fixed_view, rechecked_file));
             if !changes.has_deferred_repairs {
                 break;
             }
         }
-        let Some((fixed_view, after)) = latest else {
-            if edit == FixDestination::Filter {
+        let Some((fixed_view, rechecked_file)) = latest_fix else {
+            if destination == FixDestination::Filter {
                 outcome.diff_or_text = bytes.to_vec();
             }
             return Ok(None);
         };
-        let fixed = fixed_view.bytes().to_vec();
+        let fixed_text = fixed_view.bytes().to_vec();
         // Write first, so that a change that fails is not reported.
-        if edit == FixDestination::InPlace {
-            edit::write_atomically(path, bytes, &fixed)?;
+        if destination == FixDestination::InPlace {
+            edit::write_atomically(path, bytes, &fixed_text)?;
         }
         outcome.summary.changed_files = 1;
         if self.output_settings.verbose {
             outcome.notes.push(format!("{}: {}", path.display(), counted(changed_lines, "change")));
         }
-        if edit == FixDestination::Filter {
-            outcome.diff_or_text = fixed;
-        } else if edit == FixDestination::Diff || self.output_settings.output.format.is_human_readable() {
-            outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed);
+        if destination == FixDestination::Filter {
+            outcome.diff_or_text = fixed_text;
+        } else if destination == FixDestination::Diff || self.output_settings.output.format.is_human_readable() {
+            outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed_text);
         }
-        Ok((edit != FixDestination::Diff).then_some((fixed_view, after)))
+        Ok((destination != FixDestination::Diff).then_some((fixed_view, rechecked_file)))
     }
 }
 
@@ -270,15 +270,15 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         let mut outcome = FileOutcome::default();
         let result = self.analyse(session, view, filter);
         let mut left = None;
-        if let CheckMode::Edit(edit) = self.mode {
-            match self.fix(edit, session, filter, view, &result, &mut outcome) {
-                Ok(fixed) => left = fixed,
+        if let CheckMode::Edit(destination) = self.mode {
+            match self.fix(destination, session, filter, view, &result, &mut outcome) {
+                Ok(fixed_file) => left = fixed_file,
                 Err(error) => outcome.failures.push(format!("{error:#}")),
             }
         }
-        let (fixed_view, remaining) = left.unzip();
+        let (fixed_view, rechecked_file) = left.unzip();
         let view = fixed_view.as_ref().unwrap_or(view);
-        let CheckedFile { findings, counts } = remaining.unwrap_or(result);
+        let CheckedFile { findings, counts } = rechecked_file.unwrap_or(result);
         outcome.summary.add(&Summary::new(view, counts));
         let findings = self.checker.prepare_for_printing(view, findings);
         let report = Report::from_findings(view.path(), Some(view.all_texts()), findings);
@@ -294,11 +294,11 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         &self.output_settings
     }
 
-    fn closing_text(&self, summary: &Summary<C::Counts>, failed: bool) -> String {
+    fn closing_text(&self, summary: &Summary<C::Counts>, has_failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
         let edit_line = match self.mode {
             CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
-            CheckMode::Edit(_) if summary.changed_files == 0 && failed => String::new(),
+            CheckMode::Edit(_) if summary.changed_files == 0 && has_failed => String::new(),
             CheckMode::Edit(_) if summary.changed_files == 0 && self.fix_scope == FixScope::Safe => {
                 "nothing to fix safely in comments; --fix-code also corrects the code".to_owned()
             }
@@ -323,10 +323,10 @@ pub(super) fn run(arguments: &CheckArguments, terminal: &mut Terminal) -> anyhow
     run_checker(arguments, Settings::check_options, terminal)
 }
 
-/// Runs a command that has the options of `check`, with the checker that `checker` builds from the settings.
+/// Runs a command that has the options of `check`, with the checker that `build_checker` builds from the settings.
 pub(super) fn run_checker<C: FindingCommand>(
     arguments: &CheckArguments,
-    checker: impl FnOnce(&Settings) -> C,
+    build_checker: impl FnOnce(&Settings) -> C,
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     let CheckArguments { paths, source, output_options, require, narrowing, .. } = arguments;
@@ -336,6 +336,6 @@ pub(super) fn run_checker<C: FindingCommand>(
         ..run::common_flags(paths, source, output_options)
     };
     let settings = run::load_settings(flags, paths, source)?;
-    let task = CheckTask::new(checker(&settings), arguments, &settings)?;
+    let task = CheckTask::new(build_checker(&settings), arguments, &settings)?;
     run::run(&task, settings, paths, output_options, false, terminal)
 }

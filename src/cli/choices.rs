@@ -16,12 +16,14 @@ pub(super) trait Choice: Copy + PartialEq + Send + Sync + 'static {
     fn choices() -> Vec<(Self, PossibleValue)>;
 
     fn from_name(name: &str) -> Option<Self> {
-        Self::choices().into_iter().find_map(|(value, possible)| possible.matches(name, false).then_some(value))
+        Self::choices()
+            .into_iter()
+            .find_map(|(value, possible_value)| possible_value.matches(name, false).then_some(value))
     }
 
     /// Returns the parser for a command-line option of this type.
     fn parser() -> impl TypedValueParser<Value = Self> {
-        let names = PossibleValuesParser::new(Self::choices().into_iter().map(|(_, possible)| possible));
+        let names = PossibleValuesParser::new(Self::choices().into_iter().map(|(_, possible_value)| possible_value));
         names.try_map(|name| Self::from_name(&name).ok_or("unknown value"))
     }
 }

@@ -198,8 +198,8 @@ impl ConfigFile {
 
     /// Returns the command-line setting that contains a span.
     fn inline_setting_at(&self, span: &Range<usize>) -> Option<&str> {
-        let typed = self.inline_settings.iter().rev().find(|(start, _)| *start <= span.start);
-        typed.map(|(_, text)| text.as_str())
+        let setting = self.inline_settings.iter().rev().find(|(start, _)| *start <= span.start);
+        setting.map(|(_, text)| text.as_str())
     }
 
     /// Formats the location of a setting: `camfort.toml:3`.
@@ -213,7 +213,7 @@ impl ConfigFile {
 
     pub(super) fn error(&self, span: &Range<usize>, message: &str) -> anyhow::Error {
         match self.inline_setting_at(span) {
-            Some(typed) => anyhow!("--config '{typed}': {message}"),
+            Some(setting) => anyhow!("--config '{setting}': {message}"),
             None => error_at(&self.texts, Some(span.clone()), message),
         }
     }
@@ -230,8 +230,8 @@ impl ConfigFile {
         if let Some(UnknownKey { span, message }) = first_unknown_key(root.get_ref()) {
             return Err(self.error(&span, &message));
         }
-        let typed: Config = toml::from_str(&text).map_err(convert_error)?;
-        self.config = typed.or(std::mem::take(&mut self.config));
+        let inline_config: Config = toml::from_str(&text).map_err(convert_error)?;
+        self.config = inline_config.or(std::mem::take(&mut self.config));
         Ok(self)
     }
 }
@@ -247,7 +247,7 @@ impl Config {
         rules.extend(self.rules);
         // Removing a key first lets the new one bring its own span.
         let (mut inputs, mut axes) = (other.inputs, other.axes);
-        inputs.retain(|data, _| !self.inputs.contains_key(data));
+        inputs.retain(|data_file, _| !self.inputs.contains_key(data_file));
         inputs.extend(self.inputs);
         axes.retain(|axis, _| !self.axes.contains_key(axis));
         axes.extend(self.axes);
@@ -388,7 +388,7 @@ fn nearest_config(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
 fn is_escaping_link(file: &Path) -> bool {
     let Some(directory) = file.parent().and_then(|directory| directory.canonicalize().ok()) else { return false };
     file.is_symlink()
-        && file.canonicalize().is_ok_and(|real| real.is_file() && !paths::is_visible_from(&directory, &real))
+        && file.canonicalize().is_ok_and(|target| target.is_file() && !paths::is_visible_from(&directory, &target))
 }
 
 /// Returns the path as messages show it.
@@ -414,8 +414,8 @@ fn parse_config(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> a
     })?;
     let convert_error = |error: toml::de::Error| error_at(&texts, error.span(), &one_line_message(&error));
     let root = DeTable::parse(text).map_err(convert_error)?;
-    let extra = || root.get_ref().get("extra")?.get_ref().as_table()?.get("camfort")?.get_ref().as_table();
-    let camfort_table = if is_manifest { extra() } else { Some(root.get_ref()) };
+    let extra_table = || root.get_ref().get("extra")?.get_ref().as_table()?.get("camfort")?.get_ref().as_table();
+    let camfort_table = if is_manifest { extra_table() } else { Some(root.get_ref()) };
     if let Some(UnknownKey { span, message }) = camfort_table.and_then(first_unknown_key) {
         return Err(error_at(&texts, Some(span), &message));
     }
@@ -436,6 +436,6 @@ fn first_unknown_key(config: &DeTable<'_>) -> Option<UnknownKey> {
     let table = |key: &str| config.get(key).and_then(|table| table.get_ref().as_table());
     let in_requires = table("requires").into_iter().flat_map(unknown_keys::<RequiresTable>);
     let in_facts = table("facts").into_iter().flat_map(unknown_keys::<FactsTable>);
-    let unknown = unknown_keys::<Config>(config).into_iter().chain(in_files).chain(in_requires).chain(in_facts);
-    unknown.min_by_key(|key| key.span.start)
+    let keys = unknown_keys::<Config>(config).into_iter().chain(in_files).chain(in_requires).chain(in_facts);
+    keys.min_by_key(|key| key.span.start)
 }

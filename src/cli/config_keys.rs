@@ -18,12 +18,12 @@ pub(super) struct UnknownKey {
 /// Returns the keys of a table that the type `T` does not accept.
 pub(super) fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<UnknownKey> {
     let accepted_keys = known_keys::<T>();
-    let unknown = table.keys().filter(|key| !accepted_keys.contains(&key.get_ref().as_ref()));
-    let unknown = unknown.map(|key| UnknownKey {
+    let rejected_keys = table.keys().filter(|key| !accepted_keys.contains(&key.get_ref().as_ref()));
+    let rejected_keys = rejected_keys.map(|key| UnknownKey {
         span: key.span(),
         message: format!("unknown key '{}'; {}", key.get_ref(), spelling_hint(key.get_ref(), accepted_keys)),
     });
-    unknown.collect()
+    rejected_keys.collect()
 }
 
 /// Returns the keys that a type accepts.

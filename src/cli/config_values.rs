@@ -70,12 +70,12 @@ pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
             formatter.write_str("a list of strings, such as [\"one\", \"two\"]")
         }
 
-        fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Self::Value, A::Error> {
-            let mut list = Vec::new();
-            while let Some(item) = items.next_element()? {
-                list.push(item);
+        fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Self::Value, A::Error> {
+            let mut elements = Vec::new();
+            while let Some(element) = sequence.next_element()? {
+                elements.push(element);
             }
-            Ok(ListValue(list))
+            Ok(ListValue(elements))
         }
     }
 
@@ -94,13 +94,13 @@ pub(super) struct EnumValue<T>(pub T);
 
 /// Returns the names of all values of `T`, as they are written on the command line.
 pub(super) fn value_names<T: Choice>() -> Vec<String> {
-    T::choices().iter().map(|(_, possible)| possible.get_name().to_owned()).collect()
+    T::choices().iter().map(|(_, possible_value)| possible_value.get_name().to_owned()).collect()
 }
 
 /// Returns the name of an option value, as it is written on the command line.
 pub(super) fn value_name<T: Choice>(value: &T) -> String {
     let choice = T::choices().into_iter().find(|(candidate, _)| candidate == value);
-    choice.map_or_else(String::new, |(_, possible)| possible.get_name().to_owned())
+    choice.map_or_else(String::new, |(_, possible_value)| possible_value.get_name().to_owned())
 }
 
 impl<'de, T: Choice> Deserialize<'de> for EnumValue<T> {
@@ -117,24 +117,25 @@ impl<'de, T: Choice> Deserialize<'de> for EnumValue<T> {
             fn visit_str<E: Error>(self, word: &str) -> Result<Self::Value, E> {
                 let names = value_names::<T>();
                 let known_words: Vec<&str> = names.iter().map(String::as_str).collect();
-                let unknown = || E::custom(format!("unknown value '{word}'; {}", spelling_hint(word, &known_words)));
-                T::from_name(word).map(EnumValue).ok_or_else(unknown)
+                let unknown_error =
+                    || E::custom(format!("unknown value '{word}'; {}", spelling_hint(word, &known_words)));
+                T::from_name(word).map(EnumValue).ok_or_else(unknown_error)
             }
         }
         deserializer.deserialize_str(WordVisitor(PhantomData))
     }
 }
 
-/// Returns the known word of which `unknown` is probably a misspelling.
-pub(super) fn nearest_word<'k>(unknown: &str, known_words: &[&'k str]) -> Option<&'k str> {
-    let distance = |word: &str| strsim::damerau_levenshtein(&unknown.to_lowercase(), &word.to_lowercase());
+/// Returns the known word of which `unknown_word` is probably a misspelling.
+pub(super) fn nearest_word<'k>(unknown_word: &str, known_words: &[&'k str]) -> Option<&'k str> {
+    let distance = |word: &str| strsim::damerau_levenshtein(&unknown_word.to_lowercase(), &word.to_lowercase());
     let word = known_words.iter().min_by_key(|word| distance(word))?;
     (distance(word) <= 1 + word.len() / 4).then_some(word)
 }
 
 /// Returns a hint for an unknown word: the most similar known word, or all known words if none is similar.
-pub(super) fn spelling_hint(unknown: &str, known_words: &[&str]) -> String {
-    match nearest_word(unknown, known_words) {
+pub(super) fn spelling_hint(unknown_word: &str, known_words: &[&str]) -> String {
+    match nearest_word(unknown_word, known_words) {
         Some(word) => format!("did you mean '{word}'?"),
         None => format!("expected one of {}", known_words.join(", ")),
     }

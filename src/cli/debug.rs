@@ -61,17 +61,17 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
             text.collect::<Vec<_>>().join("\n")
         }
         Phase::Computations => {
-            let (paper, library) = (settings.stencils.paper, &computations::NoLibrary);
-            computations::dump(tree, &computations::computations(tree, resolved, paper, &BTreeSet::new(), library))
+            let (paper_mode, library) = (settings.stencils.paper, &computations::NoLibrary);
+            computations::dump(tree, &computations::computations(tree, resolved, paper_mode, &BTreeSet::new(), library))
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());
             session.query(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))
         }
         Phase::Axes => {
-            let mut family = Axes::new(settings.axes.clone());
-            family.solve(&Collector::with_view(&view).collect(&Axes::collect).parts(|axes| axes));
-            axes::dump(&view, family.model())
+            let mut analysis = Axes::new(settings.axes.clone());
+            analysis.solve(&Collector::with_view(&view).collect(&Axes::collect).parts(|axes| axes));
+            axes::dump(&view, analysis.model())
         }
     };
     text.into_bytes()

@@ -13,7 +13,7 @@ pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyh
     let text = match &arguments.code {
         Some(code) => match (RULES.find(code), RULES.find_retired(code)) {
             (Some(rule), _) => explanation::rule_page(rule),
-            (None, Some(retired)) => explanation::retired_text(retired),
+            (None, Some(retired_rule)) => explanation::retired_text(retired_rule),
             (None, None) => bail!("unknown rule '{code}'; `camfort-rs explain` lists the rules"),
         },
         None if arguments.all => explanation::reference_page(RULES),

@@ -41,23 +41,25 @@ impl FileFixes {
     pub(super) fn new(scope: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
         let (mut repairs, has_deferred_repairs) =
             select_repairs(view, if scope == FixScope::Code { findings } else { &[] });
-        let proposed: Vec<LineChange> =
-            repairs.iter().filter_map(|(&line, parts)| edit::repaired_line(&view.tree().source, line, parts)).collect();
-        let in_code = without_new_errors(view, &proposed, check);
+        let proposed_lines: Vec<LineChange> = repairs
+            .iter()
+            .filter_map(|(&line, line_repairs)| edit::repaired_line(&view.tree().source, line, line_repairs))
+            .collect();
+        let in_code = without_new_errors(view, &proposed_lines, check);
         repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
         let changes_for = |finding: &Finding| match (&finding.fix, scope) {
             (Some(fix), FixScope::Specifications) => Some(fix.changes.clone()),
             (Some(fix), FixScope::Safe | FixScope::Code) => fix.safe_changes.clone(),
             (None, _) => None,
         };
-        let fixed: Vec<Vec<LineChange>> = findings.iter().filter_map(changes_for).collect();
+        let comment_changes: Vec<Vec<LineChange>> = findings.iter().filter_map(changes_for).collect();
         let needs_fix_specs = |finding: &&Finding| {
             finding.fix.is_some() && changes_for(finding).is_none() && !is_repaired(finding, &repairs)
         };
         FileFixes {
             repairs_code: !in_code.is_empty(),
-            lines: edit::sorted_without_conflicts(in_code.iter().chain(fixed.iter().flatten())),
-            comment_fixes: fixed.len(),
+            lines: edit::sorted_without_conflicts(in_code.iter().chain(comment_changes.iter().flatten())),
+            comment_fixes: comment_changes.len(),
             has_deferred_repairs,
             out_of_scope_fixes: findings.iter().filter(needs_fix_specs).count(),
         }
@@ -65,17 +67,17 @@ impl FileFixes {
 
     /// Returns the edited text. Unless the changes repair code, it must be the same program as the original.
     pub(super) fn applied_to(&self, view: &FileView<'_>) -> anyhow::Result<Vec<u8>> {
-        let edited = edit::apply_changes(view.bytes(), &self.lines);
+        let edited_text = edit::apply_changes(view.bytes(), &self.lines);
         let is_program = match self.repairs_code {
-            true => view.with_text(edited.clone()).tree().statements.len() == view.tree().statements.len(),
-            false => view.is_same_program(&edited),
+            true => view.with_text(edited_text.clone()).tree().statements.len() == view.tree().statements.len(),
+            false => view.is_same_program(&edited_text),
         };
         ensure!(
-            is_program && edit::is_change_of(&edited, view.bytes(), &self.lines),
+            is_program && edit::is_change_of(&edited_text, view.bytes(), &self.lines),
             "'{}' was not modified: the fix would change the program (please report this)",
             view.path().display()
         );
-        Ok(edited)
+        Ok(edited_text)
     }
 
     /// Verifies that fewer comments need a fix in the edited file. Repairs of the code are exempt, because a statement
@@ -83,15 +85,15 @@ impl FileFixes {
     pub(super) fn verify_progress(
         &self,
         scope: FixScope,
-        edited: &FileView<'_>,
+        edited_view: &FileView<'_>,
         findings: &[Finding],
         check: &Recheck<'_>,
     ) -> anyhow::Result<()> {
         // A fix may uncover new findings, such as a region variable that is now unused.
         ensure!(
-            self.repairs_code || FileFixes::new(scope, edited, findings, check).comment_fixes < self.comment_fixes,
+            self.repairs_code || FileFixes::new(scope, edited_view, findings, check).comment_fixes < self.comment_fixes,
             "'{}' was not modified: the fix would not remove the finding (please report this)",
-            edited.path().display()
+            edited_view.path().display()
         );
         Ok(())
     }
@@ -100,14 +102,14 @@ impl FileFixes {
 /// Returns the repaired lines that introduce no new error. Each repair is computed for one statement, but may affect
 /// other statements. The lines are tried together, and bisected if that fails.
 fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck<'_>) -> Vec<LineChange> {
-    let errors = |text: &[u8]| -> BTreeSet<_> {
+    let errors_in = |text: &[u8]| -> BTreeSet<_> {
         let errors = check(text).into_iter().filter(|finding| finding.severity == Severity::Error);
         errors.map(|finding| (finding.location.path, finding.location.start.line, finding.message)).collect()
     };
-    let before = LazyCell::new(|| errors(view.bytes()));
+    let original_errors = LazyCell::new(|| errors_in(view.bytes()));
     let (mut accepted_lines, mut pending) = (Vec::new(), vec![lines]);
     while let Some(batch) = pending.pop() {
-        if batch.is_empty() || errors(&edit::apply_changes(view.bytes(), batch)).is_subset(&before) {
+        if batch.is_empty() || errors_in(&edit::apply_changes(view.bytes(), batch)).is_subset(&original_errors) {
             accepted_lines.extend_from_slice(batch);
         } else if batch.len() > 1 {
             let (first, last) = batch.split_at(batch.len() / 2);
@@ -129,19 +131,22 @@ type LineRepairs<'f> = BTreeMap<u32, Vec<&'f Suggestion>>;
 fn select_repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (LineRepairs<'f>, bool) {
     let (mut lines, mut has_deferred_repairs) = (LineRepairs::new(), false);
     for repair in findings.iter().filter_map(automatic_repair).filter(|repair| repair.location.path == view.path()) {
-        let (new, parts) = (&repair.location, lines.entry(repair.location.start.line).or_default());
+        let (new, line_repairs) = (&repair.location, lines.entry(repair.location.start.line).or_default());
         // Two insertions at one position overlap too, because both may add the same name.
         let overlaps = |old: &Location| old == new || old.start < new.end && new.start < old.end;
-        match parts.iter().find(|part| overlaps(&part.location)) {
-            Some(&earlier) => has_deferred_repairs |= earlier != repair,
-            None => parts.push(repair),
+        match line_repairs.iter().find(|candidate| overlaps(&candidate.location)) {
+            Some(&rival) => has_deferred_repairs |= rival != repair,
+            None => line_repairs.push(repair),
         }
     }
-    lines.values_mut().for_each(|parts| parts.sort_by_key(|part| (part.location.start, part.location.end)));
+    lines
+        .values_mut()
+        .for_each(|line_repairs| line_repairs.sort_by_key(|repair| (repair.location.start, repair.location.end)));
     (lines, has_deferred_repairs)
 }
 
 fn is_repaired(finding: &Finding, repairs: &LineRepairs<'_>) -> bool {
-    automatic_repair(finding)
-        .is_some_and(|repair| repairs.get(&repair.location.start.line).is_some_and(|parts| parts.contains(&repair)))
+    automatic_repair(finding).is_some_and(|repair| {
+        repairs.get(&repair.location.start.line).is_some_and(|line_repairs| line_repairs.contains(&repair))
+    })
 }

@@ -123,45 +123,52 @@ fn compare(
     let quiet = arguments.output_options.quiet;
     let output_settings =
         OutputSettings::new(&arguments.output_options, settings, Contents::Findings, arguments.diff, arguments.fix)?;
-    let (mut sides, mut outcome) = record_and_compare(driver, settings, &versions, quiet);
+    let (mut recordings, mut outcome) = record_and_compare(driver, settings, &versions, quiet);
     // The repairs stay in memory until the comments have been updated for the repaired code.
-    let mut edited = EditedFiles::default();
+    let mut edited_files = EditedFiles::default();
     for _ in 0..MAX_REPAIR_ROUNDS {
-        if !arguments.fix_code || !edited.repair(&sides.project, &outcome.groups, &output_settings.output)? {
+        if !arguments.fix_code || !edited_files.repair(&recordings.project, &outcome.groups, &output_settings.output)? {
             break;
         }
-        let texts = edited.texts.clone();
+        let texts = edited_files.texts.clone();
         versions.new.options.files =
             versions.new.options.files.with_overlay(move |path| Some(texts.get(path)?.new.clone()));
-        (sides, outcome) = record_and_compare(driver, settings, &versions, quiet);
+        (recordings, outcome) = record_and_compare(driver, settings, &versions, quiet);
     }
-    let failures: Vec<&String> = sides.old.failures.iter().chain(&sides.new.failures).collect();
+    let failures: Vec<&String> = recordings.old.failures.iter().chain(&recordings.new.failures).collect();
     failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
-    let GuardOutcome { comparison, groups, footprints, comments, unused_allowances } = outcome;
-    let has_pending_repairs = arguments.diff && !edited.texts.is_empty();
-    let edits = arguments.fix || arguments.diff;
-    if edits {
-        edited.update_comments(driver, &sides.project, &comments);
-        edited.write(&output_settings, terminal)?;
+    let GuardOutcome {
+        comparison,
+        groups,
+        footprints: footprint_findings,
+        comments: comment_findings,
+        unused_allowances,
+    } = outcome;
+    let has_pending_repairs = arguments.diff && !edited_files.texts.is_empty();
+    let is_editing = arguments.fix || arguments.diff;
+    if is_editing {
+        edited_files.update_comments(driver, &recordings.project, &comment_findings);
+        edited_files.write(&output_settings, terminal)?;
     }
     // A finding whose fix is applied or shown is not reported again.
-    let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
-    reported.extend(unused_allowances);
-    let failed = !failures.is_empty() || !edited.errors.is_empty();
-    let counts = report(groups, footprints, reported, &output_settings, &versions.new.options, terminal)?;
+    let mut findings: Vec<Finding> =
+        comment_findings.into_iter().filter(|finding| !is_editing || finding.fix.is_none()).collect();
+    findings.extend(unused_allowances);
+    let has_failed = !failures.is_empty() || !edited_files.errors.is_empty();
+    let counts = report(groups, footprint_findings, findings, &output_settings, &versions.new.options, terminal)?;
     if !quiet {
-        if edits {
-            terminal.note(&edit_summary(edited.texts.len(), arguments));
+        if is_editing {
+            terminal.note(&edit_summary(edited_files.texts.len(), arguments));
         }
         // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
-        terminal.print_to_stderr(&sides.new.coverage.summary(true));
-        terminal.print_to_stderr(&closing_lines(&comparison, sides.unaffected_files));
+        terminal.print_to_stderr(&recordings.new.coverage.summary(true));
+        terminal.print_to_stderr(&closing_lines(&comparison, recordings.unaffected_files));
     }
     if arguments.output_options.statistics {
         terminal.print_to_stderr(&counts.table());
     }
     // With `--diff`, the stale uses are not listed but are still in the files.
-    Ok(match run::exit_status(failed, &counts, &settings.exit) {
+    Ok(match run::exit_status(has_failed, &counts, &settings.exit) {
         Exit::Clean if has_pending_repairs && !settings.exit.exit_zero => Exit::Findings,
         exit => exit,
     })
@@ -176,21 +183,21 @@ fn record_and_compare(
 ) -> (RecordedVersions, GuardOutcome) {
     let mut progress = Progress::new(3 * (versions.old.files.len() + versions.new.files.len()), !quiet);
     let options = GuardOptions { paper: settings.stencils.paper, rules: RULES };
-    let mut sides =
+    let mut recordings =
         ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) }.record_with_base(versions);
     progress.finish();
     let options = CheckOptions { stencils: settings.stencils.clone(), ..CheckOptions::default() };
-    let outcome = camfort_guard::compare_versions(driver, &mut sides, &versions.new, options);
-    (sides, outcome)
+    let outcome = camfort_guard::compare_versions(driver, &mut recordings, &versions.new, options);
+    (recordings, outcome)
 }
 
 /// Returns the lines that say what was compared.
-fn closing_lines(comparison: &ProgramComparison, unchanged: usize) -> String {
+fn closing_lines(comparison: &ProgramComparison, unchanged_count: usize) -> String {
     let mut lines = vec![camfort_guard::closing_text(comparison)];
-    match unchanged {
+    match unchanged_count {
         0 => {}
         1 => lines.push("1 file is unchanged and unaffected".to_owned()),
-        _ => lines.push(format!("{unchanged} files are unchanged and unaffected")),
+        _ => lines.push(format!("{unchanged_count} files are unchanged and unaffected")),
     }
     lines.extend_from_slice(&comparison.footprints.renamings);
     if !comparison.footprints.changes.is_empty() {
@@ -217,19 +224,22 @@ struct EditedFiles {
 
 impl EditedFiles {
     fn add(&mut self, path: &Path, text: EditedText) {
-        self.texts.entry(path.to_owned()).and_modify(|existing| existing.new.clone_from(&text.new)).or_insert(text);
+        self.texts
+            .entry(path.to_owned())
+            .and_modify(|existing_text| existing_text.new.clone_from(&text.new))
+            .or_insert(text);
     }
 
     /// Applies the replacements of the findings that the user would see. Returns whether any text changed.
     fn repair(&mut self, project: &Project, groups: &[ArrayFindings], output: &Output) -> anyhow::Result<bool> {
         let uses = groups.iter().flat_map(|group| &group.uses);
-        let mut stale: Vec<Finding> = uses.filter(|finding| finding.replacement().is_some()).cloned().collect();
-        output.levels.apply(&mut stale);
-        stale.retain(|finding| finding.severity >= output.lowest_severity.min(Severity::Warning));
+        let mut stale_uses: Vec<Finding> = uses.filter(|finding| finding.replacement().is_some()).cloned().collect();
+        output.levels.apply(&mut stale_uses);
+        stale_uses.retain(|finding| finding.severity >= output.lowest_severity.min(Severity::Warning));
         // A use inside subscripts is repaired before these subscripts move.
-        stale.sort_by_cached_key(|finding| (finding.location.path.clone(), finding.location.end));
+        stale_uses.sort_by_cached_key(|finding| (finding.location.path.clone(), finding.location.end));
         let mut is_changed = false;
-        for findings in stale.chunk_by(|left, right| left.location.path == right.location.path) {
+        for findings in stale_uses.chunk_by(|left, right| left.location.path == right.location.path) {
             let view = project.read(&findings[0].location.path)?;
             let check = |text: &[u8]| view.with_text(text.to_vec()).front_end_findings();
             let fixes = FileFixes::new(FixScope::Code, &view, findings, &check);
@@ -242,8 +252,8 @@ impl EditedFiles {
     }
 
     /// Applies the fixes of the findings about specification comments.
-    fn update_comments(&mut self, driver: &Driver, project: &Project, comments: &[Finding]) {
-        let changes = fixes::changes_by_file(comments);
+    fn update_comments(&mut self, driver: &Driver, project: &Project, findings: &[Finding]) {
+        let changes = fixes::changes_by_file(findings);
         let rewrite = |(path, changes): &(PathBuf, Vec<LineChange>)| {
             let view = project.read(path)?;
             Ok(EditedText { old: view.bytes().to_vec(), new: fixes::rewritten_text(&view, changes)? })
@@ -281,8 +291,8 @@ fn edit_summary(files: usize, arguments: &GuardArguments) -> String {
 /// Prints the findings, grouped by array.
 fn report(
     groups: Vec<ArrayFindings>,
-    footprints: Vec<Finding>,
-    comments: Vec<Finding>,
+    footprint_findings: Vec<Finding>,
+    comment_findings: Vec<Finding>,
     output_settings: &OutputSettings,
     source: &SourceOptions,
     terminal: &mut Terminal,
@@ -303,8 +313,8 @@ fn report(
             break;
         }
     }
-    let mut text = printer.report(&with_notes, footprints, &mut document)?;
-    text.push_str(&printer.report(output, comments, &mut document)?);
+    let mut text = printer.report(&with_notes, footprint_findings, &mut document)?;
+    text.push_str(&printer.report(output, comment_findings, &mut document)?);
     output_settings.print(&text, terminal)?;
     document.print_tail(|text| output_settings.print(text, terminal))?;
     Ok(printer.counts)
@@ -331,9 +341,9 @@ impl FindingPrinter<'_> {
                 }
             };
             let texts = self.texts.entry(path.clone()).or_insert_with(|| SourceTexts::new(path.clone(), read()));
-            let emitted = document.add(output.render(Report::from_findings(&path, Some(texts), vec![finding])))?;
-            emitted.findings.iter().for_each(|finding| self.counts.add(finding));
-            text.push_str(&emitted.text);
+            let emitted_file = document.add(output.render(Report::from_findings(&path, Some(texts), vec![finding])))?;
+            emitted_file.findings.iter().for_each(|finding| self.counts.add(finding));
+            text.push_str(&emitted_file.text);
         }
         Ok(text)
     }

@@ -34,9 +34,9 @@ fn inapplicable_options(command: &str) -> &'static [&'static str] {
 /// Returns the definition of the command line.
 pub(super) fn command_definition() -> Command {
     let program = Arguments::command().mut_subcommands(|command| {
-        let inapplicable = inapplicable_options(command.get_name());
+        let hidden_options = inapplicable_options(command.get_name());
         command.mut_args(|option| match option.get_id().as_str() {
-            id if inapplicable.contains(&id) => option.hide(true),
+            id if hidden_options.contains(&id) => option.hide(true),
             id if option.get_help_heading().is_none() || EVERYDAY_OPTIONS.contains(&id) => option,
             _ => option.hide_short_help(true),
         })
@@ -54,8 +54,8 @@ pub(super) fn command_definition() -> Command {
 }
 
 /// Parses the arguments, the program's name first. An `Err` is a usage error, the help or the version.
-pub(super) fn parse(typed: impl IntoIterator<Item: Into<OsString> + Clone>) -> Result<Arguments, clap::Error> {
-    let matches = command_definition().try_get_matches_from(typed)?;
+pub(super) fn parse(arguments: impl IntoIterator<Item: Into<OsString> + Clone>) -> Result<Arguments, clap::Error> {
+    let matches = command_definition().try_get_matches_from(arguments)?;
     if let Some((name, subcommand_matches)) = matches.subcommand()
         && let Some(id) = inapplicable_options(name)
             .iter()

@@ -183,13 +183,13 @@ impl InferTask {
     }
 
     /// Defers the edit of an included file to the end of the run, so that other files still read the original.
-    fn write_at_end(&self, included: IncludedInsertions) {
-        self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner).push(included);
+    fn write_at_end(&self, insertions: IncludedInsertions) {
+        self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner).push(insertions);
     }
 
     /// Adds the insertions into a file to the counts in `outcome`. With `--verbose`, also adds a note that names the
     /// file.
-    fn count_insertions(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
+    fn record_insertions(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
         outcome.summary.counts.insertions += insertions.len();
         outcome.summary.changed_files += usize::from(!insertions.is_empty());
         if self.output_settings.verbose && !insertions.is_empty() {
@@ -198,10 +198,10 @@ impl InferTask {
     }
 
     /// Formats the summary of the edits that were, or would be, made.
-    fn edit_summary(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
+    fn edit_summary(&self, summary: &Summary<InferenceCounts>, has_failed: bool) -> String {
         if summary.counts.insertions == 0 && self.mode != InferMode::Filter && self.mode != InferMode::Report {
             // After a failure, there may have been something to insert.
-            return if failed { String::new() } else { "nothing to insert".to_owned() };
+            return if has_failed { String::new() } else { "nothing to insert".to_owned() };
         }
         let lines = counted(summary.counts.insertions, "line");
         let files = counted(summary.changed_files, "file");
@@ -233,11 +233,11 @@ impl Task for InferTask {
     ) -> FileOutcome<InferenceCounts> {
         let mut result = session.analyse(view);
         let mut findings = std::mem::take(&mut result.findings);
-        let annotated =
+        let annotated_computations =
             result.inference.computations.iter().filter(|computation| !computation.specifications.is_empty());
-        let annotated: Vec<_> = annotated.map(|computation| computation.span).collect();
+        let annotated_spans: Vec<_> = annotated_computations.map(|computation| computation.span).collect();
         let reporter = Reporter { rules: self.options.stencils.rules, levels: &self.options.stencils.levels };
-        findings.extend(reporter.twin_findings_in(view, &annotated));
+        findings.extend(reporter.twin_findings_in(view, &annotated_spans));
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,
@@ -284,24 +284,25 @@ impl Task for InferTask {
         }
         let mut lines = 0;
         let count = |_: &PathBuf, view: &FileView<'_>| session.analyse(view).insertions.len();
-        let exceeded = driver.for_each_file(project, files, PathBuf::as_path, count, |_, insertion_count| {
+        let excess = driver.for_each_file(project, files, PathBuf::as_path, count, |_, insertion_count| {
             lines += insertion_count.unwrap_or(0);
             if lines > MAX_UNCONFIRMED_LINES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         let question =
             "More than 1,000 lines would be inserted (--report counts them, --yes skips this question). Continue?";
-        match exceeded {
+        match excess {
             Some(()) if !confirm(question)? => bail!("nothing was inserted"),
             _ => Ok(()),
         }
     }
 
     fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
-        let included = std::mem::take(&mut *self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner));
+        let included_files =
+            std::mem::take(&mut *self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner));
         let mut outcome = FileOutcome::default();
-        for IncludedInsertions { path, bytes, insertions } in included {
+        for IncludedInsertions { path, bytes, insertions } in included_files {
             match edit::write_atomically(&path, &bytes, &edit::apply_insertions(&bytes, &insertions)) {
-                Ok(()) => self.count_insertions(&path, &insertions, &mut outcome),
+                Ok(()) => self.record_insertions(&path, &insertions, &mut outcome),
                 Err(error) => outcome.failures.push(error.to_string()),
             }
         }
@@ -309,14 +310,14 @@ impl Task for InferTask {
     }
 
     fn statistics_table(&self, summary: &Summary<InferenceCounts>) -> String {
-        let shares = if self.shows_percentage { summary.counts.coverage_text() } else { String::new() };
-        shares + &summary.counts.reason_table() + &summary.findings.table()
+        let percentages = if self.shows_percentage { summary.counts.coverage_text() } else { String::new() };
+        percentages + &summary.counts.reason_table() + &summary.findings.table()
     }
 
-    fn closing_text(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
+    fn closing_text(&self, summary: &Summary<InferenceCounts>, has_failed: bool) -> String {
         let sentence = summary.sentence(&summary.counts.summary());
         let omissions = summary.counts.omissions_text(self.selection.reasons);
-        format!("{sentence}\n{omissions}{}", self.edit_summary(summary, failed))
+        format!("{sentence}\n{omissions}{}", self.edit_summary(summary, has_failed))
     }
 }
 
@@ -349,22 +350,25 @@ fn names_one_file(arguments: &InferArguments) -> bool {
 fn digest_line(path: &Path, result: &InferOutcome) -> String {
     let computations = &result.inference.computations;
     let specifications = computations.iter().flat_map(|computation| {
-        let covered = result.covered.get(&computation.statement);
-        computation.specifications.iter().filter(move |specification| without_covered(specification, covered).is_some())
+        let coverage = result.covered.get(&computation.statement);
+        computation
+            .specifications
+            .iter()
+            .filter(move |specification| without_covered(specification, coverage).is_some())
     });
     let (trivial, nontrivial): (Vec<_>, Vec<_>) = specifications.partition(|specification| specification.is_trivial());
     let unspecified_count: usize = computations.iter().map(|computation| computation.unspecified.len()).sum();
-    let mut parts = Vec::new();
+    let mut phrases = Vec::new();
     if !nontrivial.is_empty() || !trivial.is_empty() {
         let total = counted(nontrivial.len() + trivial.len(), "specification");
-        parts.push(format!("{total} to insert, {} beyond 'pointed'", nontrivial.len()));
+        phrases.push(format!("{total} to insert, {} beyond 'pointed'", nontrivial.len()));
     }
     if unspecified_count > 0 {
-        parts.push(format!("{} without one", counted(unspecified_count, "array")));
+        phrases.push(format!("{} without one", counted(unspecified_count, "array")));
     }
-    match parts.is_empty() {
+    match phrases.is_empty() {
         true => String::new(),
-        false => format!("{}: {}\n", quotation::path(path), parts.join("; ")),
+        false => format!("{}: {}\n", quotation::path(path), phrases.join("; ")),
     }
 }
 
@@ -394,7 +398,7 @@ fn apply_insertions(
         let codes = result.blocking_rules.join(", ");
         outcome.notes.push(format!("'{}' was not modified: its specifications have errors ({codes})", path.display()));
     }
-    let edited = edited_text(view, insertions)?;
+    let new_text = edited_text(view, insertions)?;
     let is_left_to_the_end = task.mode == InferMode::InPlace && !view.project().includers(path).is_empty();
     match &task.mode {
         InferMode::InPlace if insertions.is_empty() => {}
@@ -402,40 +406,40 @@ fn apply_insertions(
             let (path, bytes, insertions) = (path.to_path_buf(), bytes.to_vec(), insertions.to_vec());
             task.write_at_end(IncludedInsertions { path, bytes, insertions });
         }
-        InferMode::InPlace => edit::write_atomically(path, bytes, &edited)?,
-        InferMode::Diff => outcome.diff_or_text = edit::unified_diff(path, bytes, &edited),
-        InferMode::Filter => outcome.diff_or_text.clone_from(&edited),
-        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
+        InferMode::InPlace => edit::write_atomically(path, bytes, &new_text)?,
+        InferMode::Diff => outcome.diff_or_text = edit::unified_diff(path, bytes, &new_text),
+        InferMode::Filter => outcome.diff_or_text.clone_from(&new_text),
+        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &new_text)?,
         InferMode::Report => {}
     }
     if !is_left_to_the_end {
-        task.count_insertions(path, insertions, outcome);
+        task.record_insertions(path, insertions, outcome);
     }
-    result.included.iter().try_for_each(|included| apply_included_insertions(task, view, included, outcome))
+    result.included.iter().try_for_each(|included_file| apply_included_insertions(task, view, included_file, outcome))
 }
 
 /// Applies the insertions to an included file in the way that `InferMode` selects.
 fn apply_included_insertions(
     task: &InferTask,
     view: &FileView<'_>,
-    included: &IncludedInsertions,
+    included_file: &IncludedInsertions,
     outcome: &mut FileOutcome<InferenceCounts>,
 ) -> anyhow::Result<()> {
-    let IncludedInsertions { path, bytes, insertions } = included;
-    let edited = edit::apply_insertions(bytes, insertions);
-    if !view.is_same_program_with(path, &edited) {
+    let IncludedInsertions { path, bytes, insertions } = included_file;
+    let new_text = edit::apply_insertions(bytes, insertions);
+    if !view.is_same_program_with(path, &new_text) {
         bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
     }
     match &task.mode {
         InferMode::InPlace => {
-            task.write_at_end(included.clone());
+            task.write_at_end(included_file.clone());
             return Ok(());
         }
-        InferMode::Diff => outcome.diff_or_text.extend(edit::unified_diff(path, bytes, &edited)),
-        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
+        InferMode::Diff => outcome.diff_or_text.extend(edit::unified_diff(path, bytes, &new_text)),
+        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &new_text)?,
         InferMode::Filter | InferMode::Report => return Ok(()),
     }
-    task.count_insertions(path, insertions, outcome);
+    task.record_insertions(path, insertions, outcome);
     Ok(())
 }
 
@@ -443,30 +447,30 @@ fn apply_included_insertions(
 /// restores the original.
 fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Result<Vec<u8>> {
     let (path, bytes) = (view.path(), view.bytes());
-    let edited = edit::apply_insertions(bytes, insertions);
+    let new_text = edit::apply_insertions(bytes, insertions);
     if insertions.is_empty() {
-        return Ok(edited);
+        return Ok(new_text);
     }
-    let same_program = view.is_same_program(&edited);
-    if !same_program || edit::without_insertions(&edited, insertions).as_deref() != Some(bytes) {
+    let same_program = view.is_same_program(&new_text);
+    if !same_program || edit::without_insertions(&new_text, insertions).as_deref() != Some(bytes) {
         bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
     }
-    Ok(edited)
+    Ok(new_text)
 }
 
 /// Returns the path of a file's copy below `folder`. The file's path relative to the working directory is appended, or
 /// else its whole path without `..`.
 fn copy_path(folder: &Path, path: &Path) -> PathBuf {
     let working_directory = std::env::current_dir().unwrap_or_default();
-    let relative = path.strip_prefix(&working_directory).unwrap_or(path);
-    let names = relative.components().filter(|component| matches!(component, Component::Normal(_)));
+    let relative_path = path.strip_prefix(&working_directory).unwrap_or(path);
+    let names = relative_path.components().filter(|component| matches!(component, Component::Normal(_)));
     folder.join(names.collect::<PathBuf>())
 }
 
 fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     if let Some(parent) = path.parent() {
-        let created = edit::refuse_escaping_links(parent).and_then(|()| fs::create_dir_all(parent));
-        created.with_context(|| format!("'{}' could not be created", parent.display()))?;
+        let result = edit::refuse_escaping_links(parent).and_then(|()| fs::create_dir_all(parent));
+        result.with_context(|| format!("'{}' could not be created", parent.display()))?;
     }
     edit::write_new(path, text).with_context(|| format!("'{}' could not be written", path.display()))
 }

@@ -153,8 +153,8 @@ impl Task for InputsTask {
         FileOutcome { diff_or_text: text.into_bytes(), ..FileOutcome::default() }
     }
 
-    fn closing_text(&self, summary: &Summary<()>, failed: bool) -> String {
-        self.coverage.get().map_or(String::new(), |coverage| coverage.closing_text(&summary.findings, failed))
+    fn closing_text(&self, summary: &Summary<()>, has_failed: bool) -> String {
+        self.coverage.get().map_or(String::new(), |coverage| coverage.closing_text(&summary.findings, has_failed))
     }
 }
 
@@ -177,8 +177,8 @@ impl InputsTask {
         // One of several programs may read other files.
         for (path, plan) in validation.skipped_plans.iter().map(|&index| &programs[index]) {
             if self.output_settings.verbose || !reads_nothing(plan) {
-                let inputs = describe_read_files(plan);
-                outcome.notes.push(format!("the program in '{}' was skipped: {inputs}", path.display()));
+                let description = describe_read_files(plan);
+                outcome.notes.push(format!("the program in '{}' was skipped: {description}", path.display()));
             }
         }
         self.coverage.get_or_init(|| coverage);
@@ -207,10 +207,10 @@ struct DataCoverage {
 
 impl DataCoverage {
     /// Returns the closing sentences of a run.
-    fn closing_text(&self, findings: &FindingCounts, failed: bool) -> String {
+    fn closing_text(&self, findings: &FindingCounts, has_failed: bool) -> String {
         match findings.sentence() {
             sentence if !sentence.is_empty() => format!("{sentence}\n{}", self.lines),
-            _ if failed || self.has_gaps => self.lines.clone(),
+            _ if has_failed || self.has_gaps => self.lines.clone(),
             _ => format!("no problems found in the data\n{}", self.lines),
         }
     }
@@ -236,10 +236,12 @@ impl DataCoverage {
                 result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
             self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
             if !groups.unset_variables.is_empty() {
-                let (listed, omitted) =
+                let (listed_names, omitted_names) =
                     groups.unset_variables.split_at(groups.unset_variables.len().min(MAX_UNSET_NAMES));
-                let suffix = if omitted.is_empty() { String::new() } else { format!(" and {} more", omitted.len()) };
-                self.lines += &format!("{path}: not set, and no default is known: {}{suffix}\n", listed.join(", "));
+                let suffix =
+                    if omitted_names.is_empty() { String::new() } else { format!(" and {} more", omitted_names.len()) };
+                self.lines +=
+                    &format!("{path}: not set, and no default is known: {}{suffix}\n", listed_names.join(", "));
             }
         }
         match (&result.namelists, result.unchecked_from) {
@@ -271,9 +273,10 @@ fn render_validations(
 ) -> (FileOutcome<()>, DataCoverage) {
     let (mut outcome, mut coverage) = (FileOutcome::default(), DataCoverage::default());
     let (mut findings, mut texts) = (Vec::new(), None::<SourceTexts>);
-    let mut unreached = Vec::new();
+    let mut unreached_reasons = Vec::new();
     for (file, mut result) in files.iter().zip(results) {
-        let reasons = if result.has_plan && result.failure.is_none() { &mut unreached } else { &mut outcome.failures };
+        let reasons =
+            if result.has_plan && result.failure.is_none() { &mut unreached_reasons } else { &mut outcome.failures };
         reasons.extend(coverage.add(file, &result, is_approximate));
         match (file.bytes.as_ref().filter(|_| !result.findings.is_empty()), &mut texts) {
             (Some(bytes), Some(texts)) => _ = texts.add(&file.path, bytes.clone()),
@@ -293,9 +296,9 @@ fn render_validations(
     }
     // An error in one file can make it unknown whether the program reads the next. That error is the result then.
     if outcome.report.has_errors() {
-        coverage.lines.extend(unreached.into_iter().map(|reason| reason + "\n"));
+        coverage.lines.extend(unreached_reasons.into_iter().map(|reason| reason + "\n"));
     } else {
-        outcome.failures.extend(unreached);
+        outcome.failures.extend(unreached_reasons);
     }
     for name in &coverage.missing_handlers {
         coverage.lines += &format!(
@@ -326,7 +329,7 @@ fn describe_read_files(plan: &Plan) -> String {
 
 pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InputsArguments { paths, check, plan, approximate, namelists, source, output_options } = arguments;
-    let data_files = check.iter().map(|typed| split_argument(typed));
+    let data_files = check.iter().map(|argument| split_argument(argument));
     let files: Vec<InputFile> = data_files.map(|(name, path)| InputFile::load(name, path.into())).collect();
     // Plans follow the primary configuration, but a namelist group may be read in any branch.
     let needs_groups = namelists.is_some() || files.iter().any(InputFile::has_groups);
@@ -376,23 +379,23 @@ fn run_plan(
         serde_json::from_str(&text).with_context(|| format!("'{}' is not a reading plan", path.display()))?;
     if let Some(file) = files.iter().find(|file| data_path(&plan, file.name.as_deref(), file.path.clone()).is_none()) {
         let name = file.name.as_ref().map_or(String::new(), |name| format!("{name}="));
-        let (path, inputs) = (file.path.display(), describe_read_files(&plan));
-        bail!("cannot match '{name}{path}' to an input of the program ({inputs}); use --check UNIT=FILE");
+        let (path, description) = (file.path.display(), describe_read_files(&plan));
+        bail!("cannot match '{name}{path}' to an input of the program ({description}); use --check UNIT=FILE");
     }
     let (outcome, coverage) =
         render_validations(files, validate(None, &[&plan], files).files, output_settings, plan.is_approximate);
     terminal.set_output(options.output_file.as_deref(), output_settings.syntax)?;
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
-    let emitted = document.add(outcome.report)?;
+    let emitted_file = document.add(outcome.report)?;
     let mut counts = FindingCounts::default();
-    emitted.findings.iter().for_each(|finding| counts.add(finding));
-    output_settings.print(&emitted.text, terminal)?;
+    emitted_file.findings.iter().for_each(|finding| counts.add(finding));
+    output_settings.print(&emitted_file.text, terminal)?;
     document.print_tail(|text| output_settings.print(text, terminal))?;
     outcome.failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
-    let failed = !outcome.failures.is_empty();
+    let has_failed = !outcome.failures.is_empty();
     if !options.quiet {
-        terminal.print_to_stderr(&coverage.closing_text(&counts, failed));
+        terminal.print_to_stderr(&coverage.closing_text(&counts, has_failed));
     }
-    Ok(run::exit_status(failed, &counts, &settings.exit))
+    Ok(run::exit_status(has_failed, &counts, &settings.exit))
 }

@@ -61,18 +61,18 @@ use terminal::Terminal;
 /// Runs the program with its arguments, the program's name first.
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let mut terminal = Terminal::new();
-    let typed: Vec<OsString> = arguments.into_iter().collect();
-    let arguments = match help::parse(&typed) {
+    let raw_arguments: Vec<OsString> = arguments.into_iter().collect();
+    let arguments = match help::parse(&raw_arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
             // The message quotes the arguments, which a shell may have expanded from file names.
-            let quotable = typed.iter().map(|argument| escape_argument(&argument.to_string_lossy()));
-            return print_clap_response(&help::parse(quotable).err().unwrap_or(error), &mut terminal);
+            let escaped_arguments = raw_arguments.iter().map(|argument| escape_argument(&argument.to_string_lossy()));
+            return print_clap_response(&help::parse(escaped_arguments).err().unwrap_or(error), &mut terminal);
         }
     };
     process::install_handlers();
-    let ended = process::start_log().and_then(|()| execute(arguments.command, &mut terminal));
-    match ended.and_then(|exit| terminal.finish().map(|()| exit)) {
+    let result = process::start_log().and_then(|()| execute(arguments.command, &mut terminal));
+    match result.and_then(|exit| terminal.finish().map(|()| exit)) {
         Ok(exit) => exit,
         Err(error) => {
             terminal.note(&format!("error: {error:#}"));
@@ -87,11 +87,11 @@ fn escape_argument(argument: &str) -> String {
 }
 
 /// Prints clap's response: the help, the version, or a usage error.
-fn print_clap_response(answer: &clap::Error, terminal: &mut Terminal) -> Exit {
-    match answer.print().and_then(|()| io::stdout().flush()) {
-        Ok(()) if answer.exit_code() == 0 => Exit::Clean,
+fn print_clap_response(response: &clap::Error, terminal: &mut Terminal) -> Exit {
+    match response.print().and_then(|()| io::stdout().flush()) {
+        Ok(()) if response.exit_code() == 0 => Exit::Clean,
         // A reader who closed the pipe doesn't want the rest.
-        Err(error) if answer.exit_code() == 0 && error.kind() == io::ErrorKind::BrokenPipe => Exit::Clean,
+        Err(error) if response.exit_code() == 0 && error.kind() == io::ErrorKind::BrokenPipe => Exit::Clean,
         Ok(()) => Exit::Failure,
         Err(error) => {
             terminal.note(&format!("error: {error}"));

@@ -111,8 +111,8 @@ impl FindingCommand for Linter {
                 result += " (--pedantic shows notes)";
             }
         }
-        if let Some(harmless) = summary.findings.harmless_phrase() {
-            result += &format!("; lowered to notes: {harmless}");
+        if let Some(phrase) = summary.findings.harmless_phrase() {
+            result += &format!("; lowered to notes: {phrase}");
         }
         if summary.counts.checked_count > 0 {
             result += &format!("; {} checked", counted(summary.counts.checked_count, "specification"));
@@ -125,10 +125,11 @@ impl FindingCommand for Linter {
 }
 
 /// Returns the lines that name some missing files or modules and their `consequence`, or nothing if none is missing.
-fn lost_checks_text(missing: &BTreeSet<String>, consequence: &str) -> String {
+fn lost_checks_text(missing_names: &BTreeSet<String>, consequence: &str) -> String {
     let names =
-        Vec::from_iter(missing.iter().take(MAX_MISSING_NAMES).map(|name| format!("'{}'", printable(name)))).join(", ");
-    match missing.len() {
+        Vec::from_iter(missing_names.iter().take(MAX_MISSING_NAMES).map(|name| format!("'{}'", printable(name))))
+            .join(", ");
+    match missing_names.len() {
         0 => String::new(),
         1..=MAX_MISSING_NAMES => format!("not checked without {names}: {consequence}\n"),
         count => format!("not checked without {names} and {} more: {consequence}\n", count - MAX_MISSING_NAMES),

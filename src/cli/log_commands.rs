@@ -46,14 +46,14 @@ impl StreamSyntax {
             return Cow::Borrowed(text);
         }
         positions.sort_unstable();
-        let (mut escaped, mut copied) = (Vec::with_capacity(text.len()), 0);
+        let (mut output, mut copied_length) = (Vec::with_capacity(text.len()), 0);
         for position in positions {
-            escaped.extend_from_slice(&text[copied..position]);
-            escaped.extend_from_slice(self.replacement(text[position]).as_bytes());
-            copied = position + 1;
+            output.extend_from_slice(&text[copied_length..position]);
+            output.extend_from_slice(self.replacement(text[position]).as_bytes());
+            copied_length = position + 1;
         }
-        escaped.extend_from_slice(&text[copied..]);
-        Cow::Owned(escaped)
+        output.extend_from_slice(&text[copied_length..]);
+        Cow::Owned(output)
     }
 
     fn replacement(self, character: u8) -> String {
@@ -106,9 +106,9 @@ impl<W: Write> EscapingWriter<W> {
 
 impl<W: Write> Write for EscapingWriter<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let (complete, rest) = bytes.split_at(memchr::memrchr(b'\n', bytes).map_or(0, |newline| newline + 1));
-        if !complete.is_empty() {
-            let lines = [&std::mem::take(&mut self.incomplete_line), complete].concat();
+        let (complete_lines, rest) = bytes.split_at(memchr::memrchr(b'\n', bytes).map_or(0, |newline| newline + 1));
+        if !complete_lines.is_empty() {
+            let lines = [&std::mem::take(&mut self.incomplete_line), complete_lines].concat();
             self.inner.write_all(&StreamSyntax::Text.escape(&lines))?;
         }
         self.incomplete_line.extend_from_slice(rest);

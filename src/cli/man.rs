@@ -22,9 +22,9 @@ pub(super) fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {
 fn write_pages(directory: &Path) -> io::Result<()> {
     edit::refuse_escaping_links(directory)?;
     fs::create_dir_all(directory)?;
-    let generated = tempfile::tempdir()?;
-    clap_mangen::generate_to(help::command_definition(), generated.path())?;
-    for page in fs::read_dir(generated.path())? {
+    let staging_directory = tempfile::tempdir()?;
+    clap_mangen::generate_to(help::command_definition(), staging_directory.path())?;
+    for page in fs::read_dir(staging_directory.path())? {
         let page = page?;
         edit::write_new(&directory.join(page.file_name()), &fs::read(page.path())?)?;
     }

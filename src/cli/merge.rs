@@ -44,13 +44,12 @@ pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
         .collect();
     let width =
         settings.iter().map(|line| line.chars().count()).filter(|&width| width <= MAX_ALIGNED_WIDTH).max().unwrap_or(0);
-    let pairs = settings.iter().zip(lines);
-    pairs
-        .map(|(setting, SettingLine { origin, .. })| match origin.is_empty() {
-            true => format!("{setting}\n"),
-            false => format!("{setting:<width$}  # {origin}\n"),
-        })
-        .collect()
+    let rows = settings.iter().zip(lines);
+    rows.map(|(setting, SettingLine { origin, .. })| match origin.is_empty() {
+        true => format!("{setting}\n"),
+        false => format!("{setting:<width$}  # {origin}\n"),
+    })
+    .collect()
 }
 
 /// A merge of settings in progress.
@@ -117,12 +116,12 @@ impl SettingsMerge<'_> {
     /// configuration file sets them.
     pub(super) fn failure_options(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
         let mut options = FailureOptions::default();
-        if let Some(fatal) = &config.requires.fatal {
-            for procedure in &fatal.value {
-                let parsed = FatalProcedure::parse(&procedure.value);
-                options.fatal_procedures.push(parsed.map_err(|message| self.error(procedure, &message))?);
+        if let Some(procedures) = &config.requires.fatal {
+            for procedure in &procedures.value {
+                let result = FatalProcedure::parse(&procedure.value);
+                options.fatal_procedures.push(result.map_err(|message| self.error(procedure, &message))?);
             }
-            self.record("requires.fatal", toml_array(&fatal.value), self.location_text(fatal));
+            self.record("requires.fatal", toml_array(&procedures.value), self.location_text(procedures));
         }
         if let Some(stops) = &config.requires.stops {
             options.is_stop_message_failure = stops.value.0 == Stops::Text;
@@ -134,24 +133,24 @@ impl SettingsMerge<'_> {
     /// Parses the facts about sizes in the configuration's `[facts]` table. `--show-settings` lists them only if there
     /// are any.
     pub(super) fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
-        let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
-        self.record("facts.assume", toml_array(&assume.value), self.location_text(assume));
+        let Some(facts) = &config.facts.assume else { return Ok(Vec::new()) };
+        self.record("facts.assume", toml_array(&facts.value), self.location_text(facts));
         let parse = |fact: &Located<String>| {
             StatedFact::parse(&fact.value, self.location_text(fact)).map_err(|message| self.error(fact, &message))
         };
-        assume.value.iter().map(parse).collect()
+        facts.value.iter().map(parse).collect()
     }
 
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files
     /// only if the configuration file has any.
     pub(super) fn data_files(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
         let mut data_files = Vec::new();
-        for (typed, sources) in &config.inputs {
-            let (name, path) = split_argument(&typed.value);
-            let below = |path: &Path| paths::normalised(&directory.join(path));
+        for (argument, sources) in &config.inputs {
+            let (name, path) = split_argument(&argument.value);
+            let resolve = |path: &Path| paths::normalised(&directory.join(path));
             let name = name.map(str::to_owned);
-            data_files.push(DataSettings { name, path: below(Path::new(path)), sources: below(&sources.value) });
-            let key = format!("inputs.{}", toml_string(&typed.value));
+            data_files.push(DataSettings { name, path: resolve(Path::new(path)), sources: resolve(&sources.value) });
+            let key = format!("inputs.{}", toml_string(&argument.value));
             self.record(&key, toml_string(&sources.value.display().to_string()), self.location_text(sources));
         }
         data_files
@@ -232,8 +231,9 @@ impl SettingsMerge<'_> {
     ) -> Vec<PathBuf> {
         let working_directory = std::env::current_dir().unwrap_or_default();
         let relative_path = |path: &PathBuf| paths::strip_root(&working_directory, &directory.join(path));
-        let configured = config.include_paths.as_ref();
-        let file = configured.map(|list| list.as_ref().map(|list| list.iter().map(relative_path).collect()));
+        let setting = config.include_paths.as_ref();
+        let file =
+            setting.map(|setting| setting.as_ref().map(|directories| directories.iter().map(relative_path).collect()));
         self.list("include-paths", flags, file, |path| toml_string(&paths::text(path)))
     }
 
@@ -251,10 +251,10 @@ impl SettingsMerge<'_> {
         &mut self,
         key: &str,
         flag: Option<PathBuf>,
-        configured: Option<&Located<PathBuf>>,
+        setting: Option<&Located<PathBuf>>,
         roots: &SourceRoots,
     ) -> anyhow::Result<Option<PathBuf>> {
-        let (path, origin) = match (flag, configured.zip(self.file)) {
+        let (path, origin) = match (flag, setting.zip(self.file)) {
             (None, None) => return Ok(None),
             (Some(path), _) => (path, "command line".to_owned()),
             (None, Some((setting, _))) if setting.value == Path::new(NO_FILE) => {
@@ -282,18 +282,18 @@ impl SettingsMerge<'_> {
         directory: &Path,
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
         let roots = self.source_roots(named_paths, flags, directory, Vec::new());
-        let configured = config.compile_commands.as_ref();
-        let database = self.path("compile-commands", flags.compile_commands.clone(), configured, &roots)?;
+        let configured_database = config.compile_commands.as_ref();
+        let database = self.path("compile-commands", flags.compile_commands.clone(), configured_database, &roots)?;
         let is_chosen = flags.compile_commands.is_some()
-            || configured.zip(self.file).is_some_and(|(setting, file)| file.is_from_user(&setting.span));
+            || configured_database.zip(self.file).is_some_and(|(setting, file)| file.is_from_user(&setting.span));
         let directories = searched_directories(named_paths, &roots, false);
         let build = build::read_build_description(&directories, database.as_deref(), &roots)?;
         self.warnings.extend(build.warnings.iter().cloned());
         if let (None, Some(path)) = (&database, build.databases.first()) {
             self.record("compile-commands", toml_string(&paths::text(path)), "found".to_owned());
         }
-        let trusted = if is_chosen { build.include_directories() } else { Vec::new() };
-        Ok((build, self.source_roots(named_paths, flags, directory, trusted)))
+        let trusted_directories = if is_chosen { build.include_directories() } else { Vec::new() };
+        Ok((build, self.source_roots(named_paths, flags, directory, trusted_directories)))
     }
 
     /// Returns the directories from which sources may be read. The command line and an explicitly named configuration
@@ -306,20 +306,25 @@ impl SettingsMerge<'_> {
         directory: &Path,
         build_directories: Vec<PathBuf>,
     ) -> SourceRoots {
-        let configured =
-            self.file.and_then(|file| file.config.include_paths.as_ref().filter(|list| file.is_from_user(&list.span)));
-        let configured = configured.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
-        SourceRoots::new(named_paths, flags.include.iter().cloned().chain(configured).chain(build_directories))
+        let setting = self
+            .file
+            .and_then(|file| file.config.include_paths.as_ref().filter(|setting| file.is_from_user(&setting.span)));
+        let configured_directories =
+            setting.into_iter().flat_map(|setting| setting.value.iter().map(|path| directory.join(path)));
+        SourceRoots::new(
+            named_paths,
+            flags.include.iter().cloned().chain(configured_directories).chain(build_directories),
+        )
     }
 
     /// Returns the exclusion globs of the configuration file.
     pub(super) fn exclusion_globs(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
-        let globs = config.exclude.iter().flat_map(|list| &list.value);
+        let globs = config.exclude.iter().flat_map(|setting| &setting.value);
         globs.clone().try_for_each(|glob| self.check_glob(glob))?;
-        let excluded: Vec<String> = globs.map(|glob| glob.value.clone()).collect();
-        let file = config.exclude.as_ref().map(|list| list.as_ref().map(|_| excluded.clone()));
+        let patterns: Vec<String> = globs.map(|glob| glob.value.clone()).collect();
+        let file = config.exclude.as_ref().map(|setting| setting.as_ref().map(|_| patterns.clone()));
         self.list("exclude", flags.to_vec(), file, |text| toml_string(text));
-        Ok(excluded)
+        Ok(patterns)
     }
 
     /// Returns the severities that the configuration file sets.
@@ -362,7 +367,7 @@ impl SettingsMerge<'_> {
         &mut self,
         directory: PathBuf,
         tables: &[FilesTable],
-        allowed: bool,
+        allows_commands: bool,
     ) -> anyhow::Result<PerFileSettings> {
         let mut overrides = Vec::new();
         for table in tables {
@@ -382,10 +387,10 @@ impl SettingsMerge<'_> {
             if let Some(length) = fixed_line_length {
                 self.record("fixed-line-length", line_length_text(&length.value.0), self.location_text(length));
             }
-            for (key, list) in [("types", types), ("define", define)] {
-                if let Some(list) = list {
-                    let texts: Vec<String> = list.value.iter().map(|text| toml_string(text)).collect();
-                    self.record(key, format!("[{}]", texts.join(", ")), self.location_text(list));
+            for (key, setting) in [("types", types), ("define", define)] {
+                if let Some(setting) = setting {
+                    let texts: Vec<String> = setting.value.iter().map(|text| toml_string(text)).collect();
+                    self.record(key, format!("[{}]", texts.join(", ")), self.location_text(setting));
                 }
             }
             if let Some((first, _)) = rules.first_key_value() {
@@ -395,13 +400,17 @@ impl SettingsMerge<'_> {
                 let texts: Vec<String> = rules.iter().map(text).collect();
                 self.record("rules", format!("{{ {} }}", texts.join(", ")), self.location_text(first));
             }
-            let expansion =
-                preprocess.as_ref().map(|command| self.expansion_command(command, allowed)).transpose()?.flatten();
-            let owned =
-                |list: &Option<Located<Vec<String>>>| list.as_ref().map_or_else(Vec::new, |list| list.value.clone());
+            let expansion = preprocess
+                .as_ref()
+                .map(|command| self.expansion_command(command, allows_commands))
+                .transpose()?
+                .flatten();
+            let values_of = |setting: &Option<Located<Vec<String>>>| {
+                setting.as_ref().map_or_else(Vec::new, |setting| setting.value.clone())
+            };
             overrides.push(GlobOverrides {
-                type_macros: owned(types),
-                defines: owned(define),
+                type_macros: values_of(types),
+                defines: values_of(define),
                 expansion,
                 glob: glob.value.clone(),
                 form: form.as_ref().map(|form| form.value.0.form_choice()),
@@ -413,8 +422,12 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the external command that preprocesses files, if running it is allowed.
-    fn expansion_command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
-        let may_run = allowed || self.file.is_some_and(|file| file.is_from_user(&text.span));
+    fn expansion_command(
+        &mut self,
+        text: &Located<String>,
+        allows_commands: bool,
+    ) -> anyhow::Result<Option<ExpansionCommand>> {
+        let may_run = allows_commands || self.file.is_some_and(|file| file.is_from_user(&text.span));
         let Some(command) = ExpansionCommand::new(&text.value) else {
             return Err(self.error(text, "the command is empty"));
         };
@@ -447,29 +460,31 @@ pub(super) fn searched_directories(named_paths: &[PathBuf], roots: &SourceRoots,
 }
 
 /// Returns the error message for a word that is not a rule's code, name or code prefix.
-fn unknown_rule_message(word: &str) -> String {
-    let hint = match nearest_word(word, &RULES.codes_and_names()) {
+fn unknown_rule_message(selector: &str) -> String {
+    let hint = match nearest_word(selector, &RULES.codes_and_names()) {
         Some(suggestion) => format!("did you mean '{suggestion}'?"),
         None => "`camfort-rs explain` lists the rules".to_owned(),
     };
-    format!("unknown rule '{word}'; {hint}")
+    format!("unknown rule '{selector}'; {hint}")
 }
 
 /// Turns off the ignored rules and, if any are selected, all rules that are not selected. A rule that is selected by
 /// its full code or name is on, whatever the configuration says.
 pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
-    let rules = |option: &str, words: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
+    let select_rules = |option: &str, selectors: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
         let mut rules = Vec::new();
-        for word in words.iter().filter(|word| RULES.find_retired(word).is_none()) {
-            let matching = RULES.select(word);
-            ensure!(!matching.is_empty(), "--{option}: {}", unknown_rule_message(word));
-            rules.extend(matching);
+        for selector in selectors.iter().filter(|selector| RULES.find_retired(selector).is_none()) {
+            let matches = RULES.select(selector);
+            ensure!(!matches.is_empty(), "--{option}: {}", unknown_rule_message(selector));
+            rules.extend(matches);
         }
         Ok(rules)
     };
-    let (mut selected_rules, ignored_rules) = (rules("select", selected)?, rules("ignore", ignored)?);
-    selected_rules.extend(selected.iter().filter_map(|word| RULES.find_retired(word)).map(|retired| retired.successor));
-    selected.iter().filter_map(|word| RULES.find(word)).for_each(|rule| levels.turn_on(rule));
+    let (mut selected_rules, ignored_rules) = (select_rules("select", selected)?, select_rules("ignore", ignored)?);
+    selected_rules.extend(
+        selected.iter().filter_map(|selector| RULES.find_retired(selector)).map(|retired_rule| retired_rule.successor),
+    );
+    selected.iter().filter_map(|selector| RULES.find(selector)).for_each(|rule| levels.turn_on(rule));
     let is_off =
         |rule: &&'static Rule| ignored_rules.contains(rule) || (!selected.is_empty() && !selected_rules.contains(rule));
     RULES.rules().filter(is_off).for_each(|rule| levels.turn_off(rule));
@@ -482,8 +497,8 @@ pub(super) fn toml_string(text: &str) -> String {
 }
 
 /// Formats strings as a TOML array.
-fn toml_array(items: &[Located<String>]) -> String {
-    format!("[{}]", items.iter().map(|item| toml_string(&item.value)).collect::<Vec<_>>().join(", "))
+fn toml_array(strings: &[Located<String>]) -> String {
+    format!("[{}]", strings.iter().map(|string| toml_string(&string.value)).collect::<Vec<_>>().join(", "))
 }
 
 fn line_length_text(length: &FixedLineLength) -> String {

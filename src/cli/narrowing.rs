@@ -112,7 +112,7 @@ impl KnownFindings {
         file: Option<&Path>,
         named_paths: &[PathBuf],
     ) -> anyhow::Result<Self> {
-        let NarrowingArguments { write_baseline, ref since, staged, .. } = *arguments;
+        let NarrowingArguments { write_baseline, since: ref base_revision, staged, .. } = *arguments;
         ensure!(file.is_some() || !write_baseline, "--write-baseline needs --baseline, or `baseline` in camfort.toml");
         let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
         let index = staged.then(|| revision::read_staged(first)).transpose()?;
@@ -121,7 +121,7 @@ impl KnownFindings {
         };
         Ok(KnownFindings {
             baseline: file.map(|file| BaselineUse::open(file, write_baseline)).transpose()?,
-            revision: since.as_deref().or(staged.then_some("HEAD")).map(read).transpose()?,
+            revision: base_revision.as_deref().or(staged.then_some("HEAD")).map(read).transpose()?,
             staged: index,
         })
     }
@@ -147,11 +147,11 @@ impl KnownFindings {
     ///
     /// # Errors
     ///
-    /// When the baseline cannot be written, or if `failed` is set because some file could not be read. Also when
+    /// When the baseline cannot be written, or if `has_failed` is set because some file could not be read. Also when
     /// the clone lacks an included file of the revision.
-    pub(super) fn close(&self, command: &str, levels: &Levels, failed: bool) -> anyhow::Result<Option<String>> {
+    pub(super) fn close(&self, command: &str, levels: &Levels, has_failed: bool) -> anyhow::Result<Option<String>> {
         self.revision.iter().try_for_each(Revision::check_complete)?;
-        self.baseline.as_ref().map(|baseline| baseline.close(command, levels, failed)).transpose()
+        self.baseline.as_ref().map(|baseline| baseline.close(command, levels, has_failed)).transpose()
     }
 }
 
@@ -160,7 +160,7 @@ impl BaselineUse {
         let (directory, name) = (paths::normalised(&file.join("..")), file.display());
         ensure!(is_to_be_written || file.exists(), "cannot read the baseline '{name}': --write-baseline creates it");
         // Reading the old file first also keeps a configuration from having any other file overwritten.
-        let known = match is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 {
+        let baseline = match is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 {
             true => Baseline::new(&directory),
             false => {
                 let text = files::read_text(file).with_context(|| format!("cannot read '{name}'"))?;
@@ -170,33 +170,33 @@ impl BaselineUse {
                 Baseline::parse(&text, &directory).with_context(|| format!("'{name}'"))?
             }
         };
-        Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known, current: Mutex::default() })
+        Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known: baseline, current: Mutex::default() })
     }
 
     fn apply(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
-        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        current.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
-        current.findings.extend(self.known.entries_for(texts, findings));
+        let mut current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        current_run.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
+        current_run.findings.extend(self.known.entries_for(texts, findings));
         if self.is_to_be_written { findings.clear() } else { self.known.remove_known(texts, findings) }
     }
 
     /// Ends a run of a command. The run says nothing about the entries of files and rules that it did not check.
     /// Returns a sentence for the user, which is empty if the baseline played no part.
-    fn close(&self, command: &str, levels: &Levels, failed: bool) -> anyhow::Result<String> {
-        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+    fn close(&self, command: &str, levels: &Levels, has_failed: bool) -> anyhow::Result<String> {
+        let current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         let file = self.file.display();
         let source = |entry: &KnownFinding| self.file.with_file_name(&entry.path);
         let was_checked = |entry: &KnownFinding| {
             let has_run =
                 |rule: &'static Rule| rule.commands.contains(&command) && levels.is_any_on(&[rule], &source(entry));
-            current.files.contains(&entry.path) && RULES.find(&entry.code).is_none_or(has_run)
+            current_run.files.contains(&entry.path) && RULES.find(&entry.code).is_none_or(has_run)
         };
         let (present, absent): (Vec<_>, Vec<_>) =
-            self.known.findings().iter().partition(|finding| current.findings.contains(finding));
+            self.known.findings().iter().partition(|finding| current_run.findings.contains(finding));
         if self.is_to_be_written {
-            ensure!(!failed, "'{file}' was not written, because some files could not be checked");
+            ensure!(!has_failed, "'{file}' was not written, because some files could not be checked");
             let unchecked_entries = absent.into_iter().filter(|entry| !was_checked(entry) && source(entry).exists());
-            let baseline = self.known.with_findings(unchecked_entries.chain(&current.findings).cloned().collect());
+            let baseline = self.known.with_findings(unchecked_entries.chain(&current_run.findings).cloned().collect());
             edit::write_new(&self.file, baseline.text().as_bytes())
                 .with_context(|| format!("cannot write '{file}'"))?;
             return Ok(format!("{} written to '{file}'", counted(baseline.findings().len(), "finding")));

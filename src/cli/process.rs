@@ -19,9 +19,10 @@ pub(super) fn start_log() -> anyhow::Result<()> {
     let Some(level) = std::env::var_os("CAMFORT_LOG").filter(|level| !level.is_empty()) else { return Ok(()) };
     let level: LevelFilter =
         level.to_string_lossy().parse().ok().context("CAMFORT_LOG must be 'off', 'info' or 'debug'")?;
-    let log = tracing_subscriber::fmt().with_max_level(level).with_span_events(FmtSpan::CLOSE).with_target(false);
+    let subscriber =
+        tracing_subscriber::fmt().with_max_level(level).with_span_events(FmtSpan::CLOSE).with_target(false);
     // This fails only if a program that embeds the library has its own subscriber, which then receives the events.
-    let _ = log.with_writer(|| EscapingWriter::new(io::stderr())).try_init();
+    let _ = subscriber.with_writer(|| EscapingWriter::new(io::stderr())).try_init();
     Ok(())
 }
 
@@ -62,9 +63,10 @@ mod unix {
     pub(super) fn install_signal_handlers() {
         // A failed allocation aborts the process, in Rust and in Z3.
         let _ = register_conditional_shutdown(SIGABRT, Exit::Failure as i32, Arc::new(AtomicBool::new(true)));
-        let ignored = ignored_signals();
-        let ends = [SIGINT, SIGQUIT, SIGTERM, SIGHUP].into_iter().filter(|signal| ignored & (1 << (signal - 1)) == 0);
-        let Ok(mut signals) = Signals::new(ends) else { return };
+        let ignored_mask = ignored_signals();
+        let terminating_signals =
+            [SIGINT, SIGQUIT, SIGTERM, SIGHUP].into_iter().filter(|signal| ignored_mask & (1 << (signal - 1)) == 0);
+        let Ok(mut signals) = Signals::new(terminating_signals) else { return };
         let wait = move || {
             if let Some(signal) = signals.forever().next() {
                 remove_temporary_files();

@@ -150,7 +150,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     let RequiresArguments {
         paths,
         entry,
-        all,
+        all: lists_all,
         schema,
         approximate,
         undecided,
@@ -178,7 +178,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     let schema = schema.then(|| SchemaPrinting { approximate: *approximate, schema_by_file: Mutex::default() });
     // Output for programs is complete, and its counts say so.
     let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);
-    let lists_all = *all || is_complete;
+    let lists_all = *lists_all || is_complete;
     let selection = RequirementSelection {
         entry,
         lists_inner_procedures: is_complete,

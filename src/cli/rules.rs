@@ -39,10 +39,10 @@ mod tests {
 
     #[test]
     fn every_rule_has_words_of_its_own_and_texts() {
-        let words = RULES.codes_and_names();
-        assert_eq!(words.iter().collect::<BTreeSet<_>>().len(), 2 * RULES.rules().count());
+        let identifiers = RULES.codes_and_names();
+        assert_eq!(identifiers.iter().collect::<BTreeSet<_>>().len(), 2 * RULES.rules().count());
         let codes: Vec<&str> = RULES.rules().map(|rule| rule.code).collect();
-        assert!(codes.chunk_by(|previous, next| previous[..1] == next[..1]).all(|list| list.is_sorted()));
+        assert!(codes.chunk_by(|previous, next| previous[..1] == next[..1]).all(|family| family.is_sorted()));
         for rule in RULES.rules() {
             let texts = [rule.code, rule.name, rule.explanation, &rule.bad_example.text(), &rule.good_example.text()];
             assert!(texts.iter().all(|text| !text.is_empty()), "{}", rule.code);

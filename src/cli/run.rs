@@ -86,8 +86,8 @@ pub(super) trait Task: Sync {
     fn statistics_table(&self, summary: &Summary<Self::Counts>) -> String {
         summary.findings.table()
     }
-    /// Returns the closing sentences. `failed` says whether a failure has been reported.
-    fn closing_text(&self, summary: &Summary<Self::Counts>, failed: bool) -> String;
+    /// Returns the closing sentences. `has_failed` says whether a failure has been reported.
+    fn closing_text(&self, summary: &Summary<Self::Counts>, has_failed: bool) -> String;
 }
 
 /// The result for one file.
@@ -183,8 +183,8 @@ impl OutputSettings {
 
 /// Returns the rules that `--select` does not name.
 pub(super) fn unselected_rules(rules: &[&'static Rule], options: &OutputArguments) -> Vec<&'static Rule> {
-    let selected: Vec<&Rule> = options.select.iter().flat_map(|word| RULES.select(word)).collect();
-    rules.iter().copied().filter(|rule| !selected.contains(rule)).collect()
+    let selected_rules: Vec<&Rule> = options.select.iter().flat_map(|selector| RULES.select(selector)).collect();
+    rules.iter().copied().filter(|rule| !selected_rules.contains(rule)).collect()
 }
 
 /// Collects the options that all commands share and that determine settings.
@@ -231,10 +231,10 @@ pub(super) fn run<T: Task>(
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
         false => discovery::find(&paths.paths, &exclusions),
     };
-    if let Some(staged) = &known_findings.staged {
+    if let Some(index) = &known_findings.staged {
         // Untracked files get no findings, but still supply modules as part of the project.
-        discovery.files.retain(|file| staged.contains(file));
-        settings.source = staged.source_options(&settings.source);
+        discovery.files.retain(|file| index.contains(file));
+        settings.source = index.source_options(&settings.source);
     }
     report_skipped(&discovery, paths.show_files || options.verbose, terminal);
     if paths.show_files {
@@ -298,17 +298,18 @@ struct RunSources<'s> {
 }
 
 impl RunSources<'_> {
-    /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
-    fn index_project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
+    /// Indexes the project, as it is now or as it was in a revision. Calls `on_indexed` after each file.
+    fn index_project(&self, revision: Option<&Revision>, driver: &Driver, on_indexed: impl FnMut()) -> Project {
         let RunSources { discovery, other_project_files, paths, exclusions, options, needs_whole_program, cache } =
             *self;
-        let removed = |named_paths: &[PathBuf]| {
+        let removed_sources = |named_paths: &[PathBuf]| {
             revision.map(|old| old.removed_sources(named_paths, exclusions)).unwrap_or_default()
         };
-        let files = [discovery.files.clone(), removed(&paths.named_paths())].concat();
+        let files = [discovery.files.clone(), removed_sources(&paths.named_paths())].concat();
         let rest = || {
             let mut other_paths = other_project_files();
-            other_paths.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
+            other_paths
+                .extend(removed_sources(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
             other_paths
         };
         let other_files = match (paths.isolated, needs_whole_program) {
@@ -319,22 +320,22 @@ impl RunSources<'_> {
         let mut options = revision.map_or_else(|| options.clone(), |old| old.source_options(options));
         let cache =
             cache.map(|cache| if revision.is_some() { cache.results_for(&mut options) } else { cache.results() });
-        let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), indexed);
+        let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), on_indexed);
         project.retain_included(|path| exclusions.includes(&paths.paths, path)).with_cache(cache.as_ref())
     }
 }
 
 /// Lists the skipped paths if `lists_all` is set. Otherwise only warns about the number of dangling symbolic links.
 pub(super) fn report_skipped(discovery: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
-    let dangling = discovery.skipped.iter().filter(|(_, reason)| *reason == SkipReason::DanglingLink).count();
+    let dangling_count = discovery.skipped.iter().filter(|(_, reason)| *reason == SkipReason::DanglingLink).count();
     if lists_all {
         for (path, reason) in &discovery.skipped {
             terminal.note(&format!("note: '{}' is skipped: {reason}", path.display()));
         }
-    } else if dangling > 0 {
+    } else if dangling_count > 0 {
         terminal.note(&format!(
             "warning: skipped {} to missing files (-v lists them); is a submodule not checked out?",
-            counted(dangling, "symbolic link")
+            counted(dangling_count, "symbolic link")
         ));
     }
 }
@@ -342,8 +343,8 @@ pub(super) fn report_skipped(discovery: &DiscoveredFiles, lists_all: bool, termi
 /// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning also
 /// names a build directory if one was skipped.
 pub(super) fn report_no_files(discovery: &DiscoveredFiles, terminal: &mut Terminal) {
-    let skipped = discovery.skipped.iter().find(|(_, reason)| *reason == SkipReason::BuildDirectory);
-    let advice = skipped.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
+    let build_directory = discovery.skipped.iter().find(|(_, reason)| *reason == SkipReason::BuildDirectory);
+    let advice = build_directory.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
     terminal.note(&format!("warning: no Fortran file found{}", advice.unwrap_or_default()));
 }
 
@@ -362,11 +363,11 @@ fn show_files(discovery: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::R
     Ok(if discovery.unreadable.is_empty() { Exit::Clean } else { Exit::Failure })
 }
 
-/// Returns the exit status for these findings. `failed` says whether some requested work could not be done.
-pub(super) fn exit_status(failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
+/// Returns the exit status for these findings. `has_failed` says whether some requested work could not be done.
+pub(super) fn exit_status(has_failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
     let counts = |severity| findings.count_with_severity(severity) > 0;
     let has_failing_findings = counts(Severity::Error) || (settings.error_on_warning && counts(Severity::Warning));
-    match failed {
+    match has_failed {
         true => Exit::Failure,
         false if has_failing_findings && !settings.exit_zero => Exit::Findings,
         false => Exit::Clean,
@@ -405,8 +406,8 @@ impl<T: Task> Run<'_, T> {
             report_no_files(discovery, self.terminal);
         }
         // Each file is visited for its modules, for whole-program facts if they are needed, and to be analysed.
-        let visits = 2 + usize::from(sources.needs_whole_program);
-        let mut progress = Progress::new(visits * discovery.files.len(), show_progress);
+        let visit_count = 2 + usize::from(sources.needs_whole_program);
+        let mut progress = Progress::new(visit_count * discovery.files.len(), show_progress);
         let files = &discovery.files;
         let project = sources.index_project(None, driver, || progress.advance(1));
         if sources.needs_whole_program {
@@ -414,15 +415,15 @@ impl<T: Task> Run<'_, T> {
         }
         let mut advance = || progress.advance(1);
         let session = Session::with_collector(Collector::parallel(&project, driver, &mut advance), task.options());
-        let base =
+        let base_project =
             known_findings.revision.as_ref().map(|revision| sources.index_project(Some(revision), driver, || ()));
-        let base_session = base
+        let base_session = base_project
             .as_ref()
-            .map(|base| Session::with_collector(Collector::parallel(base, driver, &mut || ()), task.options()));
+            .map(|project| Session::with_collector(Collector::parallel(project, driver, &mut || ()), task.options()));
         let filter = known_findings.filter(&task.output_settings().output.levels, base_session);
         progress.suspend(|| task.approve(driver, &project, &session, files))?;
-        let act = |_: &PathBuf, view: &FileView<'_>| task.process_file(&session, view, &filter);
-        let ended = driver.for_each_file(&project, files, PathBuf::as_path, act, |path, outcome| {
+        let process = |_: &PathBuf, view: &FileView<'_>| task.process_file(&session, view, &filter);
+        let interruption = driver.for_each_file(&project, files, PathBuf::as_path, process, |path, outcome| {
             progress.advance(1);
             let outcome = outcome.unwrap_or_else(|failure| failure_outcome(task, path, &failure));
             match progress.suspend(|| self.print(outcome)) {
@@ -434,7 +435,7 @@ impl<T: Task> Run<'_, T> {
             }
         });
         progress.finish();
-        ended.unwrap_or(Ok(()))?;
+        interruption.unwrap_or(Ok(()))?;
         self.print(task.finish(&session))
     }
 
@@ -453,11 +454,16 @@ impl<T: Task> Run<'_, T> {
     }
 
     /// Prints the end of the run and returns its exit status.
-    fn close(self, options: &OutputArguments, exit: &ExitSettings, always_table: bool) -> anyhow::Result<Exit> {
+    fn close(
+        self,
+        options: &OutputArguments,
+        exit_settings: &ExitSettings,
+        always_table: bool,
+    ) -> anyhow::Result<Exit> {
         let Run { task, terminal, mut document, summary, failed } = self;
         let coverage = summary.coverage.summary(task.output_settings().output.gaps.is_listed);
-        let closing = format!("{coverage}\n{}", task.closing_text(&summary, failed));
-        document.set_closing(&closing);
+        let closing_text = format!("{coverage}\n{}", task.closing_text(&summary, failed));
+        document.set_closing(&closing_text);
         document.print_tail(|text| task.output_settings().print(text, terminal))?;
         // If the output was closed, the run may have ended early, and counts would mislead.
         let is_complete = !terminal.is_output_closed() || task.output_settings().writes_files;
@@ -465,9 +471,9 @@ impl<T: Task> Run<'_, T> {
             terminal.print_to_stderr(&task.statistics_table(&summary));
         }
         if is_complete && !options.quiet && summary.files > 0 {
-            terminal.print_to_stderr(&closing);
+            terminal.print_to_stderr(&closing_text);
         }
-        Ok(exit_status(failed, &summary.findings, exit))
+        Ok(exit_status(failed, &summary.findings, exit_settings))
     }
 }
 

@@ -30,11 +30,11 @@ pub(super) struct ServerArguments {
 pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     let driver = Driver::new(None)?;
     let (connection, writer) = camfort_server::stdio()?;
-    let ended = camfort_server::serve(&connection, driver, &|roots| load_settings(arguments, roots));
+    let serve_result = camfort_server::serve(&connection, driver, &|roots| load_settings(arguments, roots));
     // The writer thread ends when all senders have been dropped.
     drop(connection);
     let write_result = writer.join().map_err(|_| anyhow!("internal error while writing to the editor"));
-    ended?;
+    serve_result?;
     write_result??;
     Ok(Exit::Clean)
 }
@@ -48,20 +48,20 @@ fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Resu
     let exclusions = settings.exclusions(None)?;
     // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;
-    let assist =
+    let assist_options =
         AssistOptions { check: settings.check_options(), marker: settings.marker, line_length: settings.line_length };
-    let (lint, inputs) = (settings.lint_options(), settings.input_options());
+    let (lint_options, input_options) = (settings.lint_options(), settings.input_options());
     let StencilOptions { paper, rules, levels, .. } = settings.stencils;
-    let data = settings.data_files.clone();
-    let guard = Some(GuardSettings { exclusions, paper_mode: paper, rules, levels });
+    let data_files = settings.data_files.clone();
+    let guard_settings = Some(GuardSettings { exclusions, paper_mode: paper, rules, levels });
     Ok(ServerSettings {
         source: settings.source,
         paths,
-        assist,
-        lint,
-        inputs,
-        data,
-        guard,
+        assist: assist_options,
+        lint: lint_options,
+        inputs: input_options,
+        data: data_files,
+        guard: guard_settings,
         baseline: settings.baseline,
     })
 }

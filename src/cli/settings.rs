@@ -81,19 +81,19 @@ pub(super) struct ExitSettings {
 }
 
 impl Settings {
-    /// Finds the configuration of a run over these paths, and combines it with the command line. `config` holds the
-    /// values of `--config`.
+    /// Finds the configuration of a run over these paths, and combines it with the command line. `config_arguments`
+    /// holds the values of `--config_arguments`.
     ///
     /// # Errors
     ///
     /// When the configuration has a fault, or a symbolic link redirects a path on the command line.
-    pub(super) fn load(named_paths: &[PathBuf], flags: Flags, config: &[String]) -> anyhow::Result<Settings> {
+    pub(super) fn load(named_paths: &[PathBuf], flags: Flags, config_arguments: &[String]) -> anyhow::Result<Settings> {
         // These paths decide which files the run may read, so they are checked first.
         let database = flags.compile_commands.iter().filter(|path| path.as_os_str() != NO_FILE);
         for path in named_paths.iter().chain(&flags.include).chain(database) {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
-        Settings::new(named_paths, flags, config::find_config(named_paths, config)?.as_ref())
+        Settings::new(named_paths, flags, config::find_config(named_paths, config_arguments)?.as_ref())
     }
 
     /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
@@ -128,7 +128,7 @@ impl Settings {
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
-        let failures = merge.failure_options(config)?;
+        let failure_options = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
         let data_files = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
@@ -170,7 +170,7 @@ impl Settings {
             configured_exclusions,
             baseline: baseline.filter(|path| path.as_os_str() != NO_FILE),
             require,
-            failures,
+            failures: failure_options,
             axes,
             facts,
             data_files,
@@ -185,7 +185,7 @@ impl Settings {
     /// Warns about each command in the configuration file that is not run, and each part of the build description that
     /// is skipped.
     pub(super) fn report_warnings(&self, terminal: &mut Terminal) {
-        self.warnings.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
+        self.warnings.iter().for_each(|warning| terminal.note(&format!("warning: {warning}")));
     }
 
     /// Returns the rules by which discovery skips files. It also skips `output_directory`.

@@ -80,12 +80,12 @@ fn pair_findings<'f, K: Hash + Eq>(
     new: &mut [VersionedFinding<'f>],
     key: impl Fn(&VersionedFinding<'f>) -> K,
 ) {
-    let mut waiting: HashMap<K, Vec<&mut VersionedFinding<'f>>> = HashMap::new();
+    let mut unpaired_findings: HashMap<K, Vec<&mut VersionedFinding<'f>>> = HashMap::new();
     for finding in old.iter_mut().rev().filter(|finding| !finding.is_paired) {
-        waiting.entry(key(finding)).or_default().push(finding);
+        unpaired_findings.entry(key(finding)).or_default().push(finding);
     }
     for finding in new.iter_mut().filter(|finding| !finding.is_paired) {
-        if let Some(counterpart) = waiting.get_mut(&key(finding)).and_then(Vec::pop) {
+        if let Some(counterpart) = unpaired_findings.get_mut(&key(finding)).and_then(Vec::pop) {
             (counterpart.is_paired, finding.is_paired) = (true, true);
         }
     }

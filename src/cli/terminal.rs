@@ -92,9 +92,9 @@ impl Terminal {
         if let Some((_, file)) = &mut self.output_file {
             return file.write_all(bytes);
         }
-        let escaped = self.syntax.map_or(Cow::Borrowed(bytes), |syntax| syntax.escape(bytes));
+        let escaped_bytes = self.syntax.map_or(Cow::Borrowed(bytes), |syntax| syntax.escape(bytes));
         let mut output = io::stdout().lock();
-        match output.write_all(&escaped).and_then(|()| output.flush()) {
+        match output.write_all(&escaped_bytes).and_then(|()| output.flush()) {
             Err(error) if error.kind() == ErrorKind::BrokenPipe => {
                 self.output_closed = true;
                 Ok(())

@@ -116,8 +116,8 @@ impl Baseline {
 
 /// Parses one line of a baseline.
 fn parse_known_finding(line: &str) -> Option<KnownFinding> {
-    let mut parts = line.splitn(3, ' ');
-    let (code, fingerprint, path) = (parts.next()?, parts.next()?, parts.next()?);
+    let mut fields = line.splitn(3, ' ');
+    let (code, fingerprint, path) = (fields.next()?, fields.next()?, fields.next()?);
     let is_fingerprint = fingerprint.len() == 32 && fingerprint.bytes().all(|byte| byte.is_ascii_hexdigit());
     let entry = || KnownFinding { path: path.into(), code: code.into(), fingerprint: fingerprint.into() };
     (is_fingerprint && !code.is_empty() && !path.is_empty()).then(entry)
@@ -157,8 +157,8 @@ mod tests {
             let baseline = Baseline::new(&working_directory.join("top"));
             baseline.entries_for(&SourceTexts::new(path, b"x\n".to_vec()), &findings(path, &[1]))
         };
-        let absolute = working_directory.join("top/src/a.f90");
-        assert_eq!(describe("top/src/a.f90"), describe(absolute.to_str().expect("text")));
+        let absolute_path = working_directory.join("top/src/a.f90");
+        assert_eq!(describe("top/src/a.f90"), describe(absolute_path.to_str().expect("text")));
         assert_eq!(describe("./top/../top/src/a.f90"), describe("top/src/a.f90"));
     }
 

@@ -75,8 +75,8 @@ pub fn count_table(noun: &str, qualifier: &str, mut rows: Vec<(usize, &str, &str
 
 /// Returns the text with a capital first letter.
 pub fn capitalised(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
+    let mut characters = text.chars();
+    characters.next().map_or_else(String::new, |first| first.to_uppercase().chain(characters).collect())
 }
 
 /// Formats a count with its noun: `1 file`, `2 files`.

@@ -88,8 +88,8 @@ pub struct Finding {
 }
 
 /// Refuses to serialise a finding that has a part which cannot be read back. Such a finding is not cached.
-fn must_be_absent<S: Serializer>(part: impl IntoIterator, serializer: S) -> Result<S::Ok, S::Error> {
-    match part.into_iter().next() {
+fn must_be_absent<S: Serializer>(field: impl IntoIterator, serializer: S) -> Result<S::Ok, S::Error> {
+    match field.into_iter().next() {
         Some(_) => Err(ser::Error::custom("this part of a finding cannot be stored")),
         None => serializer.serialize_unit(),
     }
@@ -184,8 +184,8 @@ impl Finding {
         let mut lines: Vec<String> = locations.iter().map(|location| location.start.line.to_string()).collect();
         lines.dedup();
         let noun = if lines.len() == 1 { "line" } else { "lines" };
-        let times = counted(locations.len(), "more time");
-        self.add_remark(format!("This occurs {times}, in {noun} {}", lines.join(", ")));
+        let repetitions = counted(locations.len(), "more time");
+        self.add_remark(format!("This occurs {repetitions}, in {noun} {}", lines.join(", ")));
         self.repeats.extend(locations);
     }
 
@@ -216,9 +216,9 @@ impl Finding {
     }
 
     /// Adds machine-readable data under `name`, unless that name is already used.
-    pub fn add_record(&mut self, name: &'static str, data: &impl Serialize) {
+    pub fn add_record(&mut self, name: &'static str, value: &impl Serialize) {
         if self.records.iter().all(|record| record.name != name)
-            && let Ok(json) = serde_json::value::to_raw_value(data)
+            && let Ok(json) = serde_json::value::to_raw_value(value)
         {
             self.records.push(DataRecord { name, json });
         }
@@ -257,8 +257,8 @@ impl Finding {
             false => format!("{}:{}:{}", location.path.display(), location.start.line, location.start.column),
         };
         let mut sentences = vec![self.message.clone()];
-        let primary = self.marks.iter().filter(|mark| mark.is_primary);
-        sentences.extend(primary.map(|mark| format!("{} {}", format_location(&mark.location), mark.label)));
+        let primary_marks = self.marks.iter().filter(|mark| mark.is_primary);
+        sentences.extend(primary_marks.map(|mark| format!("{} {}", format_location(&mark.location), mark.label)));
         sentences.extend(self.remarks().map(str::to_owned));
         sentences.extend(self.inferred_specifications().map(|text| format!("Inferred: {text}")));
         sentences.extend(self.help.iter().map(|text| format!("Help: {text}")));

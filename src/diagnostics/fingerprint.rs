@@ -33,12 +33,12 @@ impl<'a> Fingerprints<'a> {
 
     /// Returns the fingerprint of the next finding as if its file had the given path.
     pub fn next_with_path(&mut self, finding: &Finding, path: &Path) -> String {
-        let parts = identity(finding, &paths::strip_root(self.root, path), self.texts);
-        let hash = fnv1a(&parts);
-        let earlier = self.count_by_identity.entry(hash).or_default();
-        let numbered = [&parts[..], &[0], earlier.to_string().as_bytes()].concat();
-        *earlier += 1;
-        format!("{:032x}", fnv1a(&numbered))
+        let identity_bytes = identity(finding, &paths::strip_root(self.root, path), self.texts);
+        let hash = fnv1a(&identity_bytes);
+        let occurrence = self.count_by_identity.entry(hash).or_default();
+        let numbered_identity = [&identity_bytes[..], &[0], occurrence.to_string().as_bytes()].concat();
+        *occurrence += 1;
+        format!("{:032x}", fnv1a(&numbered_identity))
     }
 }
 
@@ -84,9 +84,9 @@ mod tests {
 
     #[test]
     fn line_numbers_and_indentation_change_no_fingerprint() {
-        let before = fingerprints("b = a\nc = d\nb = a\n", &[1, 2, 3]);
-        let after = fingerprints("\n\n  b = a\n! new\n  c = d\nb = a\n", &[3, 5, 6]);
-        assert_eq!(before, after);
+        let old = fingerprints("b = a\nc = d\nb = a\n", &[1, 2, 3]);
+        let new = fingerprints("\n\n  b = a\n! new\n  c = d\nb = a\n", &[3, 5, 6]);
+        assert_eq!(old, new);
     }
 
     #[test]

@@ -46,7 +46,7 @@ impl Hash for FileLevels {
 
 impl FileLevels {
     fn applies_to(&self, path: &Path) -> bool {
-        paths::normalised(path).strip_prefix(&self.base).is_ok_and(|below| self.glob.is_match(below))
+        paths::normalised(path).strip_prefix(&self.base).is_ok_and(|relative_path| self.glob.is_match(relative_path))
     }
 }
 

@@ -11,7 +11,7 @@ const PROJECT_MARKERS: [&str; 3] = ["camfort.toml", "fpm.toml", ".git"];
 pub fn strip_root(root: &Path, path: &Path) -> PathBuf {
     let path: PathBuf = path.components().filter(|component| *component != Component::CurDir).collect();
     match path.strip_prefix(root) {
-        Ok(relative) => relative.to_path_buf(),
+        Ok(relative_path) => relative_path.to_path_buf(),
         Err(_) => path,
     }
 }
@@ -19,8 +19,8 @@ pub fn strip_root(root: &Path, path: &Path) -> PathBuf {
 /// Returns the relative path from a directory to `path`, with `..` where necessary. Both must be absolute and without
 /// symbolic links. A path on another drive is returned unchanged.
 pub fn relative(directory: &Path, path: &Path) -> PathBuf {
-    let from_ancestor = |(levels, ancestor)| {
-        let parents: PathBuf = std::iter::repeat_n(Component::ParentDir, levels).collect();
+    let from_ancestor = |(depth, ancestor)| {
+        let parents: PathBuf = std::iter::repeat_n(Component::ParentDir, depth).collect();
         Some(parents.join(path.strip_prefix::<&Path>(ancestor).ok()?))
     };
     directory.ancestors().enumerate().find_map(from_ancestor).unwrap_or_else(|| path.to_path_buf())
@@ -33,7 +33,7 @@ pub fn is_hidden(name: &OsStr) -> bool {
 
 /// Returns whether a path is `root`, or is reached from `root` without a hidden name. Both must be resolved.
 pub fn is_visible_from(root: &Path, path: &Path) -> bool {
-    path.strip_prefix(root).is_ok_and(|below| !below.iter().any(is_hidden))
+    path.strip_prefix(root).is_ok_and(|relative_path| !relative_path.iter().any(is_hidden))
 }
 
 /// Converts a glob of the configuration to a pattern for relative paths. A glob without a slash matches a file name at
@@ -47,9 +47,9 @@ pub fn glob_pattern(glob: &str) -> String {
 
 /// Returns the absolute path without `.` and `..`. It works on the text alone and does not resolve symbolic links.
 pub fn normalised(path: &Path) -> PathBuf {
-    let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
+    let absolute_path = std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
     let mut resolved = PathBuf::new();
-    for component in absolute.components() {
+    for component in absolute_path.components() {
         match component {
             Component::ParentDir => drop(resolved.pop()),
             component => resolved.push(component),
@@ -61,13 +61,13 @@ pub fn normalised(path: &Path) -> PathBuf {
 /// Returns the absolute path without symbolic links. A file that is not on the disk, such as an editor's buffer or a
 /// file of a revision, is resolved through its nearest existing ancestor directory.
 pub fn canonical(path: &Path) -> PathBuf {
-    if let Ok(real) = path.canonicalize() {
-        return real;
+    if let Ok(real_path) = path.canonicalize() {
+        return real_path;
     }
     let resolved = normalised(path);
     for ancestor in resolved.ancestors().skip(1) {
-        if let (Ok(real), Ok(below)) = (ancestor.canonicalize(), resolved.strip_prefix(ancestor)) {
-            return real.join(below);
+        if let (Ok(real_ancestor), Ok(relative_path)) = (ancestor.canonicalize(), resolved.strip_prefix(ancestor)) {
+            return real_ancestor.join(relative_path);
         }
     }
     resolved
@@ -75,7 +75,7 @@ pub fn canonical(path: &Path) -> PathBuf {
 
 /// Returns the nearest project root, searching from `directory` upward.
 pub fn project_root(directory: &Path) -> Option<&Path> {
-    directory.ancestors().find(|directory| PROJECT_MARKERS.iter().any(|mark| directory.join(mark).exists()))
+    directory.ancestors().find(|directory| PROJECT_MARKERS.iter().any(|marker| directory.join(marker).exists()))
 }
 
 /// Returns the nearest root of a git work tree, searching from `directory` upward.
@@ -133,11 +133,11 @@ mod tests {
 
     #[test]
     fn a_path_below_the_root_is_relative_to_it() {
-        let below = |path| strip_root(Path::new("/home/me"), Path::new(path));
-        assert_eq!(below("./src/./a.f90"), Path::new("src/a.f90"));
-        assert_eq!(below("/home/me/src/a.f90"), Path::new("src/a.f90"));
-        assert_eq!(below("/home/you/a.f90"), Path::new("/home/you/a.f90"));
-        assert_eq!(below("../a.f90"), Path::new("../a.f90"));
+        let strip = |path| strip_root(Path::new("/home/me"), Path::new(path));
+        assert_eq!(strip("./src/./a.f90"), Path::new("src/a.f90"));
+        assert_eq!(strip("/home/me/src/a.f90"), Path::new("src/a.f90"));
+        assert_eq!(strip("/home/you/a.f90"), Path::new("/home/you/a.f90"));
+        assert_eq!(strip("../a.f90"), Path::new("../a.f90"));
     }
 
     #[cfg(unix)]

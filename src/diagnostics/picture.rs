@@ -55,42 +55,43 @@ impl StencilGrid {
     /// Draws the stencil. The page must style the classes `read`, `perhaps`, `unread`, `marked` and `origin`.
     pub fn picture(&self) -> Picture {
         let column_offsets = self.drawn_range(0, MAX_OFFSET);
-        let upward = self.drawn_range(1, MAX_OFFSET);
-        let grids = self.drawn_range(2, MAX_GRID_OFFSET);
+        let row_offsets = self.drawn_range(1, MAX_OFFSET);
+        let grid_offsets = self.drawn_range(2, MAX_GRID_OFFSET);
         let columns = column_offsets.end() - column_offsets.start() + 1;
-        let rows = upward.end() - upward.start() + 1;
-        let count = grids.end() - grids.start() + 1;
+        let rows = row_offsets.end() - row_offsets.start() + 1;
+        let count = grid_offsets.end() - grid_offsets.start() + 1;
         let (is_flat, is_deep) = (self.axes.len() > 1, self.axes.len() > 2);
         let left = if is_flat { LETTER_WIDTH * (self.axes[1].len() as i64 + 1) } else { 2 };
         let top = if is_deep { LABEL_SPACE } else { 2 };
         let width = left + count * columns * CELL_SIZE + (count - 1) * GAP + 2;
-        let distant_count = self.count_undrawn([&column_offsets, &upward, &grids]);
+        let distant_count = self.count_undrawn([&column_offsets, &row_offsets, &grid_offsets]);
         let height = top + rows * CELL_SIZE + LABEL_SPACE + if distant_count > 0 { LABEL_SPACE } else { 0 } + 2;
         let mut svg = String::new();
-        for (number, grid_offset) in grids.clone().enumerate() {
+        for (number, grid_offset) in grid_offsets.clone().enumerate() {
             let x = left + number as i64 * (columns * CELL_SIZE + GAP);
             if is_deep {
                 let middle = x + columns * CELL_SIZE / 2;
                 let label = self.label(2, grid_offset);
                 let _ = write!(svg, "<text x=\"{middle}\" y=\"11\" text-anchor=\"middle\">{label}</text>");
             }
-            for (row, row_offset) in upward.clone().rev().enumerate() {
+            for (row, row_offset) in row_offsets.clone().rev().enumerate() {
                 for (column, column_offset) in column_offsets.clone().enumerate() {
                     let offsets = [column_offset, row_offset, grid_offset];
                     let corner = (x + column as i64 * CELL_SIZE, top + row as i64 * CELL_SIZE);
                     self.draw_element(&mut svg, corner, &offsets[..self.axes.len()]);
                 }
             }
-            let (middle, below) = (x + columns * CELL_SIZE / 2, top + rows * CELL_SIZE + 11);
-            let _ = write!(svg, "<text x=\"{middle}\" y=\"{below}\" text-anchor=\"middle\">{} →</text>", self.axes[0]);
+            let (middle, baseline) = (x + columns * CELL_SIZE / 2, top + rows * CELL_SIZE + 11);
+            let _ =
+                write!(svg, "<text x=\"{middle}\" y=\"{baseline}\" text-anchor=\"middle\">{} →</text>", self.axes[0]);
         }
         if is_flat {
             let middle = top + rows * CELL_SIZE / 2 + 5;
             let _ = write!(svg, "<text x=\"0\" y=\"{middle}\">{}↑</text>", self.axes[1]);
         }
         if distant_count > 0 {
-            let below = height - 4;
-            let _ = write!(svg, "<text x=\"{left}\" y=\"{below}\">+{distant_count} far off</text>");
+            let baseline = height - 4;
+            let _ = write!(svg, "<text x=\"{left}\" y=\"{baseline}\">+{distant_count} far off</text>");
         }
         Picture { width, height, drawing: svg }
     }
@@ -114,8 +115,8 @@ impl StencilGrid {
         let (left, top, side) = (x + 1, y + 1, CELL_SIZE - 2);
         let _ = write!(svg, r#"<rect class="{class}" x="{left}" y="{top}" width="{side}" height="{side}" rx="2"/>"#);
         if offsets.iter().all(|&offset| offset == 0) {
-            let (middle, centre) = (x + CELL_SIZE / 2, y + CELL_SIZE / 2);
-            let _ = write!(svg, "<circle class=\"origin\" cx=\"{middle}\" cy=\"{centre}\" r=\"4\"/>");
+            let (centre_x, centre_y) = (x + CELL_SIZE / 2, y + CELL_SIZE / 2);
+            let _ = write!(svg, "<circle class=\"origin\" cx=\"{centre_x}\" cy=\"{centre_y}\" r=\"4\"/>");
         }
     }
 
@@ -133,14 +134,14 @@ impl StencilGrid {
     }
 
     /// Returns the range of offsets to draw in a dimension. It covers -1 to 1 and all reads up to the distance
-    /// `farthest`.
-    fn drawn_range(&self, dimension: usize, farthest: i64) -> RangeInclusive<i64> {
+    /// `max_distance`.
+    fn drawn_range(&self, dimension: usize, max_distance: i64) -> RangeInclusive<i64> {
         if dimension >= self.axes.len() {
             return 0..=0;
         }
         let offsets = || self.points.iter().filter_map(|point| point[dimension]);
-        let lowest = offsets().min().unwrap_or(0).min(-1).max(-farthest);
-        let highest = offsets().max().unwrap_or(0).max(1).min(farthest);
+        let lowest = offsets().min().unwrap_or(0).min(-1).max(-max_distance);
+        let highest = offsets().max().unwrap_or(0).max(1).min(max_distance);
         lowest..=highest
     }
 

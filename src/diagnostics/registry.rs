@@ -58,35 +58,38 @@ impl Registry {
     }
 
     /// Returns the retired rule with a code or a name, in any letter case.
-    pub fn find_retired(self, word: &str) -> Option<&'static RetiredRule> {
-        self.retired.iter().find(|rule| rule.code.eq_ignore_ascii_case(word) || rule.name.eq_ignore_ascii_case(word))
+    pub fn find_retired(self, identifier: &str) -> Option<&'static RetiredRule> {
+        self.retired
+            .iter()
+            .find(|rule| rule.code.eq_ignore_ascii_case(identifier) || rule.name.eq_ignore_ascii_case(identifier))
     }
 
     /// Calls a function that may deserialise references to the rules of this registry.
     pub fn deserialise_with<T>(self, read: impl FnOnce() -> T) -> T {
-        let outer = DESERIALISING.replace(Some(self));
+        let previous_registry = DESERIALISING.replace(Some(self));
         let result = read();
-        DESERIALISING.set(outer);
+        DESERIALISING.set(previous_registry);
         result
     }
 
     pub fn rules(self) -> impl Iterator<Item = &'static Rule> {
-        self.lists.iter().flat_map(|list| list.iter().copied())
+        self.lists.iter().flat_map(|rules| rules.iter().copied())
     }
 
     /// Returns the rule with this code, name or alias, in any letter case.
-    pub fn find(self, word: &str) -> Option<&'static Rule> {
-        let matches = |name: &&str| name.eq_ignore_ascii_case(word);
+    pub fn find(self, identifier: &str) -> Option<&'static Rule> {
+        let matches = |name: &&str| name.eq_ignore_ascii_case(identifier);
         self.rules().find(|rule| [rule.code, rule.name].iter().chain(rule.aliases).any(matches))
     }
 
-    /// Returns the rule with this code or name, or else the rules whose codes begin with `word` (`S01`). Letter case is
-    /// ignored.
-    pub fn select(self, word: &str) -> Vec<&'static Rule> {
-        let begins = |code: &str| code.get(..word.len()).is_some_and(|beginning| beginning.eq_ignore_ascii_case(word));
-        match self.find(word) {
+    /// Returns the rule with this code or name, or else the rules whose codes begin with `selector` (`S01`). Letter
+    /// case is ignored.
+    pub fn select(self, selector: &str) -> Vec<&'static Rule> {
+        let has_prefix =
+            |code: &str| code.get(..selector.len()).is_some_and(|prefix| prefix.eq_ignore_ascii_case(selector));
+        match self.find(selector) {
             Some(rule) => vec![rule],
-            None => self.rules().filter(|rule| !word.is_empty() && begins(rule.code)).collect(),
+            None => self.rules().filter(|rule| !selector.is_empty() && has_prefix(rule.code)).collect(),
         }
     }
 

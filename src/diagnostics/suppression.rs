@@ -72,20 +72,20 @@ impl Allowances {
                 continue;
             }
             let lines = LineRange::between(texts, first.span, last.span);
-            let below = source.statements.get(first.statements_before as usize);
-            let statement =
-                below.map_or_else(|| lines.clone(), |below| LineRange::between(texts, below.span, below.span));
+            let next_statement = source.statements.get(first.statements_before as usize);
+            let statement = next_statement
+                .map_or_else(|| lines.clone(), |statement| LineRange::between(texts, statement.span, statement.span));
             for comment in block {
                 read.read_comment(texts, comment.span, registry, (&lines, &statement));
             }
         }
-        let trailing = source.comments.iter().filter(|comment| !comment.has_own_line);
-        for comment in trailing.filter(|comment| allowed_rule_names(texts.bytes(comment.span)).is_some()) {
+        let trailing_comments = source.comments.iter().filter(|comment| !comment.has_own_line);
+        for comment in trailing_comments.filter(|comment| allowed_rule_names(texts.bytes(comment.span)).is_some()) {
             let line = LineRange::between(texts, comment.span, comment.span);
-            let latest =
+            let previous_statement =
                 comment.statements_before.checked_sub(1).and_then(|index| source.statements.get(index as usize));
-            let statement = latest
-                .map(|latest| LineRange::between(texts, latest.span, latest.span))
+            let statement = previous_statement
+                .map(|statement| LineRange::between(texts, statement.span, statement.span))
                 .filter(|lines| lines.contains(&Location::from_span(texts, comment.span)));
             read.read_comment(texts, comment.span, registry, (&line, statement.as_ref().unwrap_or(&line)));
         }
@@ -126,16 +126,16 @@ impl Allowances {
             }
             Some(Ok(names)) => names,
         };
-        for (offset, word) in names {
+        for (offset, name) in names {
             let start = comment.start + offset as u32;
-            let span = Span::new(start, start + word.len() as u32);
-            let retired = registry.find_retired(word);
-            let Some(rule) = registry.find(word).or(retired.map(|retired| retired.successor)) else {
-                self.malformed_comments.push(fault(span, format!("Unknown rule '{word}'")));
+            let span = Span::new(start, start + name.len() as u32);
+            let retired_rule = registry.find_retired(name);
+            let Some(rule) = registry.find(name).or(retired_rule.map(|retired_rule| retired_rule.successor)) else {
+                self.malformed_comments.push(fault(span, format!("Unknown rule '{name}'")));
                 continue;
             };
             // A comment that was written for a retired rule is never reported as needless.
-            let allowance = Allowance { rule, block: block.clone(), is_used: retired.is_some() };
+            let allowance = Allowance { rule, block: block.clone(), is_used: retired_rule.is_some() };
             self.allowances.insert((Location::from_span(texts, span), statement.clone()), allowance);
         }
     }
@@ -165,8 +165,9 @@ impl Allowances {
     /// Returns a finding of rule F007 for each `allow` comment that suppressed nothing, if this run checks the allowed
     /// rule.
     pub fn unused_findings(&self, was_run: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
-        let unused = self.allowances.iter().filter(move |(_, allowance)| !allowance.is_used && was_run(allowance.rule));
-        unused.map(|((location, _), Allowance { rule, .. })| {
+        let unused_allowances =
+            self.allowances.iter().filter(move |(_, allowance)| !allowance.is_used && was_run(allowance.rule));
+        unused_allowances.map(|((location, _), Allowance { rule, .. })| {
             let message = format!("This comment suppresses nothing: rule {} reports no finding here", rule.code);
             Finding::new(&UNUSED_ALLOW, location.clone(), message)
         })
@@ -189,23 +190,23 @@ fn allowed_rule_names(comment: &[u8]) -> Option<Result<Vec<(usize, &str)>, &'sta
     }
     let expected = "Expected 'allow(CODE, ...)' after 'camfort:'";
     let Ok(rest) = std::str::from_utf8(&comment[start + KEYWORD.len()..]) else { return Some(Err(expected)) };
-    let base = start + KEYWORD.len();
-    let list = rest.trim_start();
-    let is_allow = list.get(..5).is_some_and(|word| word.eq_ignore_ascii_case("allow"));
+    let rest_offset = start + KEYWORD.len();
+    let directive = rest.trim_start();
+    let is_allow = directive.get(..5).is_some_and(|word| word.eq_ignore_ascii_case("allow"));
     let rule_list = is_allow
-        .then(|| list[5..].trim_start().strip_prefix('(')?.split_once(')').map(|(contents, _)| contents))
+        .then(|| directive[5..].trim_start().strip_prefix('(')?.split_once(')').map(|(contents, _)| contents))
         .flatten();
     let Some(rule_list) = rule_list else { return Some(Err(expected)) };
     // Both are parts of `rest`, so their distance is an offset in it.
-    let mut offset = base + (rule_list.as_ptr() as usize - rest.as_ptr() as usize);
+    let mut offset = rest_offset + (rule_list.as_ptr() as usize - rest.as_ptr() as usize);
     let mut names = Vec::new();
-    for part in rule_list.split(',') {
-        let name = part.trim();
+    for field in rule_list.split(',') {
+        let name = field.trim();
         if name.is_empty() {
             return Some(Err(expected));
         }
-        names.push((offset + part.len() - part.trim_start().len(), name));
-        offset += part.len() + 1;
+        names.push((offset + field.len() - field.trim_start().len(), name));
+        offset += field.len() + 1;
     }
     Some(Ok(names))
 }
@@ -223,14 +224,14 @@ mod tests {
         );
         assert_eq!(allowed_rule_names(b"! see camfort: allow(S011)"), None);
         assert_eq!(allowed_rule_names(b"!"), None);
-        for faulty in [
+        for comment in [
             "! camfort: allow",
             "! camfort: allow()",
             "! camfort: allow(S011",
             "! camfort: deny(S011)",
             "! camfort: allow(S011,)",
         ] {
-            assert!(matches!(allowed_rule_names(faulty.as_bytes()), Some(Err(_))), "{faulty}");
+            assert!(matches!(allowed_rule_names(comment.as_bytes()), Some(Err(_))), "{comment}");
         }
     }
 }

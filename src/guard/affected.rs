@@ -26,13 +26,13 @@ impl FileWords {
     /// Collects the words of a source file, ignoring letter case.
     pub fn new(bytes: &[u8]) -> Self {
         let mut words = FileWords::default();
-        let mut before = Vec::new();
+        let mut previous_word = Vec::new();
         let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';
         for word in bytes.split(|byte| !is_part(byte)).filter(|word| !word.is_empty()) {
             let word = word.to_ascii_lowercase();
             let hash = hash(&word);
             words.all.insert(hash);
-            match before.as_slice() {
+            match previous_word.as_slice() {
                 b"module" => {
                     words.modules.insert(hash);
                     words.defined.insert(hash);
@@ -42,7 +42,7 @@ impl FileWords {
                 }
                 _ => {}
             }
-            before = word;
+            previous_word = word;
         }
         words
     }
@@ -60,13 +60,13 @@ impl FileWords {
 
     /// Merges the words of several files.
     pub fn union(files: impl IntoIterator<Item = FileWords>) -> Self {
-        let mut joined = FileWords::default();
+        let mut union = FileWords::default();
         for words in files {
-            joined.all.extend(words.all);
-            joined.defined.extend(words.defined);
-            joined.modules.extend(words.modules);
+            union.all.extend(words.all);
+            union.defined.extend(words.defined);
+            union.modules.extend(words.modules);
         }
-        joined
+        union
     }
 }
 
@@ -91,37 +91,38 @@ pub enum Relevance {
 
 /// Decides how much analysis each unchanged file needs. `changed_words` contains the words of both versions of all
 /// changed files.
-pub fn relevance_of_files(changed_words: &FileWords, unchanged: &[FileWords]) -> Vec<Relevance> {
-    let mut relevances = vec![Relevance::None; unchanged.len()];
+pub fn relevance_of_files(changed_words: &FileWords, unchanged_files: &[FileWords]) -> Vec<Relevance> {
+    let mut relevances = vec![Relevance::None; unchanged_files.len()];
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
-    let mut defined = changed_words.defined.clone();
+    let mut defined_names = changed_words.defined.clone();
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
-        for (relevance, words) in relevances.iter_mut().zip(unchanged) {
-            if *relevance < Relevance::SharesNames && !words.all.is_disjoint(&defined) {
+        for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
+            if *relevance < Relevance::SharesNames && !words.all.is_disjoint(&defined_names) {
                 *relevance = Relevance::SharesNames;
-                let previous_count = defined.len();
-                defined.extend(&words.modules);
-                has_grown |= defined.len() > previous_count;
+                let previous_count = defined_names.len();
+                defined_names.extend(&words.modules);
+                has_grown |= defined_names.len() > previous_count;
             }
         }
     }
-    for (relevance, words) in relevances.iter_mut().zip(unchanged) {
+    for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
         if !words.defined.is_disjoint(&changed_words.all) {
             *relevance = Relevance::SharesNames;
         }
     }
-    let mut mentioned = changed_words.all.clone();
-    let compared = relevances.iter().zip(unchanged).filter(|(relevance, _)| **relevance == Relevance::SharesNames);
-    compared.for_each(|(_, words)| mentioned.extend(&words.all));
+    let mut mentioned_names = changed_words.all.clone();
+    let compared_files =
+        relevances.iter().zip(unchanged_files).filter(|(relevance, _)| **relevance == Relevance::SharesNames);
+    compared_files.for_each(|(_, words)| mentioned_names.extend(&words.all));
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
-        for (relevance, words) in relevances.iter_mut().zip(unchanged) {
-            if *relevance == Relevance::None && !words.modules.is_disjoint(&mentioned) {
+        for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
+            if *relevance == Relevance::None && !words.modules.is_disjoint(&mentioned_names) {
                 *relevance = Relevance::ModulesOnly;
-                mentioned.extend(&words.all);
+                mentioned_names.extend(&words.all);
                 has_grown = true;
             }
         }
@@ -156,16 +157,16 @@ pub fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &FileWord
 mod tests {
     use super::*;
 
-    fn relevances(changed: &[&str], unchanged: &[&str]) -> Vec<Relevance> {
+    fn relevances(changed_files: &[&str], unchanged_files: &[&str]) -> Vec<Relevance> {
         let words = |text: &str| FileWords::new(text.as_bytes());
-        let unchanged: Vec<FileWords> = unchanged.iter().copied().map(words).collect();
-        relevance_of_files(&FileWords::union(changed.iter().copied().map(words)), &unchanged)
+        let unchanged_words: Vec<FileWords> = unchanged_files.iter().copied().map(words).collect();
+        relevance_of_files(&FileWords::union(changed_files.iter().copied().map(words)), &unchanged_words)
     }
 
     #[test]
     fn only_files_connected_by_names_are_compared() {
-        let changed = ["MODULE Grid\n use sizes\n real :: t(nx,ny)\n call paint(t)\nend module"];
-        let unchanged = [
+        let changed_files = ["MODULE Grid\n use sizes\n real :: t(nx,ny)\n call paint(t)\nend module"];
+        let unchanged_files = [
             "subroutine one\n use GRID\n t(1,1) = 0\nend",
             "module sizes\n use kinds\nend module",
             "subroutine paint(x)\nend",
@@ -176,7 +177,7 @@ mod tests {
         ];
         use Relevance::{ModulesOnly, None, SharesNames};
         assert_eq!(
-            relevances(&changed, &unchanged),
+            relevances(&changed_files, &unchanged_files),
             [SharesNames, SharesNames, SharesNames, ModulesOnly, SharesNames, SharesNames, None]
         );
     }

@@ -47,8 +47,8 @@ pub(super) fn is_offset_from(sum: &TextualSum, variable: &str) -> bool {
 
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
 pub(super) fn renamed_sum(sum: &TextualSum, names: &FxHashMap<String, String>) -> TextualSum {
-    let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed_text(atom, names)));
-    replaced.ok().flatten().unwrap_or_else(|| sum.clone())
+    let result = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed_text(atom, names)));
+    result.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
 /// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
@@ -67,12 +67,12 @@ pub(super) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<Str
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
     while !rest.is_empty() {
-        let word = rest.find(|character| !is_part(character)).unwrap_or(rest.len());
-        let length = if word == 0 { rest.chars().next().map_or(1, char::len_utf8) } else { word };
-        let (head, tail) = rest.split_at(length);
+        let word_length = rest.find(|character| !is_part(character)).unwrap_or(rest.len());
+        let length = if word_length == 0 { rest.chars().next().map_or(1, char::len_utf8) } else { word_length };
+        let (token, tail) = rest.split_at(length);
         // A component name is unrelated to a variable with the same name.
         let is_component = result.ends_with('%');
-        result.push_str(replacement(head).as_deref().filter(|_| !is_component).unwrap_or(head));
+        result.push_str(replacement(token).as_deref().filter(|_| !is_component).unwrap_or(token));
         rest = tail;
     }
     result
@@ -97,8 +97,8 @@ impl Display for SumText<'_> {
             })?;
             match coefficient.unsigned_abs() {
                 1 => f.write_str(atom)?,
-                times if is_factor(atom) => write!(f, "{times}*{atom}")?,
-                times => write!(f, "{times}*({atom})")?,
+                magnitude if is_factor(atom) => write!(f, "{magnitude}*{atom}")?,
+                magnitude => write!(f, "{magnitude}*({atom})")?,
             }
         }
         match sum.constant_term() {
@@ -130,10 +130,10 @@ pub enum SymbolicSubscript {
 
 impl SymbolicSubscript {
     /// Converts a subscript of a reference to its symbolic form.
-    pub fn from_argument(argument: &Argument, affine: SumEvaluator<'_>) -> Self {
-        let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(affine);
+    pub fn from_argument(argument: &Argument, evaluate: SumEvaluator<'_>) -> Self {
+        let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(evaluate);
         match &argument.value {
-            ArgumentValue::Expression(index) => SymbolicSubscript::Index(affine(index)),
+            ArgumentValue::Expression(index) => SymbolicSubscript::Index(evaluate(index)),
             ArgumentValue::Section(Section { lower, upper, stride }) => {
                 SymbolicSubscript::Section(bound(lower), bound(upper), bound(stride))
             }
@@ -144,14 +144,14 @@ impl SymbolicSubscript {
     }
 
     /// Converts a dimension of a declaration to its symbolic form.
-    pub fn from_dimension(dimension: &DimensionSpec, affine: SumEvaluator<'_>) -> Self {
+    pub fn from_dimension(dimension: &DimensionSpec, evaluate: SumEvaluator<'_>) -> Self {
         match dimension {
-            DimensionSpec::Explicit(None, upper) => SymbolicSubscript::Index(affine(upper)),
+            DimensionSpec::Explicit(None, upper) => SymbolicSubscript::Index(evaluate(upper)),
             DimensionSpec::Explicit(Some(lower), upper) => {
-                SymbolicSubscript::Section(Some(affine(lower)), Some(affine(upper)), None)
+                SymbolicSubscript::Section(Some(evaluate(lower)), Some(evaluate(upper)), None)
             }
-            DimensionSpec::Colon(lower) => SymbolicSubscript::Section(lower.as_ref().map(affine), None, None),
-            DimensionSpec::Star(lower) => SymbolicSubscript::Star(lower.as_ref().map(affine)),
+            DimensionSpec::Colon(lower) => SymbolicSubscript::Section(lower.as_ref().map(evaluate), None, None),
+            DimensionSpec::Star(lower) => SymbolicSubscript::Star(lower.as_ref().map(evaluate)),
         }
     }
 

@@ -92,18 +92,19 @@ impl<'s> AlignedVersions<'s> {
     /// Aligns the old and new versions of a program. `units` holds the indices of the matched units as (old, new).
     pub(super) fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
         let statements = new.units.iter().map(|_| None).collect();
-        let mut aligned = AlignedVersions { old, new, statements, renamings: Renamings::default(), units };
-        for &(old_index, new_index) in &aligned.units {
+        let mut versions = AlignedVersions { old, new, statements, renamings: Renamings::default(), units };
+        for &(old_index, new_index) in &versions.units {
             let (old_unit, new_unit) = (&old.units[old_index], &new.units[new_index]);
             if old_unit.name != new_unit.name {
-                aligned.renamings.units.insert(old_unit.name.clone(), new_unit.name.clone());
+                versions.renamings.units.insert(old_unit.name.clone(), new_unit.name.clone());
             }
         }
-        let unit_pairs = aligned.units.iter().map(|&(before, after)| (&old.units[before], &new.units[after]));
-        let renamed: Vec<_> = unit_pairs.flat_map(|(old, new)| aligned.renamed_arrays(old, new)).collect();
-        aligned.renamings.arrays.extend(renamed);
-        aligned.align(None);
-        aligned
+        let unit_pairs =
+            versions.units.iter().map(|&(old_index, new_index)| (&old.units[old_index], &new.units[new_index]));
+        let renamings: Vec<_> = unit_pairs.flat_map(|(old, new)| versions.renamed_arrays(old, new)).collect();
+        versions.renamings.arrays.extend(renamings);
+        versions.align(None);
+        versions
     }
 
     /// Matches the old statements to the new statements. If the layout changes are known, statements whose array uses
@@ -141,9 +142,9 @@ impl<'s> AlignedVersions<'s> {
                     };
                     let subscripts = array_use.subscripts.as_ref().map(|subscripts| match layout_of(&array) {
                         Some(layout) if subscripts.len() == if is_old { layout.old_rank } else { layout.rank() } => {
-                            let dimension_text = |(new, from): (usize, &Option<usize>)| match from {
-                                Some(from) if is_old => {
-                                    subscripts[*from].map(&|sum| shifted(sum, layout.shift[new])).to_string()
+                            let dimension_text = |(new, old_dimension): (usize, &Option<usize>)| match old_dimension {
+                                Some(old_dimension) if is_old => {
+                                    subscripts[*old_dimension].map(&|sum| shifted(sum, layout.shift[new])).to_string()
                                 }
                                 Some(_) => subscripts[new].to_string(),
                                 None => String::new(),
@@ -170,11 +171,12 @@ impl<'s> AlignedVersions<'s> {
     /// Finds the renamed arrays of a unit. A removed array and an added array are paired if they have the same type,
     /// kind and bounds, and no other removed or added array does.
     fn renamed_arrays(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
-        let current_name = |declared: &ArrayDeclaration| self.renamings.current_name(&declared.array);
-        let still_exists = |array: &str| new.arrays.iter().any(|declared| declared.array == array);
-        let is_new = |array: &str| old.arrays.iter().all(|declared| current_name(declared) != array);
-        let removed: Vec<_> = old.arrays.iter().filter(|declared| !still_exists(&current_name(declared))).collect();
-        let added: Vec<_> = new.arrays.iter().filter(|declared| is_new(&declared.array)).collect();
+        let current_name = |declaration: &ArrayDeclaration| self.renamings.current_name(&declaration.array);
+        let still_exists = |array: &str| new.arrays.iter().any(|declaration| declaration.array == array);
+        let is_new = |array: &str| old.arrays.iter().all(|declaration| current_name(declaration) != array);
+        let removed_arrays: Vec<_> =
+            old.arrays.iter().filter(|declaration| !still_exists(&current_name(declaration))).collect();
+        let added_arrays: Vec<_> = new.arrays.iter().filter(|declaration| is_new(&declaration.array)).collect();
         let has_same_kind =
             |left: &ArrayDeclaration, right: &ArrayDeclaration| left.type_ == right.type_ && left.kind == right.kind;
         let is_identical = |left: &ArrayDeclaration, right: &ArrayDeclaration| {
@@ -187,15 +189,15 @@ impl<'s> AlignedVersions<'s> {
                 let mut matches = candidates.iter().copied().filter(|candidate| is_match(declaration, candidate));
                 matches.next().filter(|_| matches.next().is_none())
             };
-        let pair = |old_declaration: &&ArrayDeclaration| {
+        let find_renaming = |old_declaration: &&ArrayDeclaration| {
             let pair_by = |is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
-                let new_declaration = unique_match(old_declaration, &added, is_match)?;
-                unique_match(new_declaration, &removed, is_match)
+                let new_declaration = unique_match(old_declaration, &added_arrays, is_match)?;
+                unique_match(new_declaration, &removed_arrays, is_match)
                     .map(|_| (old_declaration.array.clone(), new_declaration.array.clone()))
             };
             pair_by(&is_identical).or_else(|| pair_by(&has_same_kind))
         };
-        removed.iter().filter_map(pair).collect()
+        removed_arrays.iter().filter_map(find_renaming).collect()
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
@@ -206,8 +208,8 @@ impl<'s> AlignedVersions<'s> {
             if self.renamings.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
                 continue;
             }
-            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |before, new_site| {
-                if before.array_use().subscripts != new_site.array_use().subscripts {
+            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |old_site, new_site| {
+                if old_site.array_use().subscripts != new_site.array_use().subscripts {
                     moved_arrays.insert(&*new_site.array_use().array);
                 }
             });
@@ -222,10 +224,10 @@ impl<'s> AlignedVersions<'s> {
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> FxHashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
         let mut uses: FxHashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = FxHashMap::default();
-        for matched in self.matched_units() {
-            self.visit_uses(matched, is_wanted, &mut |before, new_site| {
+        for matched_unit in self.matched_units() {
+            self.visit_uses(matched_unit, is_wanted, &mut |old_site, new_site| {
                 if is_wanted(&new_site.array_use().array) {
-                    uses.entry(&*new_site.array_use().array).or_default().push((before, new_site));
+                    uses.entry(&*new_site.array_use().array).or_default().push((old_site, new_site));
                 }
             });
         }
@@ -251,8 +253,8 @@ impl<'s> AlignedVersions<'s> {
             let Some(old_index) = pairs.old_index(new_index).filter(|_| uses_wanted_array()) else { continue };
             let old = &old_unit.statements[old_index];
             for (old_use, new_use) in matching::match_uses(old, new, &|array| self.renamings.current_name(array)) {
-                let before = UseSite { unit: old_unit, statement: old_index, use_index: old_use };
-                visit(before, UseSite { unit, statement: new_index, use_index: new_use });
+                let old_site = UseSite { unit: old_unit, statement: old_index, use_index: old_use };
+                visit(old_site, UseSite { unit, statement: new_index, use_index: new_use });
             }
         }
     }

@@ -29,21 +29,23 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
 }
 
 /// Returns the union of two sequences of statements, in source order.
-fn interleaved(known: &[StatementSnapshot], additional: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
+fn interleaved(known_statements: &[StatementSnapshot], additions: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
     let start = |statement: &StatementSnapshot| (Arc::clone(&statement.place.path), statement.place.start);
-    let positions: FxHashMap<_, usize> = known.iter().map(start).zip(0..).collect();
-    let (mut merged, mut copied) = (Vec::new(), 0);
-    for statement in additional {
+    let positions: FxHashMap<_, usize> = known_statements.iter().map(start).zip(0..).collect();
+    let (mut union, mut copied_count) = (Vec::new(), 0);
+    for statement in additions {
         let position = positions.get(&start(statement));
         let is_earlier = |candidate: &&StatementSnapshot| {
             candidate.place.path == statement.place.path && candidate.place.start < statement.place.start
         };
-        let end =
-            position.map_or_else(|| copied + known[copied..].iter().take_while(is_earlier).count(), |index| index + 1);
-        merged.extend_from_slice(&known[copied..end.max(copied)]);
-        copied = end.max(copied);
-        merged.extend(position.is_none().then(|| statement.clone()));
+        let end = position.map_or_else(
+            || copied_count + known_statements[copied_count..].iter().take_while(is_earlier).count(),
+            |index| index + 1,
+        );
+        union.extend_from_slice(&known_statements[copied_count..end.max(copied_count)]);
+        copied_count = end.max(copied_count);
+        union.extend(position.is_none().then(|| statement.clone()));
     }
-    merged.extend_from_slice(&known[copied..]);
-    merged
+    union.extend_from_slice(&known_statements[copied_count..]);
+    union
 }

@@ -20,8 +20,8 @@ pub(super) struct ProceduresByName<'a, 's> {
 }
 
 impl<'a, 's> ProceduresByName<'a, 's> {
-    pub(super) fn new(aligned: &AlignedVersions<'s>, changes: &'a ChangedArrays<'s>) -> Self {
-        ProceduresByName { changes, old: procedures_by_name(aligned.old), new: procedures_by_name(aligned.new) }
+    pub(super) fn new(versions: &AlignedVersions<'s>, changes: &'a ChangedArrays<'s>) -> Self {
+        ProceduresByName { changes, old: procedures_by_name(versions.old), new: procedures_by_name(versions.new) }
     }
 
     /// Returns the old and new version of a procedure that both versions of a unit call.
@@ -69,17 +69,21 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let ([procedure], Some(body)) = (procedures.as_slice(), body) else { return Vec::new() };
         let mut stale_declarations = Vec::new();
         for (dummy, body_dummy) in procedure.dummies.iter().zip(&body.dummies) {
-            let changed = format!("{}::{dummy}", procedure.name);
+            let dummy_array = format!("{}::{dummy}", procedure.name);
             let body_array = format!("{}::{body_dummy}", body.name);
-            let declared = body.arrays.iter().find(|declared| declared.array == body_array);
-            let (Some(declared), Some((_, rank))) = (declared, self.changes.ranks(&changed)) else { continue };
-            let layout = self.changes.layout(&changed, rank);
-            if self.changes.is_changed(&changed) && self.changes.layout(&body_array, declared.bounds.len()) != layout {
+            let declaration = body.arrays.iter().find(|declaration| declaration.array == body_array);
+            let (Some(declaration), Some((_, rank))) = (declaration, self.changes.ranks(&dummy_array)) else {
+                continue;
+            };
+            let layout = self.changes.layout(&dummy_array, rank);
+            if self.changes.is_changed(&dummy_array)
+                && self.changes.layout(&body_array, declaration.bounds.len()) != layout
+            {
                 let reason = format!(
                     "'{body_dummy}{}' in this interface body does not match the new layout of '{dummy}' in '{name}'",
-                    subscripts_text(Some(&declared.bounds))
+                    subscripts_text(Some(&declaration.bounds))
                 );
-                stale_declarations.push((declared, reason));
+                stale_declarations.push((declaration, reason));
             }
         }
         stale_declarations
@@ -156,13 +160,13 @@ fn procedures_by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>
 /// Returns the declaration of a procedure's dummy array at the given argument position.
 fn dummy_declaration<'s>(
     procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
-    from: &UnitSnapshot,
+    caller: &UnitSnapshot,
     procedure: &str,
     position: &str,
 ) -> Option<&'s ArrayDeclaration> {
-    let unit = find_callee(procedures, from, procedure)?;
+    let unit = find_callee(procedures, caller, procedure)?;
     let qualified_name = format!("{}::{}", unit.name, dummy_name(unit, position)?);
-    unit.arrays.iter().find(|declared| declared.array == qualified_name)
+    unit.arrays.iter().find(|declaration| declaration.array == qualified_name)
 }
 
 /// Returns the dummy argument for a keyword, or for a position counted from 1.
@@ -176,11 +180,11 @@ pub(super) fn dummy_name<'s>(unit: &'s UnitSnapshot, position: &str) -> Option<&
 /// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.
 fn find_callee<'s>(
     procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
-    from: &UnitSnapshot,
+    caller: &UnitSnapshot,
     procedure: &str,
 ) -> Option<&'s UnitSnapshot> {
     let units = procedures.get(procedure)?;
-    let mut scopes = std::iter::successors(Some(from.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
+    let mut scopes = std::iter::successors(Some(caller.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
     let contained_unit = scopes.find_map(|scope| {
         let qualified_name = format!("{scope}::{procedure}");
         units.iter().find(|unit| unit.name == qualified_name && unit.kind != UnitKind::InterfaceBody)
@@ -191,7 +195,7 @@ fn find_callee<'s>(
         (Some(unit), _) => unit,
         (None, []) => units.first()?,
         (None, candidates) => {
-            let file = nearest_file(candidates.iter().map(|unit| &unit.file), &from.file)?;
+            let file = nearest_file(candidates.iter().map(|unit| &unit.file), &caller.file)?;
             candidates.iter().find(|unit| unit.file == *file)?
         }
     };

@@ -219,11 +219,11 @@ impl<'r, 't> UseCollector<'r, 't> {
         step: Option<&'t Expression>,
     ) {
         let names = &self.recorder.tree.names;
-        let affine = |expression: &Expression| Some(sum_of(expression, names));
+        let to_sum = |expression: &Expression| Some(sum_of(expression, names));
         let bounds = self.recorder.bounds.intern(SymbolicSubscript::Section(
-            affine(lower),
-            affine(upper),
-            step.and_then(affine),
+            to_sum(lower),
+            to_sum(upper),
+            step.and_then(to_sum),
         ));
         self.loops.push(LoopBounds { variable: self.recorder.texts.intern(names.text(variable.name)), bounds });
         for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
@@ -235,13 +235,13 @@ impl<'r, 't> UseCollector<'r, 't> {
     /// Visits parenthesised lists that may be subscripts. An array that is read inside such a list is recorded as
     /// `UseKind::Index`.
     fn collect_indices(&mut self, lists: &'t [ArgumentList]) {
-        let before = std::mem::replace(&mut self.read_kind, UseKind::Index);
+        let previous_kind = std::mem::replace(&mut self.read_kind, UseKind::Index);
         lists.iter().for_each(|list| walk_list(self, list, Access::Read));
-        self.read_kind = before;
+        self.read_kind = previous_kind;
     }
 
     /// Records a use of each array in a reference, such as `a` and `b` in `a(i)%b(j)`. `role` applies to the last part.
-    fn collect_reference(&mut self, reference: &'t Reference, role: &UseKind, lists: LastListKind) {
+    fn collect_reference(&mut self, reference: &'t Reference, role: &UseKind, list_kind: LastListKind) {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let classes = resolved.classify(tree, self.id, reference);
         let mut path = String::new();
@@ -271,13 +271,13 @@ impl<'r, 't> UseCollector<'r, 't> {
                     };
                     let role = if is_last { role } else { &UseKind::Read };
                     let span = Span::new(reference.parts[0].name.span.start, part_end(part));
-                    let lists = if is_last { lists } else { LastListKind::Subscripts };
-                    self.record_array_use(role, array, (&path, span), part, lists);
+                    let list_kind = if is_last { list_kind } else { LastListKind::Subscripts };
+                    self.record_array_use(role, array, (&path, span), part, list_kind);
                 }
                 PartClass::Intrinsic if is_last => self.collect_intrinsic(name, part),
                 PartClass::Function | PartClass::StatementFunction | PartClass::Unknown if is_last => {
-                    let mark = if part_index == 0 { "" } else { "%" };
-                    self.collect_arguments(&format!("{mark}{name}"), part);
+                    let prefix = if part_index == 0 { "" } else { "%" };
+                    self.collect_arguments(&format!("{prefix}{name}"), part);
                 }
                 PartClass::Intrinsic
                 | PartClass::Function
@@ -296,12 +296,12 @@ impl<'r, 't> UseCollector<'r, 't> {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let (statement, selector) = selector_of(tree, resolved, symbol)?;
         let ExpressionKind::Reference(reference) = &selector.kind else { return None };
-        let (last, before) = reference.parts.split_last()?;
-        let first = before.first()?;
+        let (last, parents) = reference.parts.split_last()?;
+        let first = parents.first()?;
         let is_whole_array = last.lists.is_empty()
             && matches!(resolved.classify(tree, statement, reference).last(), Some(PartClass::Array { .. }));
         let mut type_ = resolved.symbol(resolved.symbol_at(statement, first.name.name)?).type_?;
-        for part in &before[1..] {
+        for part in &parents[1..] {
             type_ = resolved.component(type_.derived()?, tree.names.text(part.name.name))?.type_?;
         }
         is_whole_array.then(|| component_key(resolved, Some(type_), tree.names.text(last.name.name)))
@@ -313,59 +313,60 @@ impl<'r, 't> UseCollector<'r, 't> {
         array: String,
         (path, span): (&str, Span),
         part: &'t Part,
-        lists: LastListKind,
+        list_kind: LastListKind,
     ) {
         let names = &self.recorder.tree.names;
-        let first = part.lists.first().filter(|_| lists == LastListKind::Subscripts);
-        let items = first.map(|list| list.items.as_slice()).unwrap_or_default();
+        let first = part.lists.first().filter(|_| list_kind == LastListKind::Subscripts);
+        let arguments = first.map(|list| list.items.as_slice()).unwrap_or_default();
         self.masked_spans.extend(first.map(|list| list.span));
         self.uses.push(ArrayUse {
             role: role.clone(),
             array: self.recorder.texts.intern(array),
             name: self.recorder.texts.intern(path),
             subscripts: first.map(|list| {
-                let subscript = |item| SymbolicSubscript::from_argument(item, &|index| sum_of(index, names));
+                let subscript = |argument| SymbolicSubscript::from_argument(argument, &|index| sum_of(index, names));
                 self.recorder.subscripts.intern(list.items.iter().map(subscript).collect::<Vec<_>>())
             }),
             place: self.recorder.provenance(span),
-            places: collect_exact(items.iter().map(|item| self.recorder.provenance(item.span))),
+            places: collect_exact(arguments.iter().map(|argument| self.recorder.provenance(argument.span))),
         });
-        if lists == LastListKind::Subscripts {
+        if list_kind == LastListKind::Subscripts {
             self.collect_indices(&part.lists);
         }
     }
 
     fn record_reshape(&mut self, target: &'t Reference, shape: Vec<SymbolicSubscript>) {
-        let before = self.uses.len();
+        let use_index = self.uses.len();
         self.collect_reference(target, &UseKind::Reshape, LastListKind::Subscripts);
-        self.uses.truncate(before + 1);
-        if let Some(array_use) = self.uses.get_mut(before) {
+        self.uses.truncate(use_index + 1);
+        if let Some(array_use) = self.uses.get_mut(use_index) {
             array_use.subscripts = Some(self.recorder.subscripts.intern(shape));
         }
     }
 
     fn collect_call(&mut self, procedure: &'t Reference) {
-        let Some((last, before)) = procedure.parts.split_last() else { return };
-        for part in before {
+        let Some((last, parents)) = procedure.parts.split_last() else { return };
+        for part in parents {
             part.lists.iter().for_each(|list| walk_list(self, list, Access::Read));
         }
         // The target of a type-bound call depends on the type.
-        let mark = if before.is_empty() { "" } else { "%" };
-        let name = format!("{mark}{}", self.recorder.text(last.name.name));
+        let prefix = if parents.is_empty() { "" } else { "%" };
+        let name = format!("{prefix}{}", self.recorder.text(last.name.name));
         self.collect_arguments(&name, last);
     }
 
     fn collect_arguments(&mut self, procedure: &str, part: &'t Part) {
         let outer_read_kind = std::mem::replace(&mut self.read_kind, UseKind::Read);
         let procedure = self.recorder.texts.intern(procedure);
-        for (index, item) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
-            let position = match item.keyword {
+        for (index, argument) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
+            let position = match argument.keyword {
                 Some(keyword) => self.recorder.texts.intern(self.recorder.text(keyword.name)),
                 None => self.recorder.texts.intern((index + 1).to_string()),
             };
-            let outer = std::mem::replace(&mut self.argument_kind, UseKind::Argument(Arc::clone(&procedure), position));
-            walk_argument(self, item, Access::Argument);
-            self.argument_kind = outer;
+            let previous_kind =
+                std::mem::replace(&mut self.argument_kind, UseKind::Argument(Arc::clone(&procedure), position));
+            walk_argument(self, argument, Access::Argument);
+            self.argument_kind = previous_kind;
         }
         self.read_kind = outer_read_kind;
     }
@@ -379,8 +380,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         let dimension = function.and_then(|function| queried_dimension(function, list, names));
         let takes_whole_arrays = function.is_some_and(takes_whole_arrays);
         let texts = &self.recorder.texts;
-        for (index, item) in list.items.iter().enumerate() {
-            let ArgumentValue::Expression(value) = &item.value else { continue };
+        for (index, argument) in list.items.iter().enumerate() {
+            let ArgumentValue::Expression(value) = &argument.value else { continue };
             let role = match dimension {
                 // The dimension number may need to change, so it is compared and not used for matching.
                 Some((_, Some(number))) if std::ptr::eq(number, value) => {
@@ -394,9 +395,9 @@ impl<'r, 't> UseCollector<'r, 't> {
                     continue;
                 }
             };
-            let outer = std::mem::replace(&mut self.argument_kind, role);
+            let previous_kind = std::mem::replace(&mut self.argument_kind, role);
             self.expression(value, Access::Argument);
-            self.argument_kind = outer;
+            self.argument_kind = previous_kind;
         }
     }
 }

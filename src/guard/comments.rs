@@ -115,40 +115,40 @@ impl FileComments {
     /// Collects the comments of a file.
     pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
         let scopes = input.scopes;
-        let attached = input.specifications.attached.iter().enumerate();
+        let specifications = input.specifications.attached.iter().enumerate();
         let comment_location = |text: &SpecificationText, is_editable: bool| CommentLocation {
             location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
             lines: CommentLines::from_text(scopes.tree, text),
             is_editable: is_editable && scopes.tree.source.texts.is_in_root(whole_span(text)),
         };
-        let comments = attached.map(|(number, attached)| SpecificationComment {
-            specification: attached.specification.clone(),
-            location: comment_location(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
+        let comments = specifications.map(|(number, attachment)| SpecificationComment {
+            specification: attachment.specification.clone(),
+            location: comment_location(&attachment.text, !is_included_or_expanded(scopes.tree, attachment.statement)),
             mentioned_variables: mentioned_variables(
                 scopes,
-                &attached.specification.region,
-                attached.unit,
-                attached.order,
+                &attachment.specification.region,
+                attachment.unit,
+                attachment.order,
             ),
             region: scopes
-                .denote(&attached.specification.region, MAX_RANK, &[], attached.unit, attached.order)
+                .denote(&attachment.specification.region, MAX_RANK, &[], attachment.unit, attachment.order)
                 .ok()
                 .map(|meaning| spec::to_paper_model(&meaning.union)),
-            claims: check::check_specification_claims(input, number, attached, solver)
+            claims: check::check_specification_claims(input, number, attachment, solver)
                 .iter()
                 .map(|claim| comment_claim(input, claim))
                 .collect(),
         });
         let comments = comments.collect();
-        let regions = scopes.regions.all().iter().map(|(declared, _)| RecordedRegion {
-            id: region_variable_id(scopes, declared),
-            declaration: declared.declaration.clone(),
-            location: comment_location(&declared.text, true),
+        let regions = scopes.regions.all().iter().map(|(variable, _)| RecordedRegion {
+            id: region_variable_id(scopes, variable),
+            declaration: variable.declaration.clone(),
+            location: comment_location(&variable.text, true),
             mentioned_variables: mentioned_variables(
                 scopes,
-                &declared.declaration.region,
-                declared.unit,
-                declared.order,
+                &variable.declaration.region,
+                variable.unit,
+                variable.order,
             ),
         });
         FileComments { path: scopes.tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
@@ -163,10 +163,10 @@ fn comment_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> Comm
             Some(ArrayReads { read_once: access.read_once, followed_dimensions: followed_dimensions(access), ..read })
         }
         // There are no offsets to specify.
-        Err(undescribed) if undescribed.reason == Reason::AbsoluteOnly => {
-            let reads = undescribed.classified.iter();
+        Err(omission) if omission.reason == Reason::AbsoluteOnly => {
+            let reads = omission.classified.iter();
             let reads = reads.map(|read| (read.statement, read.span, vec![None; read.coordinates.len()]));
-            Some(array_reads(input, computation, &undescribed.spelling, reads))
+            Some(array_reads(input, computation, &omission.spelling, reads))
         }
         Err(_) => None,
     });
@@ -215,18 +215,18 @@ fn mentioned_variables(
     order: usize,
 ) -> FxHashSet<RegionVariableId> {
     let variable_id = |(name, source): (String, RegionSource<'_>)| match source {
-        RegionSource::ThisFile(declared) => region_variable_id(scopes, declared),
+        RegionSource::ThisFile(variable) => region_variable_id(scopes, variable),
         RegionSource::Module(module) => RegionVariableId { unit: module.to_owned(), file: None, name },
     };
     scopes.sources(region, unit, order).into_iter().map(variable_id).collect()
 }
 
-fn region_variable_id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionVariableId {
+fn region_variable_id(scopes: &RegionScopes<'_>, variable: &DeclaredRegion) -> RegionVariableId {
     let tree = scopes.tree;
-    let is_module = declared.unit.is_some_and(|unit| tree.units[unit].kind == UnitKind::Module);
+    let is_module = variable.unit.is_some_and(|unit| tree.units[unit].kind == UnitKind::Module);
     RegionVariableId {
-        unit: declared.unit.map(|unit| tree.unit_path(unit)).unwrap_or_default(),
+        unit: variable.unit.map(|unit| tree.unit_path(unit)).unwrap_or_default(),
         file: (!is_module).then(|| tree.source.texts.root().path.clone()),
-        name: declared.declaration.name.key(),
+        name: variable.declaration.name.key(),
     }
 }

@@ -36,21 +36,21 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let units = matching::match_units(old, new);
     disambiguate::disambiguate_common_blocks(old, new, &units);
     let (old, new) = (&*old, &*new);
-    let mut aligned = AlignedVersions::new(old, new, units);
-    let mut changes = ChangedArrays::new(&aligned);
+    let mut versions = AlignedVersions::new(old, new, units);
+    let mut changes = ChangedArrays::new(&versions);
     let layouts = changes.changed_layouts();
     if !layouts.is_empty() {
-        aligned.align(Some(&layouts));
-        changes = ChangedArrays::new(&aligned);
+        versions.align(Some(&layouts));
+        changes = ChangedArrays::new(&versions);
     }
-    let calls = ProceduresByName::new(&aligned, &changes);
+    let calls = ProceduresByName::new(&versions, &changes);
     let mut arrays: FxHashMap<String, ArrayReport> = changes.reports();
     let mut suspicions = Vec::new();
-    for (unit, pairs) in new.units.iter().zip(&aligned.statements) {
-        for (declared, reason) in calls.stale_interfaces(unit) {
+    for (unit, pairs) in new.units.iter().zip(&versions.statements) {
+        for (declaration, reason) in calls.stale_interfaces(unit) {
             let array =
-                arrays.entry(declared.array.clone()).or_insert_with(|| ArrayReport::undeclared(&declared.array));
-            array.uses.push(ComparedUse::for_declaration(declared, &unit.name, reason));
+                arrays.entry(declaration.array.clone()).or_insert_with(|| ArrayReport::undeclared(&declaration.array));
+            array.uses.push(ComparedUse::for_declaration(declaration, &unit.name, reason));
         }
         let loops = LazyCell::new(|| UnitLoops::new(unit));
         let old_loops = LazyCell::new(|| UnitLoops::new(pairs.as_ref().map_or(unit, |(old_unit, _)| old_unit)));
@@ -61,52 +61,54 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
             };
             if statement.uses.iter().any(is_concerned) {
                 let loops = (&*old_loops, &*loops);
-                let compared = ComparedStatement { changes: &changes, calls: &calls, unit, index, old_version, loops };
-                suspicions.extend(compared.classify_uses(&mut arrays));
+                let compared_statement =
+                    ComparedStatement { changes: &changes, calls: &calls, unit, index, old_version, loops };
+                suspicions.extend(compared_statement.classify_uses(&mut arrays));
             }
         }
     }
     suspicions.into_iter().for_each(|suspicion| suspicion.report(&mut arrays));
-    count_removed_uses(&aligned, &changes, &mut arrays);
+    count_removed_uses(&versions, &changes, &mut arrays);
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
     for array in &mut arrays {
         let key = |array_use: &ComparedUse| (array_use.class, array_use.location.location());
         array.uses.sort_by_cached_key(key);
     }
-    let paired_old: FxHashSet<usize> = aligned.units.iter().map(|&(old, _)| old).collect();
-    let paired_new: FxHashSet<usize> = aligned.units.iter().map(|&(_, new)| new).collect();
-    let names = |units: &[UnitSnapshot], paired: &FxHashSet<usize>| {
-        let unpaired = units.iter().enumerate().filter(|(index, _)| !paired.contains(index));
-        unpaired.map(|(_, unit)| unit.name.clone()).collect()
+    let paired_old: FxHashSet<usize> = versions.units.iter().map(|&(old, _)| old).collect();
+    let paired_new: FxHashSet<usize> = versions.units.iter().map(|&(_, new)| new).collect();
+    let names = |units: &[UnitSnapshot], paired_indices: &FxHashSet<usize>| {
+        let unpaired_units = units.iter().enumerate().filter(|(index, _)| !paired_indices.contains(index));
+        unpaired_units.map(|(_, unit)| unit.name.clone()).collect()
     };
     ProgramComparison {
         arrays,
-        matched_units: aligned.units.len(),
+        matched_units: versions.units.len(),
         removed_units: names(&old.units, &paired_old),
         added_units: names(&new.units, &paired_new),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
-        footprints: footprint::compare(&aligned, &changes, &calls),
+        footprints: footprint::compare(&versions, &changes, &calls),
     }
 }
 
 fn count_removed_uses(
-    aligned: &AlignedVersions<'_>,
+    versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     arrays: &mut FxHashMap<String, ArrayReport>,
 ) {
-    let new_of: FxHashMap<usize, usize> = aligned.units.iter().copied().collect();
-    for (old, unit) in aligned.old.units.iter().enumerate() {
-        let pairs = new_of.get(&old).and_then(|&new| aligned.statements[new].as_ref());
+    let new_of: FxHashMap<usize, usize> = versions.units.iter().copied().collect();
+    for (old, unit) in versions.old.units.iter().enumerate() {
+        let pairs = new_of.get(&old).and_then(|&new| versions.statements[new].as_ref());
         let matched_statements: FxHashSet<usize> = match pairs {
             Some((_, StatementPairs::InOrder)) => continue,
             Some((_, StatementPairs::ByNew(pairs))) => pairs.values().copied().collect(),
             None => FxHashSet::default(),
         };
-        let removed = unit.statements.iter().enumerate().filter(|(index, _)| !matched_statements.contains(index));
-        for (_, statement) in removed {
+        let removed_statements =
+            unit.statements.iter().enumerate().filter(|(index, _)| !matched_statements.contains(index));
+        for (_, statement) in removed_statements {
             for array_use in &statement.uses {
-                let new_name = aligned.renamings.current_name(&array_use.array);
+                let new_name = versions.renamings.current_name(&array_use.array);
                 if let Some(array) = arrays.get_mut(&new_name).filter(|_| changes.is_changed(&new_name)) {
                     array.removed_uses += 1;
                 }

@@ -21,13 +21,13 @@ pub(super) fn plain_name(unit: &str) -> &str {
     unqualified_name.split_once(" (").map_or(unqualified_name, |(name, _)| name)
 }
 
-/// Returns the file whose path shares the most directories with `to`. In a tie, the first file wins.
-pub(super) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
-    let common = |file: &str| {
-        let (file_components, target_components) = (Path::new(file).components(), Path::new(to).components());
+/// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
+pub(super) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, target: &str) -> Option<&'f F> {
+    let shared_depth = |file: &str| {
+        let (file_components, target_components) = (Path::new(file).components(), Path::new(target).components());
         file_components.zip(target_components).take_while(|(left, right)| left == right).count()
     };
-    files.into_iter().min_by_key(|&file| std::cmp::Reverse(common(file.as_ref())))
+    files.into_iter().min_by_key(|&file| std::cmp::Reverse(shared_depth(file.as_ref())))
 }
 
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
@@ -40,19 +40,19 @@ pub(super) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
     if in_several.is_empty() {
         return;
     }
-    let new_name = |side: ProgramVersion, unit: &UnitSnapshot, name: &str| -> Option<String> {
-        let top = outermost_name(name);
-        if !in_several.contains(top) {
+    let new_name = |version: ProgramVersion, unit: &UnitSnapshot, name: &str| -> Option<String> {
+        let outermost_unit = outermost_name(name);
+        if !in_several.contains(outermost_unit) {
             return None;
         }
-        let files = owners[side as usize].get(top)?;
+        let files = owners[version as usize].get(outermost_unit)?;
         let owner = if files.contains(&unit.file) { &unit.file } else { nearest_file(files, &unit.file)? };
-        Some(format!("{top} ({owner}){}", &name[top.len()..]))
+        Some(format!("{outermost_unit} ({owner}){}", &name[outermost_unit.len()..]))
     };
     rename_arrays(old, new, &new_name);
-    for (side, snapshot) in [(ProgramVersion::Old, old), (ProgramVersion::New, new)] {
+    for (version, snapshot) in [(ProgramVersion::Old, old), (ProgramVersion::New, new)] {
         for unit in &mut snapshot.units {
-            if let Some(name) = new_name(side, unit, &unit.name) {
+            if let Some(name) = new_name(version, unit, &unit.name) {
                 unit.name = name;
             }
         }
@@ -82,30 +82,30 @@ type ArrayRenamer<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Optio
 /// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
 /// renamings apply to both.
 fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<'_>) {
-    let names = |side: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
-        snapshot.units.iter().map(|unit| array_renamings(unit, side, new_name)).collect()
+    let names = |version: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
+        snapshot.units.iter().map(|unit| array_renamings(unit, version, new_name)).collect()
     };
     let (old_names, new_names) = (names(ProgramVersion::Old, old), names(ProgramVersion::New, new));
     let by_statements: FxHashMap<*const Vec<StatementSnapshot>, usize> =
         new.units.iter().enumerate().map(|(index, unit)| (Arc::as_ptr(&unit.statements), index)).collect();
-    let mut shared: Vec<(usize, usize)> = Vec::new();
+    let mut shared_units: Vec<(usize, usize)> = Vec::new();
     for (old_index, unit) in old.units.iter_mut().enumerate() {
         let new_index = by_statements.get(&Arc::as_ptr(&unit.statements)).copied();
         if let Some(new_index) = new_index.filter(|&new_index| old_names[old_index] == new_names[new_index]) {
             // Drop this reference for now, so that the new unit can rename the statements without copying them.
             unit.statements = Arc::default();
-            shared.push((old_index, new_index));
+            shared_units.push((old_index, new_index));
         }
     }
-    for (side, snapshot, names) in
+    for (version, snapshot, names) in
         [(ProgramVersion::Old, &mut *old, old_names), (ProgramVersion::New, &mut *new, new_names)]
     {
         for (unit, names) in snapshot.units.iter_mut().zip(&names) {
-            rename_arrays_in(unit, names, &|unit, array| new_name(side, unit, array));
+            rename_arrays_in(unit, names, &|unit, array| new_name(version, unit, array));
         }
     }
-    for (before, new_index) in shared {
-        old.units[before].statements = Arc::clone(&new.units[new_index].statements);
+    for (old_index, new_index) in shared_units {
+        old.units[old_index].statements = Arc::clone(&new.units[new_index].statements);
     }
 }
 
@@ -113,12 +113,12 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<
 type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
 
 /// Returns the replacement names of the arrays that a unit uses.
-fn array_renamings(unit: &UnitSnapshot, side: ProgramVersion, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
+fn array_renamings(unit: &UnitSnapshot, version: ProgramVersion, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
     let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
     let mut names = ArrayRenamings::default();
     for array_use in unit.statements.iter().flat_map(|statement| &statement.uses) {
         if seen_arrays.insert(&array_use.array)
-            && let Some(name) = new_name(side, unit, &array_use.array)
+            && let Some(name) = new_name(version, unit, &array_use.array)
         {
             names.insert(Arc::clone(&array_use.array), name.into());
         }
@@ -130,10 +130,10 @@ fn array_renamings(unit: &UnitSnapshot, side: ProgramVersion, new_name: ArrayRen
 fn rename_arrays_in(
     unit: &mut UnitSnapshot,
     names: &ArrayRenamings,
-    declared: &dyn Fn(&UnitSnapshot, &str) -> Option<String>,
+    new_name: &dyn Fn(&UnitSnapshot, &str) -> Option<String>,
 ) {
-    let declared: Vec<Option<String>> = unit.arrays.iter().map(|array| declared(unit, &array.array)).collect();
-    for (array, name) in unit.arrays.iter_mut().zip(declared) {
+    let new_names: Vec<Option<String>> = unit.arrays.iter().map(|array| new_name(unit, &array.array)).collect();
+    for (array, name) in unit.arrays.iter_mut().zip(new_names) {
         if let Some(name) = name {
             array.array = name;
         }
@@ -154,8 +154,8 @@ fn rename_arrays_in(
 pub(super) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {
-        let declared = unit.arrays.iter().find(|declared| declared.array == array)?;
-        Some(subscripts_text(Some(&declared.bounds)))
+        let declaration = unit.arrays.iter().find(|declaration| declaration.array == array)?;
+        Some(subscripts_text(Some(&declaration.bounds)))
     };
     // Find the old declaration of each array, by its new declaration and for each unit.
     let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
@@ -163,26 +163,26 @@ pub(super) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
     let mut new_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
     let mut old_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
     for unit in &old.units {
-        for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
-            let old_bounds = subscripts_text(Some(&declared.bounds));
-            groups.entry(declared.array.clone()).or_default().insert(old_bounds.clone());
-            old_group_by_member.insert((unit.name.clone(), declared.array.clone()), old_bounds);
+        for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
+            let old_bounds = subscripts_text(Some(&declaration.bounds));
+            groups.entry(declaration.array.clone()).or_default().insert(old_bounds.clone());
+            old_group_by_member.insert((unit.name.clone(), declaration.array.clone()), old_bounds);
         }
     }
-    for matched in [true, false] {
+    for is_matched in [true, false] {
         for (new_index, unit) in new.units.iter().enumerate() {
-            for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
-                let new_bounds = subscripts_text(Some(&declared.bounds));
+            for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
+                let new_bounds = subscripts_text(Some(&declaration.bounds));
                 let old_bounds =
-                    old_of.get(&new_index).and_then(|&old_index| bounds(&old.units[old_index], &declared.array));
-                if old_bounds.is_some() != matched {
+                    old_of.get(&new_index).and_then(|&old_index| bounds(&old.units[old_index], &declaration.array));
+                if old_bounds.is_some() != is_matched {
                     continue;
                 }
-                let key = (declared.array.clone(), new_bounds.clone());
+                let key = (declaration.array.clone(), new_bounds.clone());
                 let group = old_bounds.unwrap_or_else(|| group_by_new_bounds.get(&key).cloned().unwrap_or(new_bounds));
                 group_by_new_bounds.entry(key).or_insert_with(|| group.clone());
-                groups.entry(declared.array.clone()).or_default().insert(group.clone());
-                new_group_by_member.insert((unit.name.clone(), declared.array.clone()), group);
+                groups.entry(declaration.array.clone()).or_default().insert(group.clone());
+                new_group_by_member.insert((unit.name.clone(), declaration.array.clone()), group);
             }
         }
     }
@@ -190,9 +190,9 @@ pub(super) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
     if groups.is_empty() {
         return;
     }
-    let new_name = |side: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
+    let new_name = |version: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
         groups.get(array)?;
-        let group_of = match side {
+        let group_of = match version {
             ProgramVersion::Old => &old_group_by_member,
             ProgramVersion::New => &new_group_by_member,
         };

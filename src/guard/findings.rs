@@ -65,11 +65,11 @@ impl<'a> ArrayRecord<'a> {
     const NAME: &'static str = "array";
 
     fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
-        let declaration = |declared: &'a ArrayDeclaration| DeclarationRecord {
-            name: speller.respell_name(&declared.array, location),
-            bounds: speller.respell_sentence(&subscripts_text(Some(&declared.bounds)), location),
-            kind: &declared.kind,
-            type_: speller.respell_sentence(&declared.type_, location),
+        let declaration = |declaration: &'a ArrayDeclaration| DeclarationRecord {
+            name: speller.respell_name(&declaration.array, location),
+            bounds: speller.respell_sentence(&subscripts_text(Some(&declaration.bounds)), location),
+            kind: &declaration.kind,
+            type_: speller.respell_sentence(&declaration.type_, location),
         };
         ArrayRecord {
             name: &report.array,
@@ -110,16 +110,19 @@ impl ArrayFindings {
 /// Returns the findings of a comparison: the arrays with suspicious uses first, then by name.
 pub fn findings_by_array(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
     let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
-    let worst =
+    let worst_class =
         |array: &ArrayReport| array.uses.iter().map(|array_use| array_use.class).min().unwrap_or(UseClass::UpToDate);
-    arrays.sort_by(|left, right| (worst(left), &left.array).cmp(&(worst(right), &right.array)));
+    arrays.sort_by(|left, right| (worst_class(left), &left.array).cmp(&(worst_class(right), &right.array)));
     arrays.into_iter().filter_map(|array| array_findings(array, speller)).collect()
 }
 
 fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
-    let allocated = array.allocation.as_ref().map(|allocation| &allocation.location);
-    let declared = array.new_declaration.as_ref().map(|declaration| &declaration.place);
-    let location = allocated.or(declared).or(array.uses.first().map(|array_use| &array_use.location))?.location();
+    let allocation_location = array.allocation.as_ref().map(|allocation| &allocation.location);
+    let declaration_location = array.new_declaration.as_ref().map(|declaration| &declaration.place);
+    let location = allocation_location
+        .or(declaration_location)
+        .or(array.uses.first().map(|array_use| &array_use.location))?
+        .location();
     let message = speller.respell_sentence(&headline(array), &location);
     let record = ArrayRecord::new(array, speller, &location);
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
@@ -132,29 +135,33 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
 /// Describes the change of an array.
 fn headline(array: &ArrayReport) -> String {
     let name = &array.array;
-    let (Some(before), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
+    let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
         return format!("'{name}' is declared as before");
     };
-    let shape = |declared: &ArrayDeclaration| subscripts_text(Some(&declared.bounds));
+    let shape = |declaration: &ArrayDeclaration| subscripts_text(Some(&declaration.bounds));
     let mut clauses = Vec::new();
-    if before.array != new_declaration.array {
-        clauses.push(format!("'{name}' replaces '{}'", before.array));
+    if old_declaration.array != new_declaration.array {
+        clauses.push(format!("'{name}' replaces '{}'", old_declaration.array));
     }
-    if before.bounds != new_declaration.bounds {
-        clauses.push(format!("'{name}' changed from {} to {}", shape(before), shape(new_declaration)));
+    if old_declaration.bounds != new_declaration.bounds {
+        clauses.push(format!("'{name}' changed from {} to {}", shape(old_declaration), shape(new_declaration)));
     }
     if let Some(ChangedAllocation { old_bounds, new_bounds, .. }) = &array.allocation {
         clauses.push(format!("'{name}' changed from {old_bounds} to {new_bounds}"));
     }
-    if before.kind != new_declaration.kind {
-        clauses.push(format!("'{name}' changed from {} to {}", before.kind, new_declaration.kind));
+    if old_declaration.kind != new_declaration.kind {
+        clauses.push(format!("'{name}' changed from {} to {}", old_declaration.kind, new_declaration.kind));
     }
-    if before.type_ != new_declaration.type_ {
-        clauses.push(format!("'{name}' changed from {} to {}", before.type_, new_declaration.type_));
+    if old_declaration.type_ != new_declaration.type_ {
+        clauses.push(format!("'{name}' changed from {} to {}", old_declaration.type_, new_declaration.type_));
     }
     if array.is_changed() {
-        let words = array.layout.description();
-        clauses.push(if clauses.is_empty() { format!("'{name}' is declared as before: {words}") } else { words });
+        let description = array.layout.description();
+        clauses.push(if clauses.is_empty() {
+            format!("'{name}' is declared as before: {description}")
+        } else {
+            description
+        });
     } else if clauses.is_empty() {
         clauses.push(format!("'{name}' is declared as before"));
     }
@@ -168,7 +175,7 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
         1 => Some(format!("1 {singular}")),
         number => Some(format!("{number} {plural}")),
     };
-    let parts = [
+    let phrases = [
         phrase_for(UseClass::UnexplainedChange, "changed unexpectedly", "changed unexpectedly"),
         phrase_for(UseClass::Stale, "is stale", "are stale"),
         phrase_for(
@@ -179,18 +186,18 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
         phrase_for(UseClass::NotCompared, "could not be compared", "could not be compared"),
         phrase_for(UseClass::UpToDate, "is up to date", "are up to date"),
     ];
-    parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+    phrases.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
 fn use_counts_text(array: &ArrayReport) -> String {
-    let mut parts = counts_in_words(|class| array.count(class));
+    let mut text = counts_in_words(|class| array.count(class));
     if array.removed_uses > 0 {
         let verb_phrase = if array.removed_uses == 1 { "was removed" } else { "were removed" };
-        let separator = if parts.is_empty() { "" } else { ", " };
-        parts.push_str(&format!("{separator}{} {verb_phrase}", array.removed_uses));
+        let separator = if text.is_empty() { "" } else { ", " };
+        text.push_str(&format!("{separator}{} {verb_phrase}", array.removed_uses));
     }
-    match (parts.is_empty(), array.is_changed()) {
-        (false, _) => format!("uses: {parts}"),
+    match (text.is_empty(), array.is_changed()) {
+        (false, _) => format!("uses: {text}"),
         (true, true) => "the array is not used".to_owned(),
         (true, false) => "its uses need not change".to_owned(),
     }
@@ -252,16 +259,16 @@ pub(super) fn changed_footprints(
 /// Returns the summary sentence that ends the output of `guard`.
 pub fn closing_text(comparison: &ProgramComparison) -> String {
     let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
-    let changed = comparison.arrays.iter().filter(|array| array.is_changed()).count();
+    let changed_count = comparison.arrays.iter().filter(|array| array.is_changed()).count();
     let units = counted(comparison.matched_units, "unit");
-    let words = counts_in_words(count);
-    let text = match (changed, words.as_str()) {
+    let counts_text = counts_in_words(count);
+    let text = match (changed_count, counts_text.as_str()) {
         (0, "") => format!("{units} compared, no array changed its layout"),
-        (0, _) => format!("{units} compared, no array changed its layout; uses: {words}"),
+        (0, _) => format!("{units} compared, no array changed its layout; uses: {counts_text}"),
         (1, "") => format!("{units} compared, 1 array changed its layout and is not used"),
-        (_, "") => format!("{units} compared, {changed} arrays changed their layout and are not used"),
-        (1, _) => format!("{units} compared, 1 array changed its layout; uses: {words}"),
-        _ => format!("{units} compared, {changed} arrays changed their layout; uses: {words}"),
+        (_, "") => format!("{units} compared, {changed_count} arrays changed their layout and are not used"),
+        (1, _) => format!("{units} compared, 1 array changed its layout; uses: {counts_text}"),
+        _ => format!("{units} compared, {changed_count} arrays changed their layout; uses: {counts_text}"),
     };
     let text = match comparison.unparsed_statements {
         0 => text,

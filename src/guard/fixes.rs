@@ -49,16 +49,17 @@ impl CommentChecker<'_> {
         let listed_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
         let updates = self.driver.install(|| region_updates(&files, &outcomes));
-        let (verified, rejected) = self.partition_verified(&files, updates);
-        let updated: FxHashSet<(usize, usize)> = verified.iter().flat_map(|update| &update.comments).copied().collect();
-        let mut findings: Vec<Finding> = verified.iter().flat_map(update_findings).collect();
-        findings.extend(rejected.iter().flat_map(vanishing_region_findings));
+        let (verified_updates, rejected_updates) = self.partition_verified(&files, updates);
+        let updated_comments: FxHashSet<(usize, usize)> =
+            verified_updates.iter().flat_map(|update| &update.comments).copied().collect();
+        let mut findings: Vec<Finding> = verified_updates.iter().flat_map(update_findings).collect();
+        findings.extend(rejected_updates.iter().flat_map(vanishing_region_findings));
         let file_findings = |&(number, file): &(usize, &FileComments)| {
-            let is_updated = |comment: usize| updated.contains(&(number, comment));
+            let is_updated = |comment: usize| updated_comments.contains(&(number, comment));
             replacement_findings(&session, file, &outcomes, &is_updated)
         };
-        let numbered: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
-        findings.extend(self.driver.map(&numbered, file_findings).into_iter().flatten());
+        let numbered_files: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
+        findings.extend(self.driver.map(&numbered_files, file_findings).into_iter().flatten());
         // Report a comment once even if several files include it.
         findings
             .sort_by(|left, right| (identity(left), left.fix.is_none()).cmp(&(identity(right), right.fix.is_none())));
@@ -106,24 +107,29 @@ impl CommentChecker<'_> {
         let paths = self.program.paths();
         let project = self.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
-        let words = |path: &PathBuf| options.files.read(path).map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
+        let read_words =
+            |path: &PathBuf| options.files.read(path).map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
         let described_paths: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
         let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
-        let words = self.driver.map(&left, words);
+        let words = self.driver.map(&left, read_words);
         let mut left: Vec<(PathBuf, FileWords)> = left.into_iter().zip(words).collect();
         loop {
-            let comments =
+            let comment_variables =
                 files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.mentioned_variables);
-            let regions = files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.mentioned_variables);
-            let names: FxHashSet<&str> =
-                comments.chain(regions).filter(|id| id.file.is_none()).map(|id| id.name.as_str()).collect();
-            let (naming, remaining_files): (Vec<_>, Vec<_>) =
+            let region_variables =
+                files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.mentioned_variables);
+            let names: FxHashSet<&str> = comment_variables
+                .chain(region_variables)
+                .filter(|id| id.file.is_none())
+                .map(|id| id.name.as_str())
+                .collect();
+            let (sharing_files, remaining_files): (Vec<_>, Vec<_>) =
                 left.into_iter().partition(|(_, words)| names.iter().any(|name| words.contains(name)));
-            if naming.is_empty() {
+            if sharing_files.is_empty() {
                 return;
             }
-            let naming: Vec<PathBuf> = naming.into_iter().map(|(path, _)| path).collect();
-            files.extend(self.collect_comments(&session, &naming));
+            let sharing_paths: Vec<PathBuf> = sharing_files.into_iter().map(|(path, _)| path).collect();
+            files.extend(self.collect_comments(&session, &sharing_paths));
             left = remaining_files;
         }
     }
@@ -135,45 +141,47 @@ impl CommentChecker<'_> {
         files: &[FileComments],
         updates: Vec<RegionUpdate>,
     ) -> (Vec<RegionUpdate>, Vec<RegionUpdate>) {
-        let (possible, impossible): (Vec<_>, Vec<_>) = updates.into_iter().partition(|update| {
+        let (candidates, rejections): (Vec<_>, Vec<_>) = updates.into_iter().partition(|update| {
             update.vanishing_variables.is_empty()
                 && update.comment_updates.iter().all(|text| text.location.lines.is_some())
         });
-        if possible.is_empty() {
-            return (possible, impossible);
+        if candidates.is_empty() {
+            return (candidates, rejections);
         }
         let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
-        for text in possible.iter().flat_map(|update| &update.comment_updates) {
+        for text in candidates.iter().flat_map(|update| &update.comment_updates) {
             if let Some(lines) = &text.location.lines {
                 changes.entry(&lines.path).or_default().push(lines.replacement(std::slice::from_ref(&text.text)));
             }
         }
         let Program { options, .. } = self.program;
-        let changed: FxHashMap<PathBuf, Vec<u8>> = changes
+        let new_texts: FxHashMap<PathBuf, Vec<u8>> = changes
             .into_iter()
             .filter_map(|(path, changes)| {
                 let bytes = options.files.read(path).ok()?;
                 Some((path.to_path_buf(), edit::apply_changes(&bytes, &edit::sorted_without_conflicts(changes.iter()))))
             })
             .collect();
-        let edited = options.files.clone().with_overlay(move |path| changed.get(path).cloned());
-        let options = SourceOptions { files: edited, ..options.clone() };
+        let overlay = options.files.clone().with_overlay(move |path| new_texts.get(path).cloned());
+        let options = SourceOptions { files: overlay, ..options.clone() };
         let paths = self.program.paths();
         let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
         let affected_files: FxHashSet<usize> =
-            possible.iter().flat_map(|update| &update.comments).map(|(file, _)| *file).collect();
+            candidates.iter().flat_map(|update| &update.comments).map(|(file, _)| *file).collect();
         let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
-        let after: FxHashMap<PathBuf, FileComments> =
+        let updated_files: FxHashMap<PathBuf, FileComments> =
             self.collect_comments(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
         let comment_holds = |(file, comment): &(usize, usize)| {
-            let after =
-                after.get(&files[*file].path).filter(|after| after.comments.len() == files[*file].comments.len());
-            after.is_some_and(|after| after.comments[*comment].claims.iter().all(|claim| claim.holds))
+            let updated_file = updated_files
+                .get(&files[*file].path)
+                .filter(|updated_file| updated_file.comments.len() == files[*file].comments.len());
+            updated_file
+                .is_some_and(|updated_file| updated_file.comments[*comment].claims.iter().all(|claim| claim.holds))
         };
-        let (verified, failed): (Vec<_>, Vec<_>) =
-            possible.into_iter().partition(|update| update.comments.iter().all(comment_holds));
-        (verified, impossible.into_iter().chain(failed).collect())
+        let (verified_updates, failed_updates): (Vec<_>, Vec<_>) =
+            candidates.into_iter().partition(|update| update.comments.iter().all(comment_holds));
+        (verified_updates, rejections.into_iter().chain(failed_updates).collect())
     }
 }
 
@@ -192,35 +200,35 @@ fn update_findings(update: &RegionUpdate) -> Vec<Finding> {
             ),
             None => OUT_OF_DATE_MESSAGE.to_owned(),
         };
-        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.location.location.clone(), message);
+        let mut finding = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.location.location.clone(), message);
         match (&text.location.lines, is_edited) {
             (Some(lines), true) => {
                 let changes = vec![lines.replacement(std::slice::from_ref(&text.text))];
-                stale.fix =
+                finding.fix =
                     SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
             }
             _ if is_editable(text) => {
-                stale.add_remark("No automatic fix: another comment would have to change too, and cannot be edited");
+                finding.add_remark("No automatic fix: another comment would have to change too, and cannot be edited");
             }
-            _ => stale.add_remark(NOT_EDITABLE),
+            _ => finding.add_remark(NOT_EDITABLE),
         }
-        stale.notes.push(Note::Inferred(text.text.clone()));
-        stale
+        finding.notes.push(Note::Inferred(text.text.clone()));
+        finding
     };
     update.comment_updates.iter().map(finding_for).collect()
 }
 
 /// Returns the findings for region variables that would have no constraint left after an update.
 fn vanishing_region_findings(update: &RegionUpdate) -> Vec<Finding> {
-    let stale = |(comment, name): &(CommentLocation, String)| {
+    let finding_for = |(comment, name): &(CommentLocation, String)| {
         let message = format!("Region variable '{name}' describes only the dimension that was removed");
-        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, comment.location.clone(), message);
-        stale.add_remark(
+        let mut finding = Finding::new(&SPECIFICATION_OUT_OF_DATE, comment.location.clone(), message);
+        finding.add_remark(
             "The fix keeps this declaration, but replaces each use of the variable with the inferred region",
         );
-        stale
+        finding
     };
-    update.vanishing_variables.iter().map(stale).collect()
+    update.vanishing_variables.iter().map(finding_for).collect()
 }
 
 const OUT_OF_DATE_MESSAGE: &str = "The specification is out of date: the array and its uses have a new layout";
@@ -270,17 +278,17 @@ fn identity(finding: &Finding) -> (&Location, &str, Vec<&str>) {
 }
 
 fn out_of_date_finding(finding: &Finding) -> Finding {
-    let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OUT_OF_DATE_MESSAGE);
-    stale.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
-    let inferred: Vec<&str> = finding.inferred_specifications().collect();
-    stale.fix.clone_from(&finding.fix);
-    if inferred.is_empty() {
-        stale.add_remark("No automatic fix: no specification can describe the new reads");
-    } else if stale.fix.is_none() {
-        stale.add_remark(NOT_EDITABLE);
+    let mut result = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OUT_OF_DATE_MESSAGE);
+    result.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
+    let specifications: Vec<&str> = finding.inferred_specifications().collect();
+    result.fix.clone_from(&finding.fix);
+    if specifications.is_empty() {
+        result.add_remark("No automatic fix: no specification can describe the new reads");
+    } else if result.fix.is_none() {
+        result.add_remark(NOT_EDITABLE);
     }
-    stale.notes.extend(inferred.into_iter().map(|text| Note::Inferred(text.to_owned())));
-    stale
+    result.notes.extend(specifications.into_iter().map(|text| Note::Inferred(text.to_owned())));
+    result
 }
 
 /// Returns the text of a file after changes to its comments.
@@ -289,12 +297,12 @@ fn out_of_date_finding(finding: &Finding) -> Finding {
 ///
 /// If the changes would affect more than comments.
 pub fn rewritten_text(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
-    let (path, original) = (view.path(), view.bytes());
-    let fixed = edit::apply_changes(original, changes);
-    if !edit::is_change_of(&fixed, original, changes) || !view.is_same_program(&fixed) {
+    let (path, old_text) = (view.path(), view.bytes());
+    let new_text = edit::apply_changes(old_text, changes);
+    if !edit::is_change_of(&new_text, old_text, changes) || !view.is_same_program(&new_text) {
         anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
     }
-    Ok(fixed)
+    Ok(new_text)
 }
 
 /// Collects the fixes of the findings, by file.
@@ -304,6 +312,6 @@ pub fn changes_by_file(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> 
         let changes = finding.fix.iter().flat_map(|fix| &fix.changes);
         by_file.entry(&finding.location.path).or_default().extend(changes);
     }
-    let changed = by_file.into_iter().filter(|(_, changes)| !changes.is_empty());
-    changed.map(|(path, changes)| (path.clone(), edit::sorted_without_conflicts(changes.into_iter()))).collect()
+    let changed_files = by_file.into_iter().filter(|(_, changes)| !changes.is_empty());
+    changed_files.map(|(path, changes)| (path.clone(), edit::sorted_without_conflicts(changes.into_iter()))).collect()
 }

@@ -52,7 +52,11 @@ impl LayoutChange {
     /// Returns whether the rank or the order of the dimensions changed.
     pub fn moves_dimensions(&self) -> bool {
         self.rank() != self.old_rank
-            || self.old_dimensions.iter().enumerate().any(|(dimension, from)| *from != Some(dimension))
+            || self
+                .old_dimensions
+                .iter()
+                .enumerate()
+                .any(|(dimension, old_dimension)| *old_dimension != Some(dimension))
     }
 
     /// Returns whether the indices of some dimension are higher or lower than before.
@@ -70,7 +74,7 @@ impl LayoutChange {
 
     /// Returns the new position of an old dimension, or `None` if it was removed.
     pub fn new_dimension(&self, old: usize) -> Option<usize> {
-        self.old_dimensions.iter().position(|&from| from == Some(old))
+        self.old_dimensions.iter().position(|&old_dimension| old_dimension == Some(old))
     }
 
     /// Returns the dimensions that exist in both versions as (old index, new index), in their current order.
@@ -80,84 +84,100 @@ impl LayoutChange {
 
     /// Describes the change in words: `rank changed from 2 to 3, dimension 3 is new`.
     pub fn description(&self) -> String {
-        let mut words = Vec::new();
+        let mut phrases = Vec::new();
         if self.rank() != self.old_rank {
-            words.push(format!("rank changed from {} to {}", self.old_rank, self.rank()));
+            phrases.push(format!("rank changed from {} to {}", self.old_rank, self.rank()));
         }
         if !self.is_known {
-            words.push("and the old dimensions cannot be matched to the new ones".to_owned());
-            return words.join(", ");
+            phrases.push("and the old dimensions cannot be matched to the new ones".to_owned());
+            return phrases.join(", ");
         }
-        words.extend(self.added_dimensions().iter().map(|new| format!("dimension {} is new", new + 1)));
-        words.extend(self.dropped_dimensions().iter().map(|old| format!("dimension {} was removed", old + 1)));
-        let common = self.common_dimensions();
-        let moved: Vec<&(usize, usize)> = common.iter().filter(|(old, new)| old != new).collect();
-        if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved.as_slice()) {
-            words.push(format!("dimensions {} and {} were swapped", old.min(new) + 1, old.max(new) + 1));
-        } else if !common.is_sorted() {
-            words.extend(moved.iter().map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)));
+        phrases.extend(self.added_dimensions().iter().map(|new| format!("dimension {} is new", new + 1)));
+        phrases.extend(self.dropped_dimensions().iter().map(|old| format!("dimension {} was removed", old + 1)));
+        let common_dimensions = self.common_dimensions();
+        let moved_dimensions: Vec<&(usize, usize)> = common_dimensions.iter().filter(|(old, new)| old != new).collect();
+        if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved_dimensions.as_slice()) {
+            phrases.push(format!("dimensions {} and {} were swapped", old.min(new) + 1, old.max(new) + 1));
+        } else if !common_dimensions.is_sorted() {
+            phrases.extend(
+                moved_dimensions.iter().map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)),
+            );
         }
         for (new, &shift) in self.shift.iter().enumerate().filter(|(_, shift)| **shift != 0) {
             let direction = if shift < 0 { "lower" } else { "higher" };
-            words.push(format!("indices of dimension {} are {direction} by {}", new + 1, shift.unsigned_abs()));
+            phrases.push(format!("indices of dimension {} are {direction} by {}", new + 1, shift.unsigned_abs()));
         }
         for (new, &growth) in self.growth.iter().enumerate().filter(|(_, growth)| **growth != 0) {
-            let word = if growth > 0 { "more" } else { "fewer" };
+            let comparative = if growth > 0 { "more" } else { "fewer" };
             let number = growth.unsigned_abs();
-            words.push(format!("dimension {} has {number} {word} at its lower end (indices are unchanged)", new + 1));
+            phrases.push(format!(
+                "dimension {} has {number} {comparative} at its lower end (indices are unchanged)",
+                new + 1
+            ));
         }
-        words.join(", ")
+        phrases.join(", ")
     }
 }
 
-/// Returns the most likely mapping between the old and new dimensions of an array. `votes` counts the uses that agree
-/// with a candidate mapping.
+/// Returns the most likely mapping between the old and new dimensions of an array. `count_votes` counts the uses that
+/// agree with a candidate mapping.
 pub(super) fn deduce_layout(
     old: &[SymbolicSubscript],
     new: &[SymbolicSubscript],
-    votes: &dyn Fn(&LayoutChange) -> usize,
+    count_votes: &dyn Fn(&LayoutChange) -> usize,
 ) -> LayoutChange {
     let mut mappings = candidate_mappings(old.len(), new.len());
     mappings.push(mapping_by_extents(old, new));
-    let candidates = mappings.into_iter().map(|from| {
+    let candidates = mappings.into_iter().map(|mapping| {
         let per_dimension = |number: &dyn Fn(&SymbolicSubscript, &SymbolicSubscript) -> i64| -> Vec<i64> {
-            from.iter().zip(new).map(|(from, new)| from.map_or(0, |from| number(&old[from], new))).collect()
+            mapping
+                .iter()
+                .zip(new)
+                .map(|(old_dimension, new)| old_dimension.map_or(0, |old_dimension| number(&old[old_dimension], new)))
+                .collect()
         };
         LayoutChange {
             shift: per_dimension(&index_shift),
             growth: per_dimension(&growth),
-            old_dimensions: from,
+            old_dimensions: mapping,
             old_rank: old.len(),
             is_known: true,
         }
     });
     let extents = |layout: &LayoutChange| {
-        layout.common_dimensions().iter().filter(|&&(from, to)| has_same_extent(&old[from], &new[to])).count()
+        layout
+            .common_dimensions()
+            .iter()
+            .filter(|&&(old_dimension, new_dimension)| has_same_extent(&old[old_dimension], &new[new_dimension]))
+            .count()
     };
     let disorder = |layout: &LayoutChange| {
         let order: Vec<usize> = layout.old_dimensions.iter().flatten().copied().collect();
         let inversions_at =
-            |position: usize| order[position..].iter().filter(|&&later| later < order[position]).count();
+            |position: usize| order[position..].iter().filter(|&&successor| successor < order[position]).count();
         let inversions: usize = (0..order.len()).map(inversions_at).sum();
         // In a tie, prefer the layout whose new dimension is the last.
         let distance_from_end: usize = layout.added_dimensions().iter().map(|&new| layout.rank() - new).sum();
         let dropped_from_end: usize = layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum();
         (inversions, distance_from_end, dropped_from_end)
     };
-    let best = candidates.max_by_key(|layout| (extents(layout), votes(layout), std::cmp::Reverse(disorder(layout))));
-    let unknown = || LayoutChange {
+    let best_layout =
+        candidates.max_by_key(|layout| (extents(layout), count_votes(layout), std::cmp::Reverse(disorder(layout))));
+    let unknown_layout = || LayoutChange {
         old_dimensions: vec![None; new.len()],
         old_rank: old.len(),
         is_known: false,
         ..LayoutChange::identity(new.len())
     };
-    let mut best = best.unwrap_or_else(unknown);
+    let mut best_layout = best_layout.unwrap_or_else(unknown_layout);
     // Where the bounds are not written, they contradict nothing.
-    let is_likely = best.common_dimensions().into_iter().all(|(from, to)| {
-        old[from].upper().is_none() || new[to].upper().is_none() || has_same_extent(&old[from], &new[to])
+    let is_likely = best_layout.common_dimensions().into_iter().all(|(old_dimension, new_dimension)| {
+        old[old_dimension].upper().is_none()
+            || new[new_dimension].upper().is_none()
+            || has_same_extent(&old[old_dimension], &new[new_dimension])
     });
-    best.is_known &= old.len() == new.len() || is_likely || votes(&best) > 0;
-    best
+    best_layout.is_known &= old.len() == new.len() || is_likely || count_votes(&best_layout) > 0;
+    best_layout
 }
 
 /// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
@@ -173,9 +193,9 @@ fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     {
         for first in 0..new {
             for second in first + 1..new {
-                let mut swapped = in_order.clone();
-                swapped.swap(first, second);
-                mappings.push(swapped);
+                let mut mapping = in_order.clone();
+                mapping.swap(first, second);
+                mappings.push(mapping);
             }
         }
     }
@@ -186,7 +206,7 @@ fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
 /// order.
 fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
     let mut left: Vec<usize> = (0..old.len()).collect();
-    let mut from: Vec<Option<usize>> = new
+    let mut mapping: Vec<Option<usize>> = new
         .iter()
         .map(|new_bounds| {
             let position = left.iter().position(|&old_dimension| has_same_extent(&old[old_dimension], new_bounds))?;
@@ -194,14 +214,14 @@ fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> V
         })
         .collect();
     let mut left = left.into_iter();
-    from.iter_mut().filter(|from| from.is_none()).for_each(|from| *from = left.next());
-    from
+    mapping.iter_mut().filter(|slot| slot.is_none()).for_each(|slot| *slot = left.next());
+    mapping
 }
 
-/// Appends to `mappings` every way to complete the mapping `from`, by placing `left` more old dimensions at positions
-/// from `position` onward.
+/// Appends to `mappings` every way to complete the mapping `mapping`, by placing `left` more old dimensions at
+/// positions from `position` onward.
 fn complete_mappings(
-    from: &mut Vec<Option<usize>>,
+    mapping: &mut Vec<Option<usize>>,
     position: usize,
     left: usize,
     old: usize,
@@ -210,30 +230,30 @@ fn complete_mappings(
 ) {
     // The number of mappings grows factorially with the rank.
     const MAX_COUNT: usize = 4096;
-    if limits::reached!(MAX_COUNT, mappings.len() >= MAX_COUNT) || from.len() - position < left {
+    if limits::reached!(MAX_COUNT, mappings.len() >= MAX_COUNT) || mapping.len() - position < left {
         return;
     }
-    if position == from.len() {
-        mappings.push(from.clone());
+    if position == mapping.len() {
+        mappings.push(mapping.clone());
         return;
     }
-    let before: Vec<usize> = from[..position].iter().filter_map(|from| *from).collect();
+    let placed_dimensions: Vec<usize> = mapping[..position].iter().filter_map(|slot| *slot).collect();
     for old_dimension in 0..old {
-        let is_next = in_any_order || before.last().is_none_or(|&last| last < old_dimension);
-        if left > 0 && is_next && !before.contains(&old_dimension) {
-            from[position] = Some(old_dimension);
-            complete_mappings(from, position + 1, left - 1, old, in_any_order, mappings);
+        let is_next = in_any_order || placed_dimensions.last().is_none_or(|&last| last < old_dimension);
+        if left > 0 && is_next && !placed_dimensions.contains(&old_dimension) {
+            mapping[position] = Some(old_dimension);
+            complete_mappings(mapping, position + 1, left - 1, old, in_any_order, mappings);
         }
     }
-    from[position] = None;
-    complete_mappings(from, position + 1, left, old, in_any_order, mappings);
+    mapping[position] = None;
+    complete_mappings(mapping, position + 1, left, old, in_any_order, mappings);
 }
 
 /// Returns the amount by which the indices of a dimension increased, such as -1 for a change from `1:n` to `0:n-1`.
 pub(super) fn index_shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
     match (old.upper(), new.upper()) {
-        (Some(before), Some(new_upper)) if new_upper.distance_from(before) != Some(lower) => 0,
+        (Some(old_upper), Some(new_upper)) if new_upper.distance_from(old_upper) != Some(lower) => 0,
         (Some(_), None) | (None, Some(_)) => 0,
         _ => lower,
     }
@@ -243,7 +263,7 @@ pub(super) fn index_shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i
 /// The upper bound must be unchanged.
 fn growth(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     match (old.upper(), new.upper(), new.lower().distance_from(&old.lower())) {
-        (Some(before), Some(new_upper), Some(lower)) if before == new_upper => lower.saturating_neg(),
+        (Some(old_upper), Some(new_upper), Some(lower)) if old_upper == new_upper => lower.saturating_neg(),
         _ => 0,
     }
 }

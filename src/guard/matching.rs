@@ -58,9 +58,9 @@ impl UnitMatching<'_> {
     /// Pairs old and new program units that have equal keys, in order. A key is used only if both versions have the
     /// same number of units with that key.
     fn pair_by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
-        let by_key = |units: &[UnitSnapshot], free: &[bool]| {
+        let by_key = |units: &[UnitSnapshot], is_unmatched: &[bool]| {
             let mut by_key: FxHashMap<_, Vec<usize>> = FxHashMap::default();
-            for (index, unit) in units.iter().enumerate().filter(|(index, _)| free[*index]) {
+            for (index, unit) in units.iter().enumerate().filter(|(index, _)| is_unmatched[*index]) {
                 by_key.entry(key(unit)).or_default().push(index);
             }
             by_key
@@ -97,15 +97,15 @@ impl UnitMatching<'_> {
         };
         let mut candidates = Vec::new();
         for (old, unit) in self.old.iter().enumerate().filter(|(index, _)| self.old_unmatched[*index]) {
-            let mut shared: FxHashMap<usize, usize> = FxHashMap::default();
+            let mut shared_counts: FxHashMap<usize, usize> = FxHashMap::default();
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
                 // A statement that occurs in many units does not help to distinguish them.
                 let units = units_by_hash.get(&statement.hash).filter(|units| units.len() < 64);
-                units.into_iter().flatten().for_each(|&new| *shared.entry(new).or_default() += 1);
+                units.into_iter().flatten().for_each(|&new| *shared_counts.entry(new).or_default() += 1);
             }
             let size =
                 |unit: &UnitSnapshot| unit.statements.iter().filter(|statement| !statement.uses.is_empty()).count();
-            for (new, count) in shared.into_iter().filter(|(new, _)| self.new[*new].kind == unit.kind) {
+            for (new, count) in shared_counts.into_iter().filter(|(new, _)| self.new[*new].kind == unit.kind) {
                 let share = count as f64 / size(unit).max(size(&self.new[new])) as f64;
                 if share >= MIN_SHARED_FRACTION
                     && may_be_renamed(unit, &self.new[new])
@@ -128,7 +128,7 @@ impl UnitMatching<'_> {
 /// needed because a short unit shares its statements with many unrelated units.
 fn shares_most_arrays(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
     let names = |unit: &UnitSnapshot| -> FxHashSet<String> {
-        unit.arrays.iter().map(|declared| unqualified_name(&declared.array).to_owned()).collect()
+        unit.arrays.iter().map(|declaration| unqualified_name(&declaration.array).to_owned()).collect()
     };
     let (old, new) = (names(old), names(new));
     2 * old.intersection(&new).count() >= old.len().max(new.len())
@@ -196,10 +196,10 @@ impl<'s> StatementMatching<'s> {
         let old = keys(self.old, self.tokens.0, &old_range, self.renamings);
         let new = keys(self.new, self.tokens.1, &new_range, &no_names);
         let algorithm = if level == AlignmentLevel::Head { Algorithm::Myers } else { Algorithm::Patience };
-        for op in differences(algorithm, &old, &new) {
-            let in_olds = old_range.start + op.old_range().start..old_range.start + op.old_range().end;
-            let in_news = new_range.start + op.new_range().start..new_range.start + op.new_range().end;
-            match (op, level) {
+        for operation in differences(algorithm, &old, &new) {
+            let in_olds = old_range.start + operation.old_range().start..old_range.start + operation.old_range().end;
+            let in_news = new_range.start + operation.new_range().start..new_range.start + operation.new_range().end;
+            match (operation, level) {
                 (DiffOp::Equal { .. }, _) => {
                     for (old, new) in in_olds.zip(in_news) {
                         // A loop is identified by its variable, that is by its text.
@@ -228,15 +228,15 @@ impl<'s> StatementMatching<'s> {
         for &old_index in &self.old_unmatched {
             by_key.entry(key(&self.old[old_index], self.renamings)).or_default().push_back(old_index);
         }
-        let (no_names, before) = (FxHashMap::default(), self.pairs.len());
+        let (no_names, previous_count) = (FxHashMap::default(), self.pairs.len());
         for new in std::mem::take(&mut self.new_unmatched) {
             match by_key.get_mut(&key(&self.new[new], &no_names)).and_then(VecDeque::pop_front) {
                 Some(old) => self.pairs.push((old, new)),
                 None => self.new_unmatched.push(new),
             }
         }
-        let paired: FxHashSet<usize> = self.pairs[before..].iter().map(|&(old, _)| old).collect();
-        self.old_unmatched.retain(|old_index| !paired.contains(old_index));
+        let paired_indices: FxHashSet<usize> = self.pairs[previous_count..].iter().map(|&(old, _)| old).collect();
+        self.old_unmatched.retain(|old_index| !paired_indices.contains(old_index));
     }
 }
 
@@ -250,9 +250,9 @@ pub(super) fn match_uses(
         old.uses.iter().map(|array_use| (new_name(&array_use.array), kind_group(&array_use.role))).collect();
     let new_keys: Vec<_> =
         new.uses.iter().map(|array_use| (array_use.array.to_string(), kind_group(&array_use.role))).collect();
-    let ops = differences(Algorithm::Myers, &old_keys, &new_keys);
-    let equal = ops.into_iter().filter(|op| matches!(op, DiffOp::Equal { .. }));
-    equal.flat_map(|op| op.old_range().zip(op.new_range())).collect()
+    let operations = differences(Algorithm::Myers, &old_keys, &new_keys);
+    let equal_runs = operations.into_iter().filter(|operation| matches!(operation, DiffOp::Equal { .. }));
+    equal_runs.flat_map(|operation| operation.old_range().zip(operation.new_range())).collect()
 }
 
 /// Maps a `UseKind` to a coarser kind, which must be equal for two uses to match. For example, arguments and I/O items

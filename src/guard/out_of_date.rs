@@ -119,18 +119,18 @@ fn matched_before_change(
     if !has_layout_rank || (keeps_dimensions && specification.read_once != read.read_once) {
         return false;
     }
-    let Some(meaning) = comment.region.as_ref().map(UnionNormalForm::<Interval>::to_index) else { return false };
+    let Some(region) = comment.region.as_ref().map(UnionNormalForm::<Interval>::to_index) else { return false };
     let is_beyond = |scheme: &Scheme<IntegerSet>| {
         scheme.components.iter().skip(layout.old_rank).any(|component| !component.is_unconstrained())
     };
-    if meaning.schemes().iter().any(is_beyond) {
+    if region.schemes().iter().any(is_beyond) {
         return false;
     }
-    let common = layout.common_dimensions();
-    let old: Vec<(usize, i64)> = common.iter().map(|&(old, _)| (old, 0)).collect();
-    let new: Vec<(usize, i64)> = common.iter().map(|&(_, new)| (new, 0)).collect();
+    let common_dimensions = layout.common_dimensions();
+    let old: Vec<(usize, i64)> = common_dimensions.iter().map(|&(old, _)| (old, 0)).collect();
+    let new: Vec<(usize, i64)> = common_dimensions.iter().map(|&(_, new)| (new, 0)).collect();
     let reads = UnionNormalForm::new(layout.rank(), read.offsets.iter().map(subscript_scheme)).to_index();
-    let (Some(mut claimed), Some(code)) = (project_region(&meaning, &old), project_region(&reads, &new)) else {
+    let (Some(mut claim), Some(code)) = (project_region(&region, &old), project_region(&reads, &new)) else {
         return false;
     };
     if has_shift {
@@ -141,18 +141,19 @@ fn matched_before_change(
         // The lowest offsets give the shift between the code and the claim.
         let shift_in = |dimension: usize| {
             lowest_offset(&code, dimension)
-                .zip(lowest_offset(&claimed, dimension))
+                .zip(lowest_offset(&claim, dimension))
                 .map_or(0, |(code_offset, claimed_offset)| code_offset.saturating_sub(claimed_offset))
         };
-        let moves: Vec<(usize, i64)> = (0..common.len()).map(|dimension| (dimension, shift_in(dimension))).collect();
-        let Some(shifted_claim) = project_region(&claimed, &moves) else { return false };
-        claimed = shifted_claim;
+        let shifts: Vec<(usize, i64)> =
+            (0..common_dimensions.len()).map(|dimension| (dimension, shift_in(dimension))).collect();
+        let Some(shifted_claim) = project_region(&claim, &shifts) else { return false };
+        claim = shifted_claim;
     }
     let is_inside = |inner: &UnionNormalForm<IntegerSet>, outer: &UnionNormalForm<IntegerSet>| {
         inner.find_uncovered(outer, &mut Budget::new(MAX_STEPS)).map_or(true, |point| point.is_none())
     };
-    let is_lower = specification.approximation == Approximation::AtMost || is_inside(&claimed, &code);
-    let is_upper = specification.approximation == Approximation::AtLeast || is_inside(&code, &claimed);
+    let is_lower = specification.approximation == Approximation::AtMost || is_inside(&claim, &code);
+    let is_upper = specification.approximation == Approximation::AtLeast || is_inside(&code, &claim);
     is_lower && is_upper
 }
 

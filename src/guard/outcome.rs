@@ -31,24 +31,24 @@ pub struct GuardOutcome {
 /// checked with `options`.
 pub fn compare_versions(
     driver: &Driver,
-    sides: &mut RecordedVersions,
+    recordings: &mut RecordedVersions,
     program: &Program,
     options: CheckOptions,
 ) -> GuardOutcome {
-    let comparison = driver.install(|| compare(&mut sides.old.snapshot, &mut sides.new.snapshot));
+    let comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
     let checker = CommentChecker { driver, program, options };
-    let mut comments = checker.out_of_date_findings(&sides.project, &sides.new.snapshot, &comparison);
-    for mark in comments.iter_mut().flat_map(|finding| &mut finding.marks) {
-        mark.label = sides.speller().respell_sentence(&mark.label, &mark.location);
+    let mut comment_findings = checker.out_of_date_findings(&recordings.project, &recordings.new.snapshot, &comparison);
+    for mark in comment_findings.iter_mut().flat_map(|finding| &mut finding.marks) {
+        mark.label = recordings.speller().respell_sentence(&mark.label, &mark.location);
     }
-    let speller = Speller { new: &sides.new.spellings, old: &sides.old.spellings };
+    let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let mut groups = findings_by_array(&comparison, speller);
     let use_findings = groups.iter_mut().flat_map(|group| &mut group.uses);
-    repair::suggest_replacements(driver, &sides.project, &comparison, speller, use_findings);
-    let allowances = &mut sides.new.allowances;
-    comments.retain(|finding| !allowances.suppress(finding, None));
+    repair::suggest_replacements(driver, &recordings.project, &comparison, speller, use_findings);
+    let allowances = &mut recordings.new.allowances;
+    comment_findings.retain(|finding| !allowances.suppress(finding, None));
     let groups = groups.into_iter().map(|group| group.without_suppressed(allowances)).collect();
-    let footprints = changed_footprints(&comparison, speller, allowances);
+    let footprint_findings = changed_footprints(&comparison, speller, allowances);
     let unused_allowances = allowances.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
-    GuardOutcome { comparison, groups, footprints, comments, unused_allowances }
+    GuardOutcome { comparison, groups, footprints: footprint_findings, comments: comment_findings, unused_allowances }
 }

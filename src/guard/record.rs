@@ -35,10 +35,10 @@ pub(super) fn record_units(tree: &Tree, resolved: &Resolved, inference: &Inferen
         bound_dummies: Vec::new(),
     };
     let mut units: IndexVec<UnitId, UnitSnapshot> = tree.units.iter_enumerated().map(empty_snapshot).collect();
-    let mut inferred = inference.computations.iter().peekable();
+    let mut computations = inference.computations.iter().peekable();
     for id in tree.statements.indices() {
         let mut computation = None;
-        while let Some(next) = inferred.next_if(|next| next.statement <= id) {
+        while let Some(next) = computations.next_if(|next| next.statement <= id) {
             computation = (next.statement == id).then_some(next).or(computation);
         }
         let Some(unit) = tree.unit_of[id].and_then(|unit| units.get_mut(unit)) else { continue };
@@ -168,8 +168,8 @@ impl<'t> FileRecorder<'t> {
     /// Returns the number of a BLOCK construct within its unit, from 1.
     fn block_number(&self, construct: ConstructId) -> usize {
         let unit = self.tree.constructs[construct].unit;
-        let before = &self.tree.constructs[..=construct];
-        before.iter().filter(|candidate| candidate.kind == ConstructKind::Block && candidate.unit == unit).count()
+        let constructs = &self.tree.constructs[..=construct];
+        constructs.iter().filter(|candidate| candidate.kind == ConstructKind::Block && candidate.unit == unit).count()
     }
 
     fn type_text(&self, type_: SymbolType) -> String {
@@ -204,7 +204,7 @@ impl<'t> FileRecorder<'t> {
         let name = entity.name.name;
         let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names));
         let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
-        let place = self.provenance(entity.span);
+        let provenance = self.provenance(entity.span);
         let scope = self.resolved.scope_of(id);
         if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
             let header = *self.tree.constructs[construct].headers.first()?;
@@ -221,13 +221,13 @@ impl<'t> FileRecorder<'t> {
             };
             let array = format!("{type_name}%{}", self.text(name));
             let (type_, kind) = (self.texts.intern(""), self.texts.intern(kind));
-            return Some(ArrayDeclaration { array, type_, kind, bounds, place });
+            return Some(ArrayDeclaration { array, type_, kind, bounds, place: provenance });
         }
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
         let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
         let (type_, kind) = (self.texts.intern(type_), self.texts.intern(declaration_kind(symbol, shape)));
-        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, place })
+        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, place: provenance })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
@@ -263,25 +263,25 @@ impl<'t> FileRecorder<'t> {
         })
     }
 
-    /// Returns the normalised text of a statement without the spans in `masked`.
-    pub(super) fn unmasked_text(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
+    /// Returns the normalised text of a statement without the spans in `masked_spans`.
+    pub(super) fn unmasked_text(&self, id: StatementId, mut masked_spans: Vec<Span>) -> Vec<u8> {
         let source = &self.tree.source;
-        let Some(logical) = source.statements.get(id.index()) else { return Vec::new() };
-        masked.sort_unstable();
+        let Some(statement) = source.statements.get(id.index()) else { return Vec::new() };
+        masked_spans.sort_unstable();
         // Merge overlapping spans, so that only the last span that starts before a position can cover it.
-        let mut disjoint: Vec<Span> = Vec::with_capacity(masked.len());
-        for span in masked {
-            match disjoint.last_mut() {
+        let mut disjoint_spans: Vec<Span> = Vec::with_capacity(masked_spans.len());
+        for span in masked_spans {
+            match disjoint_spans.last_mut() {
                 Some(last) if span.start <= last.end => last.end = last.end.max(span.end),
-                _ => disjoint.push(span),
+                _ => disjoint_spans.push(span),
             }
         }
         let is_masked = |origin: u32| {
-            let before = disjoint.partition_point(|span| span.start <= origin);
-            before.checked_sub(1).is_some_and(|last| origin < disjoint[last].end)
+            let count = disjoint_spans.partition_point(|span| span.start <= origin);
+            count.checked_sub(1).is_some_and(|last| origin < disjoint_spans[last].end)
         };
-        let (from, to) = (logical.start as usize, logical.end as usize);
-        let bytes = source.cooked[from..to].iter().zip(&source.origins[from..to]);
+        let (start, end) = (statement.start as usize, statement.end as usize);
+        let bytes = source.cooked[start..end].iter().zip(&source.origins[start..end]);
         bytes.filter(|&(_, &origin)| !is_masked(origin)).map(|(&byte, _)| byte).collect()
     }
 }
@@ -306,8 +306,8 @@ fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
 fn statement_head(kind: &StatementKind, names: &NameTable) -> String {
     let path = |reference: &Reference| {
-        let parts: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();
-        parts.join("%")
+        let identifiers: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();
+        identifiers.join("%")
     };
     match kind {
         StatementKind::Assignment { target, .. } => format!("{}=", path(target)),
@@ -322,7 +322,7 @@ fn statement_head(kind: &StatementKind, names: &NameTable) -> String {
         StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
         StatementKind::IfThen(_) => "if".to_owned(),
         StatementKind::ElseIf(..) => "else if".to_owned(),
-        StatementKind::InputOutput(io) => io.operation.keywords().to_owned(),
+        StatementKind::InputOutput(statement) => statement.operation.keywords().to_owned(),
         StatementKind::Data(_) => "data".to_owned(),
         _ => "other".to_owned(),
     }

@@ -77,13 +77,13 @@ impl Analysis for Guard {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
-        let mut merged = analyse(view);
+        let mut result = analyse(view);
         for configuration in configuration_views(view)[1..].iter().map(analyse) {
-            add_configuration(&mut merged.units, configuration.units);
-            merged.spellings.extend(configuration.spellings);
-            merged.allowances.merge(configuration.allowances);
+            add_configuration(&mut result.units, configuration.units);
+            result.spellings.extend(configuration.spellings);
+            result.allowances.merge(configuration.allowances);
         }
-        merged
+        result
     }
 }
 
@@ -133,26 +133,26 @@ impl ProgramRecorder<'_> {
     fn record_files(
         &mut self,
         program: &Program,
-        indexed: &[PathBuf],
+        indexed_paths: &[PathBuf],
         files: &[SourceFile],
         adapt: &(impl Fn(&SourceFile, &FileView<'_>, &mut [UnitSnapshot]) + Sync),
     ) -> (RecordedProgram, Project) {
         let project = self.driver.build_project(
             &program.paths(),
-            indexed,
+            indexed_paths,
             program.options.clone(),
             OtherFiles::Never,
             None,
             || (self.progress)(1),
         );
         let session: Session<'_, Guard> = Session::new(&project, self.options);
-        let mut recorded = RecordedProgram::default();
+        let mut recording = RecordedProgram::default();
         let mut all_spellings = Vec::new();
         let record = |file: &SourceFile, view: &FileView<'_>| {
-            let mut recorded = session.analyse(view);
-            recorded.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
-            adapt(file, view, &mut recorded.units);
-            (recorded, Coverage::new(view))
+            let mut recorded_file = session.analyse(view);
+            recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
+            adapt(file, view, &mut recorded_file.units);
+            (recorded_file, Coverage::new(view))
         };
         self.driver.for_each_file(
             &project,
@@ -163,24 +163,24 @@ impl ProgramRecorder<'_> {
                 (self.progress)(1);
                 match result {
                     Ok((RecordedFile { units, spellings, allowances }, coverage)) => {
-                        recorded.coverage.add(&coverage);
+                        recording.coverage.add(&coverage);
                         all_spellings.extend(spellings);
-                        recorded.snapshot.units.extend(units);
-                        recorded.allowances.merge(allowances);
+                        recording.snapshot.units.extend(units);
+                        recording.allowances.merge(allowances);
                     }
-                    Err(failure) => recorded.failures.push(failure.message(&file.path)),
+                    Err(failure) => recording.failures.push(failure.message(&file.path)),
                 }
                 ControlFlow::<()>::Continue(())
             },
         );
-        recorded.snapshot.units.sort_by(|left, right| unit_key(left).cmp(&unit_key(right)));
-        recorded.spellings = ProgramSpellings::new(all_spellings);
-        (recorded, project)
+        recording.snapshot.units.sort_by(|left, right| unit_key(left).cmp(&unit_key(right)));
+        recording.spellings = ProgramSpellings::new(all_spellings);
+        (recording, project)
     }
 
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
-    pub fn record_with_base(&mut self, Versions { old: before, new: now }: &Versions) -> RecordedVersions {
-        let (relevance_of, changed_words) = self.file_relevance(before, now);
+    pub fn record_with_base(&mut self, Versions { old: old_program, new: new_program }: &Versions) -> RecordedVersions {
+        let (relevance_of, changed_words) = self.file_relevance(old_program, new_program);
         let relevance =
             |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
         let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
@@ -191,10 +191,10 @@ impl ProgramRecorder<'_> {
                 footprint::record_footprints(view, units);
             }
         };
-        let compared = |program: &Program| -> Vec<SourceFile> {
+        let compared_files = |program: &Program| -> Vec<SourceFile> {
             program.files.iter().filter(|file| relevance(file) >= Relevance::SharesNames).cloned().collect()
         };
-        let indexed = |program: &Program| -> Vec<PathBuf> {
+        let indexed_paths = |program: &Program| -> Vec<PathBuf> {
             program
                 .files
                 .iter()
@@ -202,58 +202,64 @@ impl ProgramRecorder<'_> {
                 .map(|file| file.path.clone())
                 .collect()
         };
-        let (recorded_now, project) = self.record_files(now, &indexed(now), &compared(now), &adapt);
+        let (recorded_now, project) =
+            self.record_files(new_program, &indexed_paths(new_program), &compared_files(new_program), &adapt);
         let units_now = units_by_key(&recorded_now.snapshot);
         let adapt_and_share = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
             adapt(file, view, units);
             units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
         };
-        let (mut recorded_before, _) = self.record_files(before, &indexed(before), &compared(before), &adapt_and_share);
+        let (mut recorded_before, _) =
+            self.record_files(old_program, &indexed_paths(old_program), &compared_files(old_program), &adapt_and_share);
         drop(units_now);
-        let incomplete = before.revision.as_ref().and_then(|revision| revision.check_complete().err());
-        recorded_before.failures.extend(incomplete.map(|error| error.to_string()));
-        let unchanged = now.files.iter().filter(|file| relevance(file) < Relevance::SharesNames).count();
-        RecordedVersions { old: recorded_before, new: recorded_now, project, unaffected_files: unchanged }
+        let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
+        recorded_before.failures.extend(failure.map(|error| error.to_string()));
+        let unaffected_count = new_program.files.iter().filter(|file| relevance(file) < Relevance::SharesNames).count();
+        RecordedVersions { old: recorded_before, new: recorded_now, project, unaffected_files: unaffected_count }
     }
 
     /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
     /// occur in the changed files.
-    fn file_relevance(&mut self, before: &Program, new_program: &Program) -> (FxHashMap<String, Relevance>, FileWords) {
+    fn file_relevance(
+        &mut self,
+        old_program: &Program,
+        new_program: &Program,
+    ) -> (FxHashMap<String, Relevance>, FileWords) {
         let old_by_name: FxHashMap<&String, usize> =
-            before.files.iter().enumerate().map(|(index, file)| (&file.name, index)).collect();
+            old_program.files.iter().enumerate().map(|(index, file)| (&file.name, index)).collect();
         // An unreadable file counts as changed, and is reported when it is recorded.
         let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
         let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
         let scan_file = |file: &SourceFile| {
             let bytes = read(new_program, file);
-            let old = old_by_name.get(&file.name).map(|&index| &before.files[index]);
-            let is_unchanged = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| before.is_same_file(old, bytes));
+            let old = old_by_name.get(&file.name).map(|&index| &old_program.files[index]);
+            let is_unchanged = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| old_program.is_same_file(old, bytes));
             (is_unchanged, words_of(bytes))
         };
         let scanned_files: Vec<(bool, FileWords)> = self.driver.map(&new_program.files, scan_file);
         (self.progress)(new_program.files.len());
-        let (mut unchanged, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut unchanged_files, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
         for (file, (is_unchanged, words)) in new_program.files.iter().zip(scanned_files) {
             if is_unchanged {
-                unchanged.push(file);
+                unchanged_files.push(file);
                 unchanged_words.push(words);
             } else {
                 changed_words.push(words);
             }
         }
-        let unchanged_names: FxHashSet<&str> = unchanged.iter().map(|file| file.name.as_str()).collect();
+        let unchanged_names: FxHashSet<&str> = unchanged_files.iter().map(|file| file.name.as_str()).collect();
         let changed_before: Vec<&SourceFile> =
-            before.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str())).collect();
-        changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(before, file))));
-        (self.progress)(before.files.len());
-        let includes = before.changed_includes(new_program);
+            old_program.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str())).collect();
+        changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(old_program, file))));
+        (self.progress)(old_program.files.len());
+        let includes = old_program.changed_includes(new_program);
         let all_changed_words = FileWords::union(changed_words);
         let by_words = relevance_of_files(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
         let relevances = by_words.map(|(relevance, words)| match includes.iter().any(|name| words.contains(name)) {
             true => Relevance::IncludesChangedFile,
             false => relevance,
         });
-        (unchanged.iter().map(|file| file.name.clone()).zip(relevances).collect(), all_changed_words)
+        (unchanged_files.iter().map(|file| file.name.clone()).zip(relevances).collect(), all_changed_words)
     }
 }
 

@@ -33,23 +33,23 @@ impl ArraySpecification {
 
 /// Parses the stencil specifications of the array `name`, which has the given rank.
 pub(super) fn parse_array_specification(texts: &[String], name: &str, rank: usize) -> Option<ArraySpecification> {
-    let mut combined = ArraySpecification { read_once: false, regions: Vec::new(), text: String::new() };
+    let mut result = ArraySpecification { read_once: false, regions: Vec::new(), text: String::new() };
     for text in texts {
-        let Ok(parsed) = parse(text.as_bytes()) else { continue };
-        let SpecificationLine::Specification(specification) = parsed.line else { continue };
+        let Ok(comment) = parse(text.as_bytes()) else { continue };
+        let SpecificationLine::Specification(specification) = comment.line else { continue };
         if !specification.variables.iter().any(|variable| variable.text.eq_ignore_ascii_case(name)) {
             continue;
         }
-        let meanings = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
-        let Ok(meaning) = denote(&specification.region, rank, &meanings) else { continue };
-        match combined.regions.is_empty() {
-            true => combined.read_once = specification.read_once,
-            false => combined.text += " and ",
+        let environment = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
+        let Ok(meaning) = denote(&specification.region, rank, &environment) else { continue };
+        match result.regions.is_empty() {
+            true => result.read_once = specification.read_once,
+            false => result.text += " and ",
         }
-        combined.text += &text_without_names(&specification);
-        combined.regions.push((specification.approximation, to_paper_model(&meaning.union).to_index()));
+        result.text += &text_without_names(&specification);
+        result.regions.push((specification.approximation, to_paper_model(&meaning.union).to_index()));
     }
-    (!combined.regions.is_empty()).then_some(combined)
+    (!result.regions.is_empty()).then_some(result)
 }
 
 fn text_without_names(specification: &Specification) -> String {
@@ -76,14 +76,14 @@ pub(super) fn matches_layout_change(
         return Some(false);
     }
     let mut is_consistent = true;
-    for ((old_bound, before), (new_bound, new_region)) in old.regions.iter().zip(&new.regions) {
-        is_consistent &= old_bound == new_bound && is_transformed(before, new_region, layout, shift)?;
+    for ((old_bound, old_region), (new_bound, new_region)) in old.regions.iter().zip(&new.regions) {
+        is_consistent &= old_bound == new_bound && is_transformed(old_region, new_region, layout, shift)?;
     }
     Some(is_consistent)
 }
 
 fn is_transformed(
-    before: &UnionNormalForm<IntegerSet>,
+    old_region: &UnionNormalForm<IntegerSet>,
     new_region: &UnionNormalForm<IntegerSet>,
     layout: &LayoutChange,
     shift: &[i64],
@@ -97,34 +97,38 @@ fn is_transformed(
             return Some(false);
         }
     }
-    let common = layout.common_dimensions();
-    let moves = common.iter().map(|&(old, new)| Some((old, *shift.get(new)?))).collect::<Option<Vec<_>>>()?;
-    let expected = project_region(before, &moves)?;
-    let actual = project_region(new_region, &common.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
+    let common_dimensions = layout.common_dimensions();
+    let shifts =
+        common_dimensions.iter().map(|&(old, new)| Some((old, *shift.get(new)?))).collect::<Option<Vec<_>>>()?;
+    let expected = project_region(old_region, &shifts)?;
+    let actual = project_region(new_region, &common_dimensions.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
     expected.is_same_set(&actual, &mut Budget::new(MAX_STEPS)).ok()
 }
 
-/// Projects a stencil region onto the dimensions in `moves`. Each entry of `moves` is a dimension and the shift of its
-/// offsets, in the order of the result. Returns `None` if the projection is impossible.
+/// Projects a stencil region onto the dimensions in `shifts`. Each entry of `shifts` is a dimension and the shift of
+/// its offsets, in the order of the result. Returns `None` if the projection is impossible.
 pub(super) fn project_region(
     region: &UnionNormalForm<IntegerSet>,
-    moves: &[(usize, i64)],
+    shifts: &[(usize, i64)],
 ) -> Option<UnionNormalForm<IntegerSet>> {
     let mut schemes = Vec::new();
     for scheme in region.schemes() {
         let components =
-            moves.iter().map(|&(dimension, shift)| shifted_component(scheme.components.get(dimension)?, shift));
+            shifts.iter().map(|&(dimension, shift)| shifted_component(scheme.components.get(dimension)?, shift));
         schemes.push(Scheme::new(components.collect::<Option<_>>()?));
     }
-    Some(UnionNormalForm::new(moves.len(), schemes))
+    Some(UnionNormalForm::new(shifts.len(), schemes))
 }
 
 fn shifted_component(component: &Component<IntegerSet>, shift: i64) -> Option<Component<IntegerSet>> {
     Some(match component {
-        Component::Within(set) if shift != 0 => {
-            let ranges = set.ranges().iter().map(|(from, to)| (from.saturating_add(shift), to.saturating_add(shift)));
+        Component::Within(offsets) if shift != 0 => {
+            let ranges = offsets
+                .ranges()
+                .iter()
+                .map(|(lower, upper)| (lower.saturating_add(shift), upper.saturating_add(shift)));
             Component::Within(IntegerSet::from_ranges(ranges)?)
         }
-        unshifted => unshifted.clone(),
+        component => component.clone(),
     })
 }

@@ -46,12 +46,14 @@ pub(super) fn suggest_replacements<'f>(
     let repairs: FxHashMap<_, _> = uses
         .filter_map(|array_use| array_use.repair.as_ref().map(|repair| (array_use.location.location(), repair)))
         .collect();
-    let stale: FxHashSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
-    let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale.contains(path)).collect();
+    let stale_paths: FxHashSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
+    let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale_paths.contains(path)).collect();
     let file_replacements =
         |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
     let all_replacements: Replacements = driver.map(&paths, file_replacements).into_iter().flatten().collect();
-    for finding in findings.filter(|found| *found.rule == STALE_ARRAY_USE && repairs.contains_key(&found.location)) {
+    for finding in
+        findings.filter(|finding| *finding.rule == STALE_ARRAY_USE && repairs.contains_key(&finding.location))
+    {
         match all_replacements.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
             Ok(suggestion) => finding.suggestions.push(suggestion),
             Err(obstacle) => finding.add_remark(format!("No automatic fix: {obstacle}")),
@@ -63,8 +65,9 @@ fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, 
     let mut suggestions = Replacements::default();
     for view in configuration_views(file) {
         let tree = view.tree();
-        let own = tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span));
-        for (id, statement) in own {
+        let own_statements =
+            tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span));
+        for (id, statement) in own_statements {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
                 for (part, list) in reference.parts.iter().filter_map(|part| Some((part, part.lists.first()?))) {
                     let span = Span::new(reference.parts[0].name.span.start, part_end(part));
@@ -98,13 +101,13 @@ fn replacement(
     let location = Location::from_span(view.texts(), Span::new(first.span.start, last.span.end));
     let text = |span| std::str::from_utf8(view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
     let (mut replacement, mut end) = (String::new(), first.span.start);
-    for (slot, NewSubscript { stale_position, shifted_text }) in old.iter().zip(new) {
-        replacement += text(Span::new(end, slot.span.start))?;
+    for (argument, NewSubscript { stale_position, shifted_text }) in old.iter().zip(new) {
+        replacement += text(Span::new(end, argument.span.start))?;
         match shifted_text {
             Some(index) => replacement += &speller.respell_name(index, &location),
             None => replacement += text(old[*stale_position].span)?,
         }
-        end = slot.span.end;
+        end = argument.span.end;
     }
     let suggestion = Suggestion { location, replacement };
     let line = edit::repaired_line(&view.tree().source, suggestion.location.start.line, &[&suggestion]);
@@ -121,8 +124,9 @@ fn check_section(
     let (tree, kind) = (view.tree(), view.tree().statements[id].kind.executed_statement());
     let rank = |expression| view.names().rank(tree, id, expression);
     let order = new.iter().map(|subscript| subscript.stale_position);
-    let spanned = order.clone().filter(|&from| old[from].expression().is_none_or(|index| rank(index) > Some(0)));
-    let is_this_section = |item: &Argument| old.first().is_some_and(|first| first.span == item.span);
+    let spanned_dimensions =
+        order.clone().filter(|&position| old[position].expression().is_none_or(|index| rank(index) > Some(0)));
+    let is_this_section = |argument: &Argument| old.first().is_some_and(|first| first.span == argument.span);
     let is_fill = assignment_of(&tree.statements[id].kind)
         .is_some_and(|(target, value, _)| rank(value) == Some(0) && target.arguments().any(is_this_section));
     let is_masked = tree.is_masked(id)
@@ -130,7 +134,8 @@ fn check_section(
             .any(|statement| matches!(statement.kind, StatementKind::Where { .. }));
     if matches!(kind, StatementKind::PointerAssignment { .. }) && !order.is_sorted() {
         Err("the pointer may need contiguous elements")
-    } else if spanned.is_sorted() || is_fill && !is_masked || matches!(kind, StatementKind::Allocate { .. }) {
+    } else if spanned_dimensions.is_sorted() || is_fill && !is_masked || matches!(kind, StatementKind::Allocate { .. })
+    {
         Ok(())
     } else {
         Err("the section would be transposed")

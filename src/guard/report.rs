@@ -53,16 +53,16 @@ pub struct ComparedUse {
 
 impl ComparedUse {
     /// Creates the report for a declaration that should have been updated but was not.
-    pub(super) fn for_declaration(declared: &ArrayDeclaration, unit: &str, message: String) -> Self {
+    pub(super) fn for_declaration(declaration: &ArrayDeclaration, unit: &str, message: String) -> Self {
         ComparedUse {
             class: UseClass::Stale,
             unit: unit.to_owned(),
             message,
             notes: Vec::new(),
-            location: declared.place.clone(),
+            location: declaration.place.clone(),
             wrong_subscripts: Vec::new(),
             repair: None,
-            statement_location: declared.place.clone(),
+            statement_location: declaration.place.clone(),
         }
     }
 }
@@ -133,13 +133,13 @@ impl ArrayReport {
 
     /// Returns whether the array changed or has a faulty use.
     pub(super) fn is_reported(&self) -> bool {
-        let declared = |declaration: &Option<ArrayDeclaration>| {
+        let signature = |declaration: &Option<ArrayDeclaration>| {
             declaration.as_ref().map(|declaration| {
                 (subscripts_text(Some(&declaration.bounds)), declaration.kind.clone(), declaration.type_.clone())
             })
         };
         self.is_changed()
-            || declared(&self.old_declaration) != declared(&self.new_declaration)
+            || signature(&self.old_declaration) != signature(&self.new_declaration)
             || self.uses.iter().any(|array_use| array_use.class < UseClass::NotCompared)
     }
 }

@@ -139,21 +139,21 @@ impl<T: ?Sized + Hash + Eq> Interner<T> {
     /// Returns the shared copy of a value.
     pub(super) fn intern<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
         let mut pool = self.0.borrow_mut();
-        if let Some(shared) = pool.get(value.borrow()) {
-            return Arc::clone(shared);
+        if let Some(shared_value) = pool.get(value.borrow()) {
+            return Arc::clone(shared_value);
         }
-        let shared = value.into();
-        pool.insert(Arc::clone(&shared));
-        shared
+        let shared_value = value.into();
+        pool.insert(Arc::clone(&shared_value));
+        shared_value
     }
 }
 
 /// Collects items into a vector without spare capacity. This saves memory, because a snapshot has many lists and none
 /// of them grows.
 pub(super) fn collect_exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
-    let mut list = ThinVec::with_capacity(items.len());
-    list.extend(items);
-    list
+    let mut vector = ThinVec::with_capacity(items.len());
+    vector.extend(items);
+    vector
 }
 
 /// The ways in which an array can be used.

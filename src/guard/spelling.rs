@@ -108,10 +108,11 @@ impl ProgramSpellings {
     fn nearest(&self, name: &str, location: &Location) -> Option<&str> {
         let rest = &self.0[self.0.partition_point(|spelling| caseless_order(&spelling.text, name).is_lt())..];
         let spellings = &rest[..rest.partition_point(|spelling| spelling.text.eq_ignore_ascii_case(name))];
-        let (above, below) = spellings.split_at(
+        let (predecessors, successors) = spellings.split_at(
             spellings.partition_point(|spelling| (&*spelling.path, spelling.start) < (&location.path, location.end)),
         );
-        let in_file = above.last().into_iter().chain(below.first()).find(|spelling| *spelling.path == location.path);
+        let in_file =
+            predecessors.last().into_iter().chain(successors.first()).find(|spelling| *spelling.path == location.path);
         in_file.or(spellings.first()).map(|spelling| &*spelling.text)
     }
 }
@@ -137,8 +138,8 @@ impl Speller<'_> {
     }
 
     /// Restores the letter case of a qualified name such as `module::name`.
-    pub fn respell_name(self, identity: &str, location: &Location) -> String {
-        self.respell_sentence(&format!("'{identity}'"), location).trim_matches('\'').to_owned()
+    pub fn respell_name(self, name: &str, location: &Location) -> String {
+        self.respell_sentence(&format!("'{name}'"), location).trim_matches('\'').to_owned()
     }
 }
 
@@ -148,15 +149,15 @@ fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> St
     let (mut is_quoted, mut depth) = (false, 0);
     let mut rest = sentence;
     while let Some(next) = rest.chars().next() {
-        let word = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
+        let word_length = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
         // The file that disambiguates a unit is not a name: `step (old/step.f90)::u`.
         let file =
             rest.starts_with(" (").then(|| rest.find(')')).flatten().filter(|&end| rest[end..].starts_with(")::"));
-        let (part, tail) = rest.split_at(file.map_or(word.max(next.len_utf8()), |end| end + 1));
+        let (token, tail) = rest.split_at(file.map_or(word_length.max(next.len_utf8()), |end| end + 1));
         // Neither is a phrase of several words: `main program::u`.
         let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");
         let is_exponent = matches!(result.as_bytes(), [.., b'0'..=b'9', b'.']);
-        let is_name = word > 0 && (is_quoted || depth > 0) && !is_phrase && !is_exponent;
+        let is_name = word_length > 0 && (is_quoted || depth > 0) && !is_phrase && !is_exponent;
         match next {
             // An apostrophe inside a word is not a quotation mark.
             '\'' => is_quoted = !is_quoted && !result.bytes().last().is_some_and(is_name_byte),
@@ -164,7 +165,7 @@ fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> St
             ')' => depth -= 1,
             _ => {}
         }
-        result.push_str(if is_name { spelling(part).unwrap_or(part) } else { part });
+        result.push_str(if is_name { spelling(token).unwrap_or(token) } else { token });
         rest = tail;
     }
     result

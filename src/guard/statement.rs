@@ -25,12 +25,12 @@ pub(super) struct UnitLoops<'s> {
 
 impl<'s> UnitLoops<'s> {
     pub(super) fn new(unit: &'s UnitSnapshot) -> Self {
-        let mut open: Vec<usize> = Vec::new();
+        let mut open_loops: Vec<usize> = Vec::new();
         let enclosing_loops = unit.statements.iter().enumerate().map(|(position, statement)| {
-            while open.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
-            let enclosing_loop = open.last().copied();
+            while open_loops.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
+            let enclosing_loop = open_loops.last().copied();
             if !statement.loops.is_empty() {
-                open.push(position);
+                open_loops.push(position);
             }
             enclosing_loop
         });
@@ -90,8 +90,8 @@ impl<'s> ComparedStatement<'_, 's> {
             let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
             let wrong_subscripts = wrong_subscripts.into_iter().filter_map(locate).collect();
             let repair = repair.map(|subscripts| self.repair_obstacle(array_use).map_or(Ok(subscripts), Err));
-            let compared = ComparedUse { wrong_subscripts, repair, ..self.compared_use(array_use, class, message) };
-            ArrayReport::for_use(arrays, array_use).uses.push(compared);
+            let compared_use = ComparedUse { wrong_subscripts, repair, ..self.compared_use(array_use, class, message) };
+            ArrayReport::for_use(arrays, array_use).uses.push(compared_use);
         }
         suspicions
     }
@@ -161,7 +161,7 @@ impl<'s> ComparedStatement<'_, 's> {
         };
         let verdict_for = |(index, array_use): (usize, &'s ArrayUse)| match pairs.get(&index) {
             None => self.new_use_verdict(array_use),
-            Some(&before) => self.verdict(&old.uses[before], array_use, &context),
+            Some(&old_index) => self.verdict(&old.uses[old_index], array_use, &context),
         };
         let mut verdicts: Vec<UseVerdict> = statement.uses.iter().enumerate().map(verdict_for).collect();
         self.check_conformity(old, &pairs, &mut verdicts);
@@ -169,10 +169,10 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     fn verdict(&self, old: &'s ArrayUse, new: &'s ArrayUse, context: &UseContext<'_>) -> UseVerdict {
-        if let (UseKind::Argument(..), Some(reported)) =
+        if let (UseKind::Argument(..), Some(call_verdict)) =
             (&new.role, self.calls.verdict(self.unit, self.old_version.map(|(unit, _)| unit), old, new))
         {
-            return reported;
+            return call_verdict;
         }
         if old.subscripts.is_none() && new.subscripts.is_none() && !matches!(new.role, UseKind::Inquiry(..)) {
             return self.whole_array_verdict(new);
@@ -185,7 +185,7 @@ impl<'s> ComparedStatement<'_, 's> {
         if let (Some(old_subscripts), Some(new_subscripts)) = (&old.subscripts, &new.subscripts) {
             let may_be_rewritten = |&dimension: &usize| {
                 let old_dimension = layout.old_dimensions.get(dimension).copied().flatten();
-                old_dimension.and_then(|from| old_subscripts.get(from)).is_some_and(|old_subscript| {
+                old_dimension.and_then(|index| old_subscripts.get(index)).is_some_and(|old_subscript| {
                     !is_simple_subscript(old_subscript, old_loops)
                         || !is_simple_subscript(&new_subscripts[dimension], new_loops)
                 })
@@ -279,19 +279,21 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             _ => false,
         };
-        let elementwise = |index: &usize| is_elementwise(&uses[*index]) && pairs.contains_key(index);
-        let runs: Vec<(usize, ElementwiseShape)> = (0..uses.len())
-            .filter(elementwise)
+        let is_operand = |index: &usize| is_elementwise(&uses[*index]) && pairs.contains_key(index);
+        let shapes: Vec<(usize, ElementwiseShape)> = (0..uses.len())
+            .filter(is_operand)
             .filter_map(|index| Some((index, self.elementwise_shape(&old.uses[pairs[&index]], &uses[index])?)))
-            .filter(|(_, run)| run.old_rank > 0)
+            .filter(|(_, shape)| shape.old_rank > 0)
             .collect();
-        let Some((first, expected)) = runs.first() else { return };
+        let Some((first, expected)) = shapes.first() else { return };
         // Skip operands whose ranks already differed, as they do with a vector subscript.
-        for (index, run) in runs.iter().filter(|(_, run)| run.old_rank == expected.old_rank && *run != *expected) {
+        for (index, shape) in
+            shapes.iter().filter(|(_, shape)| shape.old_rank == expected.old_rank && *shape != *expected)
+        {
             // Blame the operand that changed, unless it already has a worse verdict.
-            let changed = if self.changes.is_changed(&uses[*index].array) { *index } else { *first };
-            if verdicts[changed].class >= UseClass::NotCompared {
-                let mismatch = if run.old_positions == expected.old_positions {
+            let culprit = if self.changes.is_changed(&uses[*index].array) { *index } else { *first };
+            if verdicts[culprit].class >= UseClass::NotCompared {
+                let mismatch = if shape.old_positions == expected.old_positions {
                     "extents no longer match"
                 } else {
                     "dimensions no longer correspond"
@@ -301,7 +303,7 @@ impl<'s> ComparedStatement<'_, 's> {
                     uses[*first].text(),
                     uses[*index].text()
                 );
-                verdicts[changed] = UseVerdict::new(UseClass::Stale, message);
+                verdicts[culprit] = UseVerdict::new(UseClass::Stale, message);
             }
         }
     }
@@ -314,14 +316,14 @@ impl<'s> ComparedStatement<'_, 's> {
             None => self.changes.ranks(&new.array)?.1,
         };
         let layout = self.changes.layout(&new.array, rank);
-        let runs = |array_use: &ArrayUse, rank: usize| -> Vec<usize> {
+        let spanned_dimensions = |array_use: &ArrayUse, rank: usize| -> Vec<usize> {
             let is_section = |dimension: &usize| match &array_use.subscripts {
                 None => true,
                 Some(subscripts) => matches!(subscripts.get(*dimension), Some(SymbolicSubscript::Section(..))),
             };
             (0..rank).filter(is_section).collect()
         };
-        let before = runs(old, layout.old_rank);
+        let old_dimensions = spanned_dimensions(old, layout.old_rank);
         let is_whole_dimension = |dimension: usize| match &new.subscripts {
             None => true,
             Some(subscripts) => matches!(subscripts.get(dimension), Some(SymbolicSubscript::Section(None, None, None))),
@@ -329,12 +331,12 @@ impl<'s> ComparedStatement<'_, 's> {
         let growth_in = |dimension: usize| {
             layout.growth.get(dimension).copied().filter(|_| is_whole_dimension(dimension)).unwrap_or(0)
         };
-        let growth = runs(new, rank).into_iter().map(growth_in).collect();
-        let old_positions = runs(new, rank).into_iter().map(|dimension| {
+        let growth = spanned_dimensions(new, rank).into_iter().map(growth_in).collect();
+        let old_positions = spanned_dimensions(new, rank).into_iter().map(|dimension| {
             let old_dimension = layout.old_dimensions.get(dimension).copied().flatten()?;
-            before.iter().position(|&dimension| dimension == old_dimension)
+            old_dimensions.iter().position(|&dimension| dimension == old_dimension)
         });
-        Some(ElementwiseShape { old_positions: old_positions.collect(), growth, old_rank: before.len() })
+        Some(ElementwiseShape { old_positions: old_positions.collect(), growth, old_rank: old_dimensions.len() })
     }
 
     /// Compares the old and new stencil specifications of the statement. The comparison determines the verdict for
@@ -352,14 +354,17 @@ impl<'s> ComparedStatement<'_, 's> {
             arrays.entry(&*array_use.array).or_default().push(index);
         }
         for (array, uses) in arrays {
-            let Some((before, after, layout, shift)) = self.specification_pair(old, new, array, &uses) else {
+            let Some((old_specification, new_specification, layout, shift)) =
+                self.specification_pair(old, new, array, &uses)
+            else {
                 continue;
             };
-            match region::matches_layout_change(&before, &after, &layout, &shift) {
+            match region::matches_layout_change(&old_specification, &new_specification, &layout, &shift) {
                 Some(true) if left_follows => {
                     for index in uses {
                         // An absolute index leaves no trace in a specification.
-                        let is_relative = |(dimension, _): &(usize, String)| after.is_constrained(*dimension);
+                        let is_relative =
+                            |(dimension, _): &(usize, String)| new_specification.is_constrained(*dimension);
                         if verdicts[index].may_be_rewritten && verdicts[index].wrong_subscripts.iter().all(is_relative)
                         {
                             verdicts[index] = UseVerdict::up_to_date();
@@ -367,7 +372,12 @@ impl<'s> ComparedStatement<'_, 's> {
                     }
                 }
                 Some(false) if all_follow => {
-                    suspicions.push(self.suspect_array(&new.uses[uses[0]], &before, &after, &layout));
+                    suspicions.push(self.suspect_array(
+                        &new.uses[uses[0]],
+                        &old_specification,
+                        &new_specification,
+                        &layout,
+                    ));
                 }
                 _ => {}
             }
@@ -381,29 +391,32 @@ impl<'s> ComparedStatement<'_, 's> {
     fn suspect_array(
         &self,
         array_use: &ArrayUse,
-        before: &ArraySpecification,
-        after: &ArraySpecification,
+        old_specification: &ArraySpecification,
+        new_specification: &ArraySpecification,
         layout: &LayoutChange,
     ) -> SuspectArray {
-        let notes =
-            vec![format!("old specification: '{}'", before.text), format!("new specification: '{}'", after.text)];
-        let mut reported: Vec<ComparedUse> = Vec::new();
+        let notes = vec![
+            format!("old specification: '{}'", old_specification.text),
+            format!("new specification: '{}'", new_specification.text),
+        ];
+        let mut reported_uses: Vec<ComparedUse> = Vec::new();
         for (outlier, dimension) in self.outlier_uses(&array_use.array, layout) {
             let name = outlier.text();
             let message = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
             let wrong_subscripts =
                 Vec::from_iter(outlier.places.get(dimension).map(|subscript| (subscript.clone(), String::new())));
-            let compared = self.compared_use(outlier, UseClass::UnexplainedChange, message);
-            reported.push(ComparedUse { notes: notes.clone(), wrong_subscripts, ..compared });
+            let compared_use = self.compared_use(outlier, UseClass::UnexplainedChange, message);
+            reported_uses.push(ComparedUse { notes: notes.clone(), wrong_subscripts, ..compared_use });
         }
-        if reported.is_empty() {
+        if reported_uses.is_empty() {
             let message = format!(
                 "Each use of '{}' matches the new layout, but together they read a different stencil",
                 array_use.name
             );
-            reported.push(ComparedUse { notes, ..self.compared_use(array_use, UseClass::UnexplainedChange, message) });
+            reported_uses
+                .push(ComparedUse { notes, ..self.compared_use(array_use, UseClass::UnexplainedChange, message) });
         }
-        SuspectArray { array_use: array_use.clone(), unit: self.unit.name.clone(), reported_uses: reported }
+        SuspectArray { array_use: array_use.clone(), unit: self.unit.name.clone(), reported_uses }
     }
 
     /// Returns the uses of an array in this unit whose index in a new dimension differs by a constant from the most
@@ -444,8 +457,8 @@ impl<'s> ComparedStatement<'_, 's> {
             return None;
         }
         let old_use = old.uses.iter().find(|old_use| self.changes.renamings.current_name(&old_use.array) == array)?;
-        let before = region::parse_array_specification(&old.specifications, &old_use.name, layout.old_rank)?;
-        let after = region::parse_array_specification(&new.specifications, &first_use.name, rank)?;
+        let old_specification = region::parse_array_specification(&old.specifications, &old_use.name, layout.old_rank)?;
+        let new_specification = region::parse_array_specification(&new.specifications, &first_use.name, rank)?;
         let left = new.uses.iter().find(|array_use| array_use.role == UseKind::Write);
         let shift_of_left = |index: &TextualSum| {
             let left = left?;
@@ -460,7 +473,7 @@ impl<'s> ComparedStatement<'_, 's> {
             _ => layout.shift[dimension],
         });
         let shift = shift.collect();
-        Some((before, after, layout, shift))
+        Some((old_specification, new_specification, layout, shift))
     }
 }
 
@@ -493,10 +506,10 @@ impl SuspectArray {
         if array.uses.iter().any(is_suspicious) {
             return;
         }
-        for reported in self.reported_uses {
-            let location = reported.location.location();
+        for reported_use in self.reported_uses {
+            let location = reported_use.location.location();
             array.uses.retain(|array_use| array_use.location.location() != location);
-            array.uses.push(reported);
+            array.uses.push(reported_use);
         }
     }
 }

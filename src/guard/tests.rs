@@ -29,10 +29,10 @@ fn compare_sources(before: &str, after: &str) -> ProgramComparison {
 fn reported_uses(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
     let uses =
         comparison.arrays.iter().flat_map(|array| &array.uses).filter(|array_use| array_use.class < UseClass::UpToDate);
-    let mut reported: Vec<_> =
+    let mut reports: Vec<_> =
         uses.map(|array_use| (array_use.location.start.line, array_use.class, array_use.message.clone())).collect();
-    reported.sort();
-    reported
+    reports.sort();
+    reports
 }
 
 fn lines_with_class(comparison: &ProgramComparison, class: UseClass) -> Vec<u32> {
@@ -78,13 +78,13 @@ fn a_snapshot_does_not_depend_on_line_numbers() {
 
 #[test]
 fn moved_lines_and_statements_are_the_same() {
-    let exchanged = STEP.replace("temp(nx,ny)", "temp(ny,nx)").replace("temp(i,j) =", "temp(j,i) =").replace(
+    let transposed_source = STEP.replace("temp(nx,ny)", "temp(ny,nx)").replace("temp(i,j) =", "temp(j,i) =").replace(
         "temp(i-1,j) + temp(i+1,j) + temp(i,j-1) + temp(i,j+1)",
         "temp(j,i-1) + temp(j,i+1) + temp(j-1,i) + temp(j+1,i)",
     );
     // The second pair of loops now comes before the first.
-    let rows: Vec<&str> = exchanged.lines().collect();
-    let reordered_source = [&rows[..3], &["  ! moved"], &rows[8..13], &rows[3..8], &rows[13..]].concat().join("\n");
+    let lines: Vec<&str> = transposed_source.lines().collect();
+    let reordered_source = [&lines[..3], &["  ! moved"], &lines[8..13], &lines[3..8], &lines[13..]].concat().join("\n");
     assert!(
         reported_uses(&compare_sources(STEP, &reordered_source)).is_empty(),
         "{:?}",
@@ -131,8 +131,8 @@ fn renamed_units_files_and_arrays_are_the_same() {
     let combined_source = format!("{STEP}{after}");
     let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("old.f90", &combined_source)]));
     assert!(reported_uses(&comparison).is_empty(), "{:?}", reported_uses(&comparison));
-    let renamed = STEP.replace("temp", "theta").replace("new", "theta_new");
-    let comparison = compare_sources(STEP, &renamed);
+    let renamed_source = STEP.replace("temp", "theta").replace("new", "theta_new");
+    let comparison = compare_sources(STEP, &renamed_source);
     assert!(reported_uses(&comparison).is_empty());
 }
 
@@ -333,8 +333,8 @@ end program
 ";
     let higher_rank_source = before.replace("t(4,5)", "t(4,5,6)");
     assert_eq!(lines_with_class(&compare_sources(before, &higher_rank_source), UseClass::ArgumentMismatch), [3]);
-    let exchanged = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
-    assert_eq!(lines_with_class(&compare_sources(before, &exchanged), UseClass::ArgumentMismatch), [3, 4]);
+    let transposed_source = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
+    assert_eq!(lines_with_class(&compare_sources(before, &transposed_source), UseClass::ArgumentMismatch), [3, 4]);
     let sliced = higher_rank_source.replace("step(t)", "step(t(:,:,2))");
     assert!(
         reported_uses(&compare_sources(before, &sliced)).is_empty(),
@@ -461,8 +461,9 @@ fn separate_programs_are_kept_apart() {
     // A second program with the same names does not change the first.
     let both_programs = snapshot(&[("one/a.f90", &first_program), ("other/a.f90", &second_program)]);
     assert!(reported_uses(&compare(before, both_programs.clone())).is_empty());
-    let changed = program("(20,10)", "(1,2)");
-    let comparison = compare(both_programs, snapshot(&[("one/a.f90", &changed), ("other/a.f90", &second_program)]));
+    let changed_program = program("(20,10)", "(1,2)");
+    let comparison =
+        compare(both_programs, snapshot(&[("one/a.f90", &changed_program), ("other/a.f90", &second_program)]));
     assert_eq!(lines_with_class(&comparison, UseClass::Stale), [4, 8], "{:?}", reported_uses(&comparison));
 }
 
@@ -552,14 +553,14 @@ fn unparsed_statements_are_reported() {
 /// Only the uses that another file's change can affect are retained, with their enclosing loops.
 #[test]
 fn uses_that_no_changed_file_names_are_dropped() {
-    let changed = FileWords::new(
+    let changed_words = FileWords::new(
         b"subroutine first\n common /grid/ t(9,9,9), own(3)\nend\nsubroutine paint(x)\n real :: x(9)\nend",
     );
     let text = "subroutine s(own)\n common /grid/ t(9,9), u(3)\n real :: own(9), other(9), local(9)\n do i = 1, 9\n\
                 \x20 own(i) = 0\n  other(i) = own(i)\n  t(i,1) = 1\n end do\n call paint(local)\n call draw(other)\nend\n\
                 subroutine quiet\n real :: a(9)\n do i = 1, 9\n  a(i) = 0\n end do\nend\n";
     let mut units = snapshot(&[("a.f90", text)]).units;
-    retain_affected_uses(&mut units, &changed);
+    retain_affected_uses(&mut units, &changed_words);
     let heads = |unit: usize| units[unit].statements.iter().map(|statement| &*statement.head).collect::<Vec<_>>();
     let unit = |name: &str| units.iter().position(|unit| unit.name == name).expect("recorded");
     assert_eq!(heads(unit("s")), ["do", "t=", "call paint"]);

@@ -43,14 +43,14 @@ pub struct RegionUpdate {
 /// Returns an update for each connected group of comments whose region variables may have to change.
 pub fn region_updates(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<RegionUpdate> {
     let graph = ReferenceGraph::new(files);
-    let mut seen: FxHashSet<usize> = FxHashSet::default();
+    let mut visited: FxHashSet<usize> = FxHashSet::default();
     let mut updates = Vec::new();
     for (number, &(_, _, comment)) in graph.comments.iter().enumerate() {
         let is_out_of_date = comment.claims.iter().any(|claim| outcomes.is_out_of_date(comment, claim));
-        if is_out_of_date && !comment.mentioned_variables.is_empty() && !seen.contains(&number) {
-            let connected = graph.connected_group(number);
-            seen.extend(&connected.comments);
-            updates.extend(graph.region_update(&connected, outcomes));
+        if is_out_of_date && !comment.mentioned_variables.is_empty() && !visited.contains(&number) {
+            let group = graph.connected_group(number);
+            visited.extend(&group.comments);
+            updates.extend(graph.region_update(&group, outcomes));
         }
     }
     updates
@@ -101,11 +101,11 @@ impl<'f> ReferenceGraph<'f> {
 
     /// Returns the comments and region variables that are connected to a comment.
     fn connected_group(&self, first: usize) -> ConnectedGroup<'f> {
-        let mut connected = ConnectedGroup::default();
+        let mut group = ConnectedGroup::default();
         let (mut comments, mut regions) = (vec![first], Vec::new());
         loop {
             if let Some(number) = comments.pop() {
-                if connected.comments.insert(number) {
+                if group.comments.insert(number) {
                     let (file, _, comment) = self.comments[number];
                     regions.extend(&comment.mentioned_variables);
                     let reads = comment.claims.iter().filter_map(|claim| claim.read.as_ref());
@@ -113,7 +113,7 @@ impl<'f> ReferenceGraph<'f> {
                         .extend(reads.filter_map(|read| self.comments_by_array.get(&array_key(file, read))).flatten());
                 }
             } else if let Some(id) = regions.pop() {
-                if connected.regions.insert(id) {
+                if group.regions.insert(id) {
                     let declarations = self.regions.get(id).into_iter().flatten();
                     regions.extend(declarations.flat_map(|region| &region.mentioned_variables));
                     if let Some((in_comments, in_regions)) = self.mentions_by_variable.get(id) {
@@ -122,16 +122,16 @@ impl<'f> ReferenceGraph<'f> {
                     }
                 }
             } else {
-                return connected;
+                return group;
             }
         }
     }
 
     /// Returns the update for a connected group of comments and region variables, or `None` unless all members change
     /// in the same way.
-    fn region_update(&self, connected: &ConnectedGroup<'f>, outcomes: &UseOutcomes<'_>) -> Option<RegionUpdate> {
+    fn region_update(&self, group: &ConnectedGroup<'f>, outcomes: &UseOutcomes<'_>) -> Option<RegionUpdate> {
         let comments: Vec<(usize, usize, &SpecificationComment)> =
-            connected.comments.iter().map(|&number| self.comments[number]).collect();
+            group.comments.iter().map(|&number| self.comments[number]).collect();
         let mut common_renumbering: Option<Renumbering> = None;
         for claim in comments.iter().flat_map(|(_, _, comment)| &comment.claims) {
             let read = claim.read.as_ref()?;
@@ -145,12 +145,12 @@ impl<'f> ReferenceGraph<'f> {
         let numbers = comments.iter().map(|(file, comment, _)| (*file, *comment)).collect();
         let mut update =
             RegionUpdate { comment_updates: Vec::new(), comments: numbers, vanishing_variables: Vec::new() };
-        for id in &connected.regions {
+        for id in &group.regions {
             let [region] = self.regions.get(id)?.as_slice() else { return None };
-            let RegionDeclaration { name, region: before } = &region.declaration;
-            match renumbering.renumber_region(before).ok()? {
+            let RegionDeclaration { name, region: old_region } = &region.declaration;
+            match renumbering.renumber_region(old_region).ok()? {
                 None => update.vanishing_variables.push((region.location.clone(), name.text.clone())),
-                Some(new_region) if new_region.to_string() == before.to_string() => {}
+                Some(new_region) if new_region.to_string() == old_region.to_string() => {}
                 Some(new_region) => update.comment_updates.push(CommentUpdate {
                     location: region.location.clone(),
                     text: RegionDeclaration { name: name.clone(), region: new_region }.to_string(),
@@ -200,7 +200,8 @@ impl Renumbering {
         if read.followed_dimensions.contains(&FollowedDimension::Several) {
             return None;
         }
-        let followed = |new: usize| read.followed_dimensions.get(new).copied().unwrap_or(FollowedDimension::Default);
+        let followed_dimension =
+            |new: usize| read.followed_dimensions.get(new).copied().unwrap_or(FollowedDimension::Default);
         let mut pointed_dimensions = Vec::new();
         for dimension in layout.added_dimensions() {
             let mut read_offsets = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
@@ -209,9 +210,10 @@ impl Renumbering {
             if !is_constant {
                 return None;
             }
-            pointed_dimensions.extend(first.map(|_| (dimension, followed(dimension))));
+            pointed_dimensions.extend(first.map(|_| (dimension, followed_dimension(dimension))));
         }
-        let new_dimensions = (0..layout.old_rank).map(|old| layout.new_dimension(old).map(|new| (new, followed(new))));
+        let new_dimensions =
+            (0..layout.old_rank).map(|old| layout.new_dimension(old).map(|new| (new, followed_dimension(new))));
         Some(Renumbering { new_dimensions: new_dimensions.collect(), pointed_dimensions })
     }
 
@@ -256,8 +258,8 @@ impl Renumbering {
             Region::Product(factors) => factors,
             factor => vec![factor],
         };
-        let constants = self.pointed_dimensions.iter().filter_map(|(dimension, followed)| {
-            Some(with_followed_dimension(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed))
+        let constants = self.pointed_dimensions.iter().filter_map(|(dimension, followed_dimension)| {
+            Some(with_followed_dimension(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed_dimension))
         });
         factors.extend(constants.map(Region::Constant));
         factors.sort_by_key(lowest_dimension);
@@ -265,10 +267,10 @@ impl Renumbering {
     }
 }
 
-/// Sets the `along` attribute of a region constant to `followed`, the dimension of the assignment's left side that the
-/// reads use. A `free` constant is unchanged.
-fn with_followed_dimension(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
-    let direction = match followed {
+/// Sets the `along` attribute of a region constant to `followed_dimension`, the dimension of the assignment's left side
+/// that the reads use. A `free` constant is unchanged.
+fn with_followed_dimension(constant: RegionConstant, followed_dimension: FollowedDimension) -> RegionConstant {
+    let direction = match followed_dimension {
         FollowedDimension::Along(dimension) => Direction::Along(dimension),
         FollowedDimension::Default | FollowedDimension::Several => Direction::Usual,
     };

@@ -72,11 +72,11 @@ impl LoopChange {
             self.renamings.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
         }
         if let (
-            SymbolicSubscript::Section(Some(from), Some(to), step),
+            SymbolicSubscript::Section(Some(old_first), Some(old_last), step),
             SymbolicSubscript::Section(Some(from_now), Some(to_now), step_now),
         ) = (&*old_loop.bounds, &*new_loop.bounds)
             && step == step_now
-            && let (Some(lower), Some(upper)) = (from_now.distance_from(from), to_now.distance_from(to))
+            && let (Some(lower), Some(upper)) = (from_now.distance_from(old_first), to_now.distance_from(old_last))
             && lower == upper
             && lower != 0
         {
@@ -152,11 +152,11 @@ impl UsePair<'_> {
         old: &[SymbolicSubscript],
         is_bounds: bool,
     ) -> Vec<Option<SymbolicSubscript>> {
-        let expected_subscript = |(new, from): (usize, &Option<usize>)| {
+        let expected_subscript = |(new, old_dimension): (usize, &Option<usize>)| {
             let shift = self.layout.shift[new];
-            from.map(|from| match is_bounds {
-                true => shifted_bounds(&old[from], if self.old.role == UseKind::Reshape { 0 } else { shift }),
-                false => old[from].map(&|index| self.loop_change.expected_subscript(index, shift)),
+            old_dimension.map(|old_dimension| match is_bounds {
+                true => shifted_bounds(&old[old_dimension], if self.old.role == UseKind::Reshape { 0 } else { shift }),
+                false => old[old_dimension].map(&|index| self.loop_change.expected_subscript(index, shift)),
             })
         };
         self.layout.old_dimensions.iter().enumerate().map(expected_subscript).collect()
@@ -182,8 +182,8 @@ impl UsePair<'_> {
                 .as_ref()
                 .is_some_and(|expected| !self.is_same_subscript(expected, &new_subscripts[dimension]))
         };
-        let differing: Vec<usize> = (0..new_subscripts.len()).filter(is_wrong).collect();
-        if differing.is_empty() {
+        let differing_dimensions: Vec<usize> = (0..new_subscripts.len()).filter(is_wrong).collect();
+        if differing_dimensions.is_empty() {
             return UseVerdict::up_to_date();
         }
         let subscript_texts: Vec<String> = expected
@@ -191,25 +191,28 @@ impl UsePair<'_> {
             .map(|subscript| subscript.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string))
             .collect();
         let expected_text = format!("{}({})", self.new.name, subscript_texts.join(","));
-        let renamed = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
+        let rename = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
         // Every old subscript is still in its old position.
-        let common = old.len().min(new_subscripts.len());
+        let common_rank = old.len().min(new_subscripts.len());
         let is_unchanged = |dimension: usize| {
-            self.is_same_subscript(&renamed(&old[dimension]), &new_subscripts[dimension])
+            self.is_same_subscript(&rename(&old[dimension]), &new_subscripts[dimension])
                 || self.is_same_subscript(&old[dimension], &new_subscripts[dimension])
         };
-        let is_old = (0..common).all(is_unchanged) && old.len() <= new_subscripts.len();
+        let is_old = (0..common_rank).all(is_unchanged) && old.len() <= new_subscripts.len();
         // The only differences are subscripts that should have shifted and did not.
-        let unmoved = |dimension: usize| {
-            self.layout.old_dimensions[dimension]
-                .is_some_and(|from| self.is_same_subscript(&renamed(&old[from]), &new_subscripts[dimension]))
+        let is_unshifted = |dimension: usize| {
+            self.layout.old_dimensions[dimension].is_some_and(|old_dimension| {
+                self.is_same_subscript(&rename(&old[old_dimension]), &new_subscripts[dimension])
+            })
         };
         let is_unmoved = !self.layout.is_identity()
-            && differing.iter().all(|&dimension| self.layout.shift[dimension] != 0 && unmoved(dimension));
+            && differing_dimensions
+                .iter()
+                .all(|&dimension| self.layout.shift[dimension] != 0 && is_unshifted(dimension));
         let is_old = is_old && !self.layout.is_identity() || is_unmoved;
         let text = self.new.text();
         let label = |dimension: usize| (dimension, format!("expected '{}'", subscript_texts[dimension]));
-        let wrong_subscripts = differing.into_iter().map(label).collect();
+        let wrong_subscripts = differing_dimensions.into_iter().map(label).collect();
         let (class, message) = match is_old {
             true => (UseClass::Stale, format!("'{text}' was not updated: the new layout requires '{expected_text}'")),
             false => {
@@ -218,7 +221,8 @@ impl UsePair<'_> {
                 (UseClass::UnexplainedChange, message)
             }
         };
-        let repair = is_old.then(|| self.repair(new_subscripts, expected, (0..common).all(is_unchanged))).flatten();
+        let repair =
+            is_old.then(|| self.repair(new_subscripts, expected, (0..common_rank).all(is_unchanged))).flatten();
         UseVerdict { wrong_subscripts, repair, ..UseVerdict::new(class, message) }
     }
 
@@ -230,17 +234,17 @@ impl UsePair<'_> {
         is_in_old_order: bool,
     ) -> Option<Vec<NewSubscript>> {
         let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
-            let from = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
-            let (present, expected) = (new_subscripts.get(from)?, expected.as_ref()?);
-            if self.is_same_subscript(present, expected) {
-                return Some(NewSubscript { stale_position: from, shifted_text: None });
+            let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
+            let (current_subscript, expected) = (new_subscripts.get(position)?, expected.as_ref()?);
+            if self.is_same_subscript(current_subscript, expected) {
+                return Some(NewSubscript { stale_position: position, shifted_text: None });
             }
             // The expected text comes from the old version, and has lost the blanks of any character constant.
             let text = expected.to_string();
             let is_valid = self.loop_change.renamings.is_empty()
                 && self.arrays_in_subscripts.is_empty()
                 && !text.contains(['\'', '"']);
-            is_valid.then_some(NewSubscript { stale_position: from, shifted_text: Some(text) })
+            is_valid.then_some(NewSubscript { stale_position: position, shifted_text: Some(text) })
         };
         expected.iter().enumerate().map(subscript).collect()
     }
@@ -284,9 +288,9 @@ fn without_subscripts(text: &str, names: &[&str]) -> String {
             depth += i32::from(character == '(') - i32::from(character == ')');
             depth == 0
         });
-        let inner = if names.contains(&name) { end.map_or(tail.len(), |end| end + 1) } else { 1 };
+        let skipped_length = if names.contains(&name) { end.map_or(tail.len(), |end| end + 1) } else { 1 };
         result.push('(');
-        rest = &tail[inner..];
+        rest = &tail[skipped_length..];
     }
     result + rest
 }

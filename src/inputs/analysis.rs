@@ -99,8 +99,8 @@ impl Analysis for Inputs {
             let StoredPlans(files) =
                 collector.cached_program_result(&options, &|collector| self.build_plans(collector));
             // A plan that JSON cannot represent is built again when its file is analysed.
-            let decoded = |(path, json): (PathBuf, String)| Some((path, serde_json::from_str(&json).ok()?));
-            self.plans = files.into_iter().filter_map(decoded).collect();
+            let decode = |(path, json): (PathBuf, String)| Some((path, serde_json::from_str(&json).ok()?));
+            self.plans = files.into_iter().filter_map(decode).collect();
         }
     }
 
@@ -125,10 +125,10 @@ impl Analysis for Inputs {
             by_external: RefCell::default(),
         };
         let main_programs = file_code.procedures.iter().filter(|procedure| procedure.is_main);
-        let plans = main_programs.map(|main| {
-            let mut program = inline_program(main, &sources);
+        let plans = main_programs.map(|main_program| {
+            let mut program = inline_program(main_program, &sources);
             thread_statuses(&mut program);
-            build_plan(&main.name, &ProgramFlow::new(&program), self.options.approximate)
+            build_plan(&main_program.name, &ProgramFlow::new(&program), self.options.approximate)
         });
         InputsOutcome { plans: plans.collect() }
     }

@@ -143,15 +143,15 @@ pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFi
     let inputs: Vec<Vec<Option<usize>>> =
         files.iter().map(|file| matched_inputs(catalogue, plans, &reads, file)).collect();
     for (index, (plan, reads)) in plans.iter().zip(&reads).enumerate() {
-        let data = |(file, inputs): (&InputFile, &Vec<Option<usize>>)| {
+        let to_path = |(file, inputs): (&InputFile, &Vec<Option<usize>>)| {
             Some(DataPath { file: inputs[index]?, path: file.path.clone(), text: file.text.clone() })
         };
-        let matched: Vec<Option<DataPath>> = files.iter().zip(&inputs).map(data).collect();
+        let data_paths: Vec<Option<DataPath>> = files.iter().zip(&inputs).map(to_path).collect();
         let is_optional = |file: &InputFile| catalogue.is_some() && file.has_groups();
-        if files.iter().zip(&matched).any(|(file, matched)| matched.is_none() && !is_optional(file)) {
+        if files.iter().zip(&data_paths).any(|(file, data_path)| data_path.is_none() && !is_optional(file)) {
             validation.skipped_plans.push(index);
         } else {
-            execute_plan(plan, reads, &matched, &mut outcomes);
+            execute_plan(plan, reads, &data_paths, &mut outcomes);
         }
     }
     validation.files =
@@ -165,7 +165,7 @@ fn read_steps(steps: &[Step]) -> Vec<&ReadStep> {
         if let Step::Read(read) = step {
             reads.push(read);
         }
-        step.nested_steps().into_iter().for_each(|part| reads.extend(read_steps(part)));
+        step.nested_steps().into_iter().for_each(|nested_steps| reads.extend(read_steps(nested_steps)));
     }
     reads
 }
@@ -211,32 +211,34 @@ fn matched_inputs(
 fn execute_plan<'p>(
     plan: &'p Plan,
     reads: &[&'p ReadStep],
-    matched: &[Option<DataPath>],
+    data_paths: &[Option<DataPath>],
     outcomes: &mut [Vec<PlanOutcome<'p>>],
 ) {
     let mut by_input: Vec<Vec<(usize, &DataPath)>> = vec![Vec::new(); plan.files.len()];
-    for (index, data) in matched.iter().enumerate().filter_map(|(index, data)| Some((index, data.as_ref()?))) {
-        by_input[data.file].push((index, data));
+    for (index, data_path) in
+        data_paths.iter().enumerate().filter_map(|(index, data_path)| Some((index, data_path.as_ref()?)))
+    {
+        by_input[data_path.file].push((index, data_path));
     }
     by_input.retain(|files| !files.is_empty());
     for round in 0..by_input.iter().map(Vec::len).max().unwrap_or(0) {
-        let data: Vec<DataPath> =
+        let data_paths: Vec<DataPath> =
             by_input.iter().map(|files| files.get(round).unwrap_or(&files[0]).1.clone()).collect();
-        let checked = check_data_files(plan, &data);
+        let report = check_data_files(plan, &data_paths);
         let faults: Vec<(&DataFault, Finding)> =
-            checked.faults.iter().zip(findings(plan, &data, &checked.faults)).collect();
+            report.faults.iter().zip(findings(plan, &data_paths, &report.faults)).collect();
         for (position, files) in by_input.iter().enumerate() {
             let Some(&(index, file)) = files.get(round) else { continue };
             let file_faults = faults.iter().filter(|(fault, _)| fault.data_file == position);
             let file_reads = || reads.iter().copied().filter(|read| read.file == file.file);
-            let unreadable = checked.unreadable.iter().find(|(path, _)| *path == file.path);
+            let read_failure = report.unreadable.iter().find(|(path, _)| *path == file.path);
             outcomes[index].push(PlanOutcome {
                 plan,
                 group_reads: file_reads().filter(|read| group_name(read).is_some()).collect(),
                 has_other_reads: file_reads().any(|read| group_name(read).is_none()),
                 faults: file_faults.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
-                unchecked_from: checked.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
-                failure: unreadable.map(|(_, reason)| reason.clone()),
+                unchecked_from: report.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
+                failure: read_failure.map(|(_, reason)| reason.clone()),
             });
         }
     }
@@ -244,11 +246,11 @@ fn execute_plan<'p>(
 
 /// Combines the faults that the reading plans find in a file with the result of checking the file's namelist groups.
 fn combine_outcomes(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOutcome<'_>>) -> FileValidation {
-    let furthest = outcomes.iter().map(|outcome| outcome.unchecked_from.unwrap_or(u32::MAX)).max();
+    let furthest_line = outcomes.iter().map(|outcome| outcome.unchecked_from.unwrap_or(u32::MAX)).max();
     let mut result = FileValidation {
         has_plan: !outcomes.is_empty(),
-        is_read_by_plan: furthest > Some(1) || outcomes.iter().any(|outcome| !outcome.faults.is_empty()),
-        unchecked_from: Some(furthest.unwrap_or(1)).filter(|&line| line < u32::MAX),
+        is_read_by_plan: furthest_line > Some(1) || outcomes.iter().any(|outcome| !outcome.faults.is_empty()),
+        unchecked_from: Some(furthest_line.unwrap_or(1)).filter(|&line| line < u32::MAX),
         failure: outcomes.iter().find_map(|outcome| outcome.failure.clone()).or(file.failure.clone()),
         ..FileValidation::default()
     };
@@ -331,13 +333,16 @@ fn merge_violation(
     let is_violation = is_in_group && matches!(fault.kind, DataFaultKind::ViolatesCondition(_));
     let Some(failure) = fault.failure.as_ref().filter(|_| is_violation) else { return false };
     let statement = site_text(outcome.plan, failure.at);
-    let mut values = failing_values.iter().filter(|(_, failing)| *failing == statement).map(|(value, _)| *value);
+    let mut values = failing_values.iter().filter(|(_, location)| *location == statement).map(|(value, _)| *value);
     let Some(value) = values.next() else { return false };
     let index_at = |position: DataPosition| {
         let start = LineColumn { line: position.line, column: position.column };
-        namelist_findings.iter().position(|earlier| earlier.rule == finding.rule && earlier.location.start == start)
+        namelist_findings
+            .iter()
+            .position(|candidate| candidate.rule == finding.rule && candidate.location.start == start)
     };
-    let is_replaced = !fault.is_approximate && values.all(|other| other == value) && index_at(fault.position).is_none();
+    let is_replaced =
+        !fault.is_approximate && values.all(|other_value| other_value == value) && index_at(fault.position).is_none();
     if let Some(index) = index_at(value).filter(|_| is_replaced) {
         namelist_findings[index] = finding.clone();
     }
@@ -359,7 +364,7 @@ fn adds_information(
     match fault.kind {
         DataFaultKind::ViolatesCondition(_) => !namelist_findings
             .iter()
-            .any(|earlier| earlier.rule == finding.rule && earlier.location.start.line == fault.position.line),
+            .any(|candidate| candidate.rule == finding.rule && candidate.location.start.line == fault.position.line),
         DataFaultKind::UnreadData => file.first_ungrouped_line(fault.position.line) == Some(fault.position.line),
         _ if !is_in_group => true,
         DataFaultKind::Overflows(.., false) => false,
@@ -367,14 +372,14 @@ fn adds_information(
         DataFaultKind::EndsEarly(..) => {
             let mut assignments = file.outline.groups.iter().flat_map(|group| &group.assignments);
             is_certain
-                && namelist_findings.iter().all(|earlier| earlier.rule != &rules::DATA_ENDS_EARLY)
+                && namelist_findings.iter().all(|candidate| candidate.rule != &rules::DATA_ENDS_EARLY)
                 && assignments.all(|assignment| assignment.unclosed_string.is_none())
         }
         DataFaultKind::InvalidValue(..)
         | DataFaultKind::UnknownName(..)
         | DataFaultKind::Subscript(..)
         | DataFaultKind::Overflows(..) => {
-            is_certain && knows_types && namelist_findings.iter().all(|earlier| earlier.severity < Severity::Error)
+            is_certain && knows_types && namelist_findings.iter().all(|candidate| candidate.severity < Severity::Error)
         }
     }
 }

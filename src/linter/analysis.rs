@@ -129,9 +129,11 @@ impl Analysis for Lint {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
-        let (mut merged, further_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        further_outcomes.into_iter().for_each(|outcome| merged.verdicts.add_configuration(view, outcome.verdicts));
-        merged
+        let (mut merged_outcome, further_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        further_outcomes
+            .into_iter()
+            .for_each(|outcome| merged_outcome.verdicts.add_configuration(view, outcome.verdicts));
+        merged_outcome
     }
 }
 
@@ -146,8 +148,8 @@ impl Lint {
         let check = |view: &FileView<'_>| {
             untraced(|| session.query_file(view, |lint, context| lint.check_program(&FileContext::new(view), context)))
         };
-        let digest = |checked: &[CheckedFamily]| {
-            serialised_digest(&Vec::from_iter(checked.iter().map(|family| &family.findings)))
+        let digest = |families: &[CheckedFamily]| {
+            serialised_digest(&Vec::from_iter(families.iter().map(|family| &family.findings)))
         };
         let probe = |configuration: &Configuration| match configuration == view.configuration() {
             true => digest(&check(view)),
@@ -156,9 +158,9 @@ impl Lint {
         let compute = || {
             let probes = RefCell::new(Vec::new());
             let outcome = Lint::merge_branches(view, &|view| {
-                let checked = check(view);
-                probes.borrow_mut().push((view.configuration().clone(), digest(&checked)));
-                session.query(|lint, _| lint.report(&FileContext::new(view), &checked))
+                let families = check(view);
+                probes.borrow_mut().push((view.configuration().clone(), digest(&families)));
+                session.query(|lint, _| lint.report(&FileContext::new(view), &families))
             });
             (outcome, probes.into_inner())
         };
@@ -191,14 +193,14 @@ impl Lint {
     /// Runs the families that need facts from other files.
     fn check_program(&self, file: &FileContext<'_>, context: &Context<'_, ()>) -> Vec<CheckedFamily> {
         let families = self.program_families(file.view, context).into_iter();
-        let enabled = families.filter(|family| self.levels.is_any_on(family.rules(), file.view.path()));
-        enabled.map(|family| CheckedFamily { rules: family.rules(), findings: family.check(file) }).collect()
+        let enabled_families = families.filter(|family| self.levels.is_any_on(family.rules(), file.view.path()));
+        enabled_families.map(|family| CheckedFamily { rules: family.rules(), findings: family.check(file) }).collect()
     }
 
     /// Runs the stencil checker and the families that need only one file, and reports their findings with the others.
-    fn report(&self, file: &FileContext<'_>, checked: &[CheckedFamily]) -> LintOutcome {
+    fn report(&self, file: &FileContext<'_>, checked_families: &[CheckedFamily]) -> LintOutcome {
         let CheckOutcome { findings, verdicts } = self.check.analyse(file.view);
-        let families = checked.iter().map(|family| family as &dyn Family).chain(FILE_FAMILIES.iter().copied());
+        let families = checked_families.iter().map(|family| family as &dyn Family).chain(FILE_FAMILIES.iter().copied());
         let findings = self.reporter().findings(file, Some(&self.program), &Vec::from_iter(families), findings);
         LintOutcome { findings, verdicts }
     }

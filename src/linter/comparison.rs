@@ -25,13 +25,14 @@ pub fn compare_twins(tree: &Tree, findings: &mut [Finding]) {
         let location = |id: StatementId| Location::from_span(&tree.source.texts, tree.statements[id].span);
         tree.statements.indices().map(|id| (id, location(id))).collect()
     });
-    let side = |mark: &Location| {
+    let marked_statement = |mark: &Location| {
         let (id, _) = statements.iter().find(|(_, statement)| statement.encloses(mark))?;
         MarkedStatement::new(tree, *id, mark)
     };
     for finding in findings.iter_mut().filter(|finding| finding.rule.code.starts_with(TWIN_FAMILY)) {
         if let Some(evidence) = finding.marks.iter().find(|mark| !mark.is_primary)
-            && let (Some(twin), Some(suspect)) = (side(&evidence.location), side(finding.suspect_location()))
+            && let (Some(twin), Some(suspect)) =
+                (marked_statement(&evidence.location), marked_statement(finding.suspect_location()))
             && twin.id != suspect.id
         {
             finding.comparison = Some(Box::new(compare(&twin, &suspect)));
@@ -64,15 +65,15 @@ struct MarkedStatement {
 impl MarkedStatement {
     fn new(tree: &Tree, id: StatementId, mark: &Location) -> Option<Self> {
         let (source, span) = (&tree.source, tree.statements[id].span);
-        let logical = source.statements.iter().find(|logical| logical.span.encloses(span))?;
+        let statement = source.statements.iter().find(|statement| statement.span.encloses(span))?;
         let elements = elements(tree, id);
-        let tokens = tokens(source, logical, &elements);
+        let tokens = tokens(source, statement, &elements);
         let is_marked = |token: &DisplayToken| {
             let location = Location::from_span(&source.texts, token.span);
             location.path == mark.path && location.start < mark.end && mark.start < location.end
         };
-        let marked = tokens.iter().position(is_marked)?..tokens.iter().rposition(is_marked)? + 1;
-        Some(MarkedStatement { id, line: source.texts.locate(span).1.line, tokens, marked_tokens: marked, elements })
+        let marked_tokens = tokens.iter().position(is_marked)?..tokens.iter().rposition(is_marked)? + 1;
+        Some(MarkedStatement { id, line: source.texts.locate(span).1.line, tokens, marked_tokens, elements })
     }
 
     fn marked_text(&self) -> String {
@@ -103,13 +104,13 @@ fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[Subscri
         let end = start + 1 + (start + 1..statement.end).take_while(is_in_token).count() as u32;
         let span = source.span(start, end);
         if first != b' ' {
-            let cooked = || source.cooked[start as usize..end as usize].to_vec();
+            let cooked_text = || source.cooked[start as usize..end as usize].to_vec();
             // Every token from a macro expansion has the span of the macro's name.
             let spelling = source
                 .statement_part(statement, span)
-                .filter(|text| !statement.from_macro || text.eq_ignore_ascii_case(&cooked()));
+                .filter(|text| !statement.from_macro || text.eq_ignore_ascii_case(&cooked_text()));
             let blank = if tokens.last().is_some_and(|last| last.span.end < span.start) { " " } else { "" };
-            let text = format!("{blank}{}", String::from_utf8_lossy(&spelling.unwrap_or_else(cooked)));
+            let text = format!("{blank}{}", String::from_utf8_lossy(&spelling.unwrap_or_else(cooked_text)));
             let class = match first {
                 b'-' => b'+',
                 _ if is_in_word(first) => OPERAND_CLASS,

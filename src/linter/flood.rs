@@ -19,8 +19,8 @@ const MAX_REPEATS: usize = 5;
 
 /// Removes copies of findings, which arise where a file is included twice.
 pub(super) fn without_duplicates(mut findings: Vec<Finding>) -> Vec<Finding> {
-    let mut seen = BTreeSet::new();
-    findings.retain(|finding| seen.insert((finding.rule, finding.location.clone(), finding.identity())));
+    let mut seen_keys = BTreeSet::new();
+    findings.retain(|finding| seen_keys.insert((finding.rule, finding.location.clone(), finding.identity())));
     findings
 }
 
@@ -28,11 +28,11 @@ pub(super) fn without_duplicates(mut findings: Vec<Finding>) -> Vec<Finding> {
 /// body of a reversed loop, for example, runs only for sizes that make its subscripts wrong, and defines nothing.
 pub(super) fn without_consequences(mut findings: Vec<Finding>) -> Vec<Finding> {
     let faults = findings.iter().filter(|finding| finding.severity > Severity::Note);
-    let skipped: Vec<Location> = faults.filter_map(|finding| finding.skipped_code.clone()).collect();
+    let skipped_code: Vec<Location> = faults.filter_map(|finding| finding.skipped_code.clone()).collect();
     findings.retain(|finding| {
         let mut locations = finding.marks.iter().map(|mark| &mark.location).chain([&finding.location]);
         let is_about_values = Shapes::RULES.contains(&finding.rule) || undefined::RULES.contains(&finding.rule);
-        !(is_about_values && locations.any(|location| skipped.iter().any(|code| code.encloses(location))))
+        !(is_about_values && locations.any(|location| skipped_code.iter().any(|code| code.encloses(location))))
     });
     findings
 }
@@ -51,8 +51,8 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
     let is_part = |inner: &Location, outer: &Location| outer.encloses(inner) && !statements.contains(outer);
     let mut by_line: BTreeMap<(&Path, u32), Vec<usize>> = BTreeMap::new();
     for (index, finding) in findings.iter().enumerate().filter(|(_, finding)| marks_a_token(finding)) {
-        let token = finding.suspect_location();
-        by_line.entry((&token.path, token.start.line)).or_default().push(index);
+        let location = finding.suspect_location();
+        by_line.entry((&location.path, location.start.line)).or_default().push(index);
     }
     let (mut should_keep, mut remarks) = (vec![true; findings.len()], BTreeSet::new());
     for mut indices in by_line.into_values() {
@@ -61,10 +61,11 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
         });
         let mut survivors: Vec<usize> = Vec::new();
         for index in indices {
-            let (finding, token) = (&findings[index], findings[index].suspect_location());
+            let (finding, location) = (&findings[index], findings[index].suspect_location());
             let is_rival = |&&survivor: &&usize| {
-                let other = findings[survivor].suspect_location();
-                findings[survivor].rule != finding.rule && (is_part(token, other) || is_part(other, token))
+                let rival_location = findings[survivor].suspect_location();
+                findings[survivor].rule != finding.rule
+                    && (is_part(location, rival_location) || is_part(rival_location, location))
             };
             let Some(&rival) = survivors.iter().find(|survivor| finding.fix.is_none() && is_rival(survivor)) else {
                 survivors.push(index);

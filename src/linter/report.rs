@@ -38,12 +38,16 @@ impl Reporter<'_> {
         mut findings: Vec<Finding>,
     ) -> Vec<Finding> {
         let view = file.view;
-        let enabled = families.iter().copied().filter(|family| self.levels.is_any_on(family.rules(), view.path()));
-        let (parallel, serial): (Vec<_>, Vec<_>) = enabled.partition(|family| family.needs_openmp());
-        findings.extend(self.unsuppressed_findings(file, program, &serial));
-        findings.extend(match parallel.first().and_then(|_| view.with_openmp()) {
-            Some(with_openmp) => self.unsuppressed_findings(&FileContext::new(&with_openmp), program, &parallel),
-            None => self.unsuppressed_findings(file, program, &parallel),
+        let enabled_families =
+            families.iter().copied().filter(|family| self.levels.is_any_on(family.rules(), view.path()));
+        let (parallel_families, serial_families): (Vec<_>, Vec<_>) =
+            enabled_families.partition(|family| family.needs_openmp());
+        findings.extend(self.unsuppressed_findings(file, program, &serial_families));
+        findings.extend(match parallel_families.first().and_then(|_| view.with_openmp()) {
+            Some(with_openmp) => {
+                self.unsuppressed_findings(&FileContext::new(&with_openmp), program, &parallel_families)
+            }
+            None => self.unsuppressed_findings(file, program, &parallel_families),
         });
         self.levels.apply(&mut findings);
         let findings = flood::without_consequences(flood::without_duplicates(findings));
@@ -101,16 +105,16 @@ impl Reporter<'_> {
 /// Returns whether the twin rules may report one of the given statements, which is rare. Each statement is tested in
 /// the first configuration that compiles it.
 fn may_have_twin_findings(view: &FileView<'_>, statements: &[Span]) -> bool {
-    let mut untested: BTreeSet<u32> = statements.iter().map(|span| span.start).collect();
+    let mut untested_starts: BTreeSet<u32> = statements.iter().map(|span| span.start).collect();
     view.configurations().iter().any(|configuration| {
         let translate = view.all_texts().span_converter(configuration.texts());
         let mut take = |statement: &Statement| {
             let Span { start, end } = translate(statement.span);
-            untested.extract_if(start..=end.max(start), |_| true).count() > 0
+            untested_starts.extract_if(start..=end.max(start), |_| true).count() > 0
         };
         let all_statements = configuration.tree().statements.iter_enumerated();
-        let selected: Vec<StatementId> =
+        let statement_ids: Vec<StatementId> =
             all_statements.filter(|(_, statement)| take(statement)).map(|(id, _)| id).collect();
-        !selected.is_empty() && twins::may_report(configuration, &selected)
+        !statement_ids.is_empty() && twins::may_report(configuration, &statement_ids)
     })
 }

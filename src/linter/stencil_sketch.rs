@@ -33,7 +33,7 @@ pub(super) fn elements(tree: &Tree, statement: StatementId) -> Vec<SubscriptedEl
         let [list] = last.lists.as_slice() else { return };
         let span = Span::new(first.name.span.start, list.span.end);
         // Outer references are visited first.
-        elements.pop_if(|outer| outer.span.encloses(span));
+        elements.pop_if(|enclosing_element| enclosing_element.span.encloses(span));
         let names: Vec<&str> = reference.parts.iter().map(|part| tree.names.text(part.name.name)).collect();
         let subscripts = list.items.iter().map(|subscript| variable_and_offset(tree, subscript)).collect();
         elements.push(SubscriptedElement { span, array: names.join("%"), subscripts });
@@ -74,8 +74,10 @@ pub(super) fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Opt
     Some((sketch(left, &dimensions)?, sketch(right, &dimensions)?))
 }
 
-fn elements_of_same_array<'e>((marked, elements): MarkedElement<'e>) -> impl Iterator<Item = &'e SubscriptedElement> {
-    elements.iter().filter(move |element| element.array == marked.array)
+fn elements_of_same_array<'e>(
+    (marked_element, elements): MarkedElement<'e>,
+) -> impl Iterator<Item = &'e SubscriptedElement> {
+    elements.iter().filter(move |element| element.array == marked_element.array)
 }
 
 /// Returns the index variable of a dimension, such as `j` in `a(i,j-1)`, if all references to the array use the same

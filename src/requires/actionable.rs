@@ -55,9 +55,9 @@ impl GlobalInputs {
         if members.is_empty() && ranks.is_empty() {
             return GlobalInputs::default();
         }
-        let declared = DeclaredArrays::new(tree, resolved);
+        let declared_arrays = DeclaredArrays::new(tree, resolved);
         let global_name = |&(id, name): &(StatementId, Name)| {
-            declared.global_name(tree, resolved, canonical_symbol(resolved, resolved.symbol_at(id, name)?))
+            declared_arrays.global_name(tree, resolved, canonical_symbol(resolved, resolved.symbol_at(id, name)?))
         };
         GlobalInputs {
             namelist_variables: members.iter().filter_map(global_name).collect(),
@@ -125,5 +125,5 @@ fn is_status_code(variable: &FormulaVariable) -> bool {
     let last_word = variable.name.rsplit('_').next().unwrap_or_default();
     matches!(variable.type_, Type::Integer(_))
         && variable.rank == 0
-        && STATUS_NAMES.contains(&last_word.trim_end_matches(|letter: char| letter.is_ascii_digit()))
+        && STATUS_NAMES.contains(&last_word.trim_end_matches(|character: char| character.is_ascii_digit()))
 }

@@ -81,7 +81,7 @@ impl ConditionRecord {
 /// Converts a formula to its JSON record. `counters` holds the number and name of the counter of each enclosing
 /// `forAll`.
 fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionRecord {
-    let mut convert = |part: &Formula| Box::new(record(part, counters));
+    let mut convert = |operand: &Formula| Box::new(record(operand, counters));
     match formula.kind() {
         Kind::Integer(value) => ConditionRecord::Constant { value: (*value).into() },
         Kind::Real(value) => ConditionRecord::Constant { value: value.value().into() },
@@ -110,7 +110,9 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
             let counter = counters.iter().rfind(|(id, _)| id == number);
             ConditionRecord::Counter { name: counter.map(|(_, name)| name.clone()).unwrap_or_default() }
         }
-        Kind::Array(parts) => ConditionRecord::Array { parts: parts.iter().map(|part| *convert(part)).collect() },
+        Kind::Array(elements) => {
+            ConditionRecord::Array { parts: elements.iter().map(|element| *convert(element)).collect() }
+        }
         Kind::Call(name, arguments) => ConditionRecord::Call {
             name: name.to_string(),
             arguments: arguments.iter().map(|argument| *convert(argument)).collect(),
@@ -127,8 +129,12 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
             right: convert(right),
         },
         Kind::Not(operand) => ConditionRecord::Not { of: convert(operand) },
-        Kind::All(parts) => ConditionRecord::All { parts: parts.iter().map(|part| *convert(part)).collect() },
-        Kind::Any(parts) => ConditionRecord::Any { parts: parts.iter().map(|part| *convert(part)).collect() },
+        Kind::All(conjuncts) => {
+            ConditionRecord::All { parts: conjuncts.iter().map(|conjunct| *convert(conjunct)).collect() }
+        }
+        Kind::Any(disjuncts) => {
+            ConditionRecord::Any { parts: disjuncts.iter().map(|disjunct| *convert(disjunct)).collect() }
+        }
         Kind::Equivalent(left, right) => ConditionRecord::Equivalent { left: convert(left), right: convert(right) },
         Kind::ForAll(counter, body) => {
             let (first, last, step) = (convert(&counter.first), convert(&counter.last), convert(&counter.step));

@@ -62,7 +62,7 @@ impl ExactnessCounts {
     /// Lists the counts that are not zero: `9 exact, 2 approximate`.
     fn describe(&self) -> String {
         let counts = [(self.exact, "exact"), (self.approximate, "approximate"), (self.undecided, "undecided")];
-        let parts = counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}"));
-        parts.collect::<Vec<_>>().join(", ")
+        let phrases = counts.iter().filter(|(count, _)| *count > 0).map(|(count, label)| format!("{count} {label}"));
+        phrases.collect::<Vec<_>>().join(", ")
     }
 }

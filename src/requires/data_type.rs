@@ -34,8 +34,8 @@ impl SchemaType {
             let bounds = shape?.bounds.get(dimension)?;
             Some((bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?).max(0))
         };
-        let derived = type_.and_then(|type_| type_.derived()).filter(|_| depth < MAX_DEPTH);
-        let base = match derived.and_then(|id| resolved.derived_type(id)) {
+        let derived_type = type_.and_then(|type_| type_.derived()).filter(|_| depth < MAX_DEPTH);
+        let base = match derived_type.and_then(|id| resolved.derived_type(id)) {
             Some(table) => {
                 let component = |component: &TypeComponent| {
                     let type_ = SchemaType::new(resolved, component.type_, component.shape.as_ref(), depth + 1);

@@ -76,9 +76,9 @@ impl Entry for RequirementsEntry<'_> {
             let padding = " ".repeat(width.saturating_sub(text.chars().count()));
             format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", requirement_line.origin_text())
         };
-        let undecided =
+        let undecided_lines =
             self.undecided.iter().map(|failure| format!("{faint}={faint:#} {}", undecided_origin_text(failure)));
-        texts.iter().zip(&requirement_lines).map(line).chain(undecided).collect()
+        texts.iter().zip(&requirement_lines).map(line).chain(undecided_lines).collect()
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
@@ -86,12 +86,13 @@ impl Entry for RequirementsEntry<'_> {
         let requirement_lines = RequirementLine::group(&self.requirements);
         let sentence =
             |line: &RequirementLine<'_>| format!("{name} requires {}  {}", line.condition(), line.origin_text());
-        let undecided = self.undecided.iter();
-        let undecided = undecided.map(|failure| format!("{name} requires what is {}", undecided_origin_text(failure)));
+        let failures = self.undecided.iter();
+        let undecided_sentences =
+            failures.map(|failure| format!("{name} requires what is {}", undecided_origin_text(failure)));
         requirement_lines
             .iter()
             .map(sentence)
-            .chain(undecided)
+            .chain(undecided_sentences)
             .map(|sentence| (self.procedure.span, sentence))
             .collect()
     }

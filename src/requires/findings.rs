@@ -94,7 +94,7 @@ fn undocumented_findings(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) 
             |requirement: &&Requirement| !requirement.condition.has_unknown() && requirement.condition.mentions(&root);
         let Some(requirement) = outcome.contract.requirements.iter().find(concerns_dummy) else { continue };
         let comments = comments.get_or_insert_with(|| comments_of(tree, unit));
-        let mut words = comments.split(|letter: char| !(letter.is_ascii_alphanumeric() || letter == '_'));
+        let mut words = comments.split(|character: char| !(character.is_ascii_alphanumeric() || character == '_'));
         if words.any(|word| word == dummy.name) {
             continue;
         }
@@ -112,8 +112,8 @@ fn undocumented_findings(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) 
 fn comments_of(tree: &Tree, unit: UnitId) -> String {
     let program_unit = &tree.units[unit];
     let (first, last) = (program_unit.opening.unwrap_or(program_unit.first), program_unit.last);
-    let before = first.index().checked_sub(1).map(|before| tree.statements.as_raw_slice()[before].span.end);
-    let span = Span::new(before.unwrap_or(0), tree.statements[last].span.end);
+    let previous_end = first.index().checked_sub(1).map(|previous| tree.statements.as_raw_slice()[previous].span.end);
+    let span = Span::new(previous_end.unwrap_or(0), tree.statements[last].span.end);
     let comments = tree.source.comments.iter().filter(|comment| span.encloses(comment.span));
     let texts = comments.map(|comment| String::from_utf8_lossy(tree.source.texts.bytes(comment.span)).to_lowercase());
     texts.collect::<Vec<_>>().join("\n")

@@ -55,13 +55,13 @@ impl RequirementSelection {
                     counts.omitted.add_requirement(requirement);
                 }
             }
-            let mut undecided = procedure.undecided.as_slice();
+            let mut undecided_failures = procedure.undecided.as_slice();
             if self.lists_undecided {
-                counts.shown.undecided += undecided.len();
+                counts.shown.undecided += undecided_failures.len();
             } else {
-                counts.omitted.undecided += std::mem::take(&mut undecided).len();
+                counts.omitted.undecided += std::mem::take(&mut undecided_failures).len();
             }
-            entries.push(RequirementsEntry { procedure, inputs, requirements, undecided });
+            entries.push(RequirementsEntry { procedure, inputs, requirements, undecided: undecided_failures });
         }
         (entries, counts)
     }

@@ -43,21 +43,21 @@ impl<'p> RequirementLine<'p> {
             let is_exact = !requirement.condition.has_unknown();
             let length = condition.chars().count();
             let is_printed = is_exact || length <= MAX_LENGTH;
-            let parts = atom_count(&formula);
-            let printed = is_printed.then(|| condition.clone());
-            let key = (is_exact, printed, &requirement.location, requirement.message.as_deref());
+            let atoms = atom_count(&formula);
+            let printed_text = is_printed.then(|| condition.clone());
+            let key = (is_exact, printed_text, &requirement.location, requirement.message.as_deref());
             let index = *line_indices.entry(key).or_insert(lines.len());
             match lines.get_mut(index) {
                 Some(line) => {
                     line.requirements.push(requirement);
-                    line.atom_counts = *line.atom_counts.start().min(&parts)..=*line.atom_counts.end().max(&parts);
+                    line.atom_counts = *line.atom_counts.start().min(&atoms)..=*line.atom_counts.end().max(&atoms);
                     // The condition is no longer the only one at its stop.
                     line.condition = line.condition.take().filter(|_| is_printed);
                 }
                 None => lines.push(RequirementLine {
                     requirements: vec![requirement],
                     condition: Some(condition).filter(|_| is_printed || length <= MAX_SOLE_CONDITION_LENGTH),
-                    atom_counts: parts..=parts,
+                    atom_counts: atoms..=atoms,
                 }),
             }
         }
@@ -70,11 +70,11 @@ impl<'p> RequirementLine<'p> {
             return condition.clone();
         }
         let (minimum, maximum) = (self.atom_counts.start(), self.atom_counts.end());
-        let parts =
+        let size_text =
             if minimum == maximum { format!("{minimum} terms") } else { format!("{minimum} to {maximum} terms") };
         match self.requirements.len() {
-            1 => format!("a condition that is too long to print ({parts}), see --format json"),
-            count => format!("{count} conditions that are too long to print ({parts}), see --format json"),
+            1 => format!("a condition that is too long to print ({size_text}), see --format json"),
+            count => format!("{count} conditions that are too long to print ({size_text}), see --format json"),
         }
     }
 
@@ -107,11 +107,12 @@ impl<'p> RequirementLine<'p> {
     }
 }
 
-/// Returns the suffix ` .or. ?` or ` .and. ?` if `displayed` omits operands of `condition`, or else an empty string.
-fn omission_suffix(condition: &Formula, displayed: &Formula) -> &'static str {
+/// Returns the suffix ` .or. ?` or ` .and. ?` if `displayed_condition` omits operands of `condition`, or else an empty
+/// string.
+fn omission_suffix(condition: &Formula, displayed_condition: &Formula) -> &'static str {
     match condition.kind() {
-        Kind::Any(_) if condition != displayed => " .or. ?",
-        Kind::All(_) if condition != displayed => " .and. ?",
+        Kind::Any(_) if condition != displayed_condition => " .or. ?",
+        Kind::All(_) if condition != displayed_condition => " .and. ?",
         _ => "",
     }
 }
@@ -119,8 +120,8 @@ fn omission_suffix(condition: &Formula, displayed: &Formula) -> &'static str {
 /// Counts the atomic conditions in a condition.
 fn atom_count(condition: &Formula) -> usize {
     match condition.kind() {
-        Kind::All(inner) | Kind::Any(inner) => inner.iter().map(atom_count).sum(),
-        Kind::Not(inner) => atom_count(inner),
+        Kind::All(operands) | Kind::Any(operands) => operands.iter().map(atom_count).sum(),
+        Kind::Not(operand) => atom_count(operand),
         Kind::Equivalent(left, right) => atom_count(left) + atom_count(right),
         Kind::ForAll(_, body) => atom_count(body),
         _ => 1,
@@ -128,8 +129,8 @@ fn atom_count(condition: &Formula) -> usize {
 }
 
 /// Returns the location, message, call path and reason of an undecided failure point.
-pub(super) fn undecided_origin_text(undecided: &Undecided) -> String {
-    let Undecided { location, message, call_chain, reason } = undecided;
+pub(super) fn undecided_origin_text(failure: &Undecided) -> String {
+    let Undecided { location, message, call_chain, reason } = failure;
     format!("undecided  {}  ({})", format_failure_point(location, message.as_deref(), call_chain), reason.text())
 }
 

@@ -15,16 +15,16 @@ use crate::backward::{
     any, as_section, build, not,
 };
 
-/// Builds the schema of a procedure's input. With `approximate`, inexact requirements are included.
-pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
+/// Builds the schema of a procedure's input. With `includes_approximate`, inexact requirements are included.
+pub fn schema(procedure: &ProcedureRequirements, includes_approximate: bool) -> Value {
     let groups = &procedure.namelist_groups;
     let names = PropertyNames { procedure };
     let mut properties = Map::new();
-    let mut required: Vec<Value> = Vec::new();
+    let mut required_names: Vec<Value> = Vec::new();
     for argument in &procedure.arguments {
         properties.insert(argument.name.clone(), type_schema(&argument.type_));
         if !argument.is_optional {
-            required.push(argument.name.clone().into());
+            required_names.push(argument.name.clone().into());
         }
     }
     for (name, variables) in groups {
@@ -37,17 +37,17 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
             group_properties.insert(variable.clone(), variable_schema);
         }
         properties.insert(name.clone(), json!({ "type": "object", "properties": group_properties }));
-        required.push(name.clone().into());
+        required_names.push(name.clone().into());
     }
-    let is_included = |requirement: &&Requirement| approximate || !requirement.condition.has_unknown();
-    let included = procedure.requirements.iter().filter(is_included);
-    let conditions: Vec<Value> = included.map(|requirement| names.requirement_schema(requirement)).collect();
+    let is_included = |requirement: &&Requirement| includes_approximate || !requirement.condition.has_unknown();
+    let requirements = procedure.requirements.iter().filter(is_included);
+    let conditions: Vec<Value> = requirements.map(|requirement| names.requirement_schema(requirement)).collect();
     let mut document = json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": procedure.name,
         "type": "object",
         "properties": properties,
-        "required": required,
+        "required": required_names,
     });
     if !conditions.is_empty() {
         document["allOf"] = conditions.into();
@@ -94,11 +94,11 @@ struct PropertyPath {
 impl PropertyNames<'_> {
     fn requirement_schema(&self, requirement: &Requirement) -> Value {
         let condition = requirement.displayed_condition();
-        let (mut schemas, mut inexpressible) = (Vec::new(), Vec::new());
-        for part in condition.conjuncts() {
-            match self.condition_schema(part, false) {
+        let (mut schemas, mut inexpressible_conjuncts) = (Vec::new(), Vec::new());
+        for conjunct in condition.conjuncts() {
+            match self.condition_schema(conjunct, false) {
                 Some(schema) => schemas.push(schema),
-                None => inexpressible.push(part.clone()),
+                None => inexpressible_conjuncts.push(conjunct.clone()),
             }
         }
         let mut schema = match schemas.len() {
@@ -108,8 +108,8 @@ impl PropertyNames<'_> {
         };
         let message = requirement.message.as_ref().map(|message| format!(": {message}")).unwrap_or_default();
         schema["description"] = format!("{}{message}", text(&condition)).into();
-        if !inexpressible.is_empty() {
-            schema["x-requires"] = text(&all(inexpressible)).into();
+        if !inexpressible_conjuncts.is_empty() {
+            schema["x-requires"] = text(&all(inexpressible_conjuncts)).into();
         }
         schema
     }
@@ -120,26 +120,25 @@ impl PropertyNames<'_> {
         match condition.kind() {
             Kind::Logical(true) => Some(json!({})),
             Kind::Logical(false) => Some(json!({ "not": {} })),
-            Kind::All(parts) => {
+            Kind::All(conjuncts) => {
                 // An omitted part counts as true.
                 let schemas: Vec<Value> =
-                    parts.iter().filter_map(|part| self.condition_schema(part, is_alternative)).collect();
+                    conjuncts.iter().filter_map(|conjunct| self.condition_schema(conjunct, is_alternative)).collect();
                 (!schemas.is_empty()).then(|| json!({ "allOf": schemas }))
             }
-            Kind::Any(parts) => self.disjunction_schema(parts),
+            Kind::Any(disjuncts) => self.disjunction_schema(disjuncts),
             Kind::Equivalent(left, right) => {
                 let both_true = all([left.clone(), right.clone()]);
                 let both_false = all([not(left), not(right)]);
                 self.condition_schema(&any([both_true, both_false]), is_alternative)
             }
-            Kind::Not(inner) => match inner.kind() {
+            Kind::Not(operand) => match operand.kind() {
                 Kind::Call(name, arguments) if &**name == "present" => {
                     let path = self.path(arguments.first()?)?;
                     Some(json!({ "not": { "required": path.steps } }))
                 }
-                _ => {
-                    self.value_schema(inner, json!({ "const": false }), is_alternative, |value| value.is_logical(false))
-                }
+                _ => self
+                    .value_schema(operand, json!({ "const": false }), is_alternative, |value| value.is_logical(false)),
             },
             Kind::Call(name, arguments) => match (&**name, arguments.as_slice()) {
                 ("present", [argument]) => Some(json!({ "required": self.path(argument)?.steps })),
@@ -165,25 +164,27 @@ impl PropertyNames<'_> {
     }
 
     /// Converts a disjunction to JSON Schema, merging the alternatives that compare one value with strings.
-    fn disjunction_schema(&self, parts: &[Formula]) -> Option<Value> {
+    fn disjunction_schema(&self, disjuncts: &[Formula]) -> Option<Value> {
         let mut schemas: Vec<Value> = Vec::new();
         let mut merged_values: Vec<Formula> = Vec::new();
-        for part in parts {
-            if let Some(value) = compared_operand(part) {
+        for disjunct in disjuncts {
+            if let Some(value) = compared_operand(disjunct) {
                 if merged_values.contains(value) {
                     continue;
                 }
                 let equalities: Vec<&Formula> =
-                    parts.iter().filter(|candidate| compared_operand(candidate) == Some(value)).collect();
+                    disjuncts.iter().filter(|candidate| compared_operand(candidate) == Some(value)).collect();
                 if equalities.len() > 1 {
                     merged_values.push(value.clone());
-                    let constants: Option<Vec<Value>> = equalities.iter().map(|part| right_constant(part)).collect();
-                    let is_satisfied_by = |default: &Formula| equalities.iter().any(|part| holds_for(part, default));
+                    let constants: Option<Vec<Value>> =
+                        equalities.iter().map(|equality| right_constant(equality)).collect();
+                    let is_satisfied_by =
+                        |default: &Formula| equalities.iter().any(|equality| holds_for(equality, default));
                     schemas.push(self.value_schema(value, json!({ "enum": constants? }), true, is_satisfied_by)?);
                     continue;
                 }
             }
-            schemas.push(self.condition_schema(part, true)?);
+            schemas.push(self.condition_schema(disjunct, true)?);
         }
         Some(if schemas.len() == 1 { schemas.remove(0) } else { json!({ "anyOf": schemas }) })
     }

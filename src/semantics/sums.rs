@@ -51,10 +51,10 @@ impl Arithmetic for Expression {
     fn operation(&self) -> Operation<'_, Self> {
         use BinaryOperator::{Add, Multiply, Subtract};
         match &self.kind {
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
-                Operation::sum([(&**inner, 1)])
+            ExpressionKind::Parenthesised(operand) | ExpressionKind::Unary(UnaryOperator::Plus, operand) => {
+                Operation::sum([(&**operand, 1)])
             }
-            ExpressionKind::Unary(UnaryOperator::Minus, inner) => Operation::sum([(&**inner, -1)]),
+            ExpressionKind::Unary(UnaryOperator::Minus, operand) => Operation::sum([(&**operand, -1)]),
             ExpressionKind::Binary(chain) if matches!(chain.rest[0].0, Add | Subtract) => {
                 let signs = chain.rest.iter().map(|(operator, _)| if *operator == Add { 1 } else { -1 });
                 Operation::sum(chain.operands().zip(std::iter::once(1).chain(signs)))
@@ -92,8 +92,8 @@ pub fn constant_value<E: Arithmetic>(expression: &E, constant: &dyn Fn(&E) -> Op
 /// summands are not merged. `constant` gives the values of the operands in products.
 pub fn summands<'e, E: Arithmetic>(expression: &'e E, constant: &dyn Fn(&E) -> Option<i64>) -> Option<Summands<'e, E>> {
     let (mut summands, mut pending): (Summands<'e, E>, Summands<'e, E>) = (SmallVec::new(), smallvec![(expression, 1)]);
-    while let Some((part, coefficient)) = pending.pop() {
-        match part.operation() {
+    while let Some((subexpression, coefficient)) = pending.pop() {
+        match subexpression.operation() {
             Operation::Sum(terms) => {
                 for (term, sign) in terms.into_iter().rev() {
                     pending.push((term, coefficient.checked_mul(sign)?));
@@ -101,9 +101,9 @@ pub fn summands<'e, E: Arithmetic>(expression: &'e E, constant: &dyn Fn(&E) -> O
             }
             Operation::Product(factors) => match scaled_factor(&factors, constant) {
                 Some((factor, scale)) => pending.push((factor, coefficient.checked_mul(scale)?)),
-                None => summands.push((part, coefficient)),
+                None => summands.push((subexpression, coefficient)),
             },
-            Operation::Operand => summands.push((part, coefficient)),
+            Operation::Operand => summands.push((subexpression, coefficient)),
         }
     }
     Some(summands)
@@ -112,9 +112,9 @@ pub fn summands<'e, E: Arithmetic>(expression: &'e E, constant: &dyn Fn(&E) -> O
 /// Returns the only factor that is not constant, or else the first factor, with the product of the other factors.
 fn scaled_factor<'e, E: Arithmetic>(factors: &[&'e E], constant: &dyn Fn(&E) -> Option<i64>) -> Option<(&'e E, i64)> {
     let mut values: SmallVec<[_; 4]> = factors.iter().map(|&factor| constant_value(factor, constant)).collect();
-    let scaled = values.iter().position(Option::is_none).unwrap_or(0);
-    values.remove(scaled);
-    Some((factors[scaled], values.into_iter().try_fold(1_i64, |product, value| product.checked_mul(value?))?))
+    let index = values.iter().position(Option::is_none).unwrap_or(0);
+    values.remove(index);
+    Some((factors[index], values.into_iter().try_fold(1_i64, |product, value| product.checked_mul(value?))?))
 }
 
 /// Converts an expression to a sum. `value` converts each of the [`summands`] that is not `constant`, in source order.
@@ -156,11 +156,13 @@ mod tests {
         let tree = nesting::parse(source);
         let mut kinds = tree.statements.iter().map(|statement| &statement.kind);
         let Some(StatementKind::Assignment { value, .. }) = kinds.next() else { panic!("{text}") };
-        convert(value, &|part| expression_text(part, &tree.names, Style::Fortran).replace(' ', ""))
+        convert(value, &|subexpression| expression_text(subexpression, &tree.names, Style::Fortran).replace(' ', ""))
     }
 
     fn sum(text: &str) -> Option<Affine<String>> {
-        parsed(text, |value, print| linear_sum(value, &integer_literal, &mut |part| Some(Affine::atom(print(part)))))
+        parsed(text, |value, print| {
+            linear_sum(value, &integer_literal, &mut |summand| Some(Affine::atom(print(summand))))
+        })
     }
 
     #[test]
@@ -187,7 +189,8 @@ mod tests {
 
     #[test]
     fn an_increment_may_be_written_in_any_order() {
-        let step = |text| parsed(text, |value, print| increment(value, &integer_literal, &|part| print(part) == "n"));
+        let step =
+            |text| parsed(text, |value, print| increment(value, &integer_literal, &|operand| print(operand) == "n"));
         assert_eq!(["n + 1", "1 + n", "-2 + (n)", "2*n - (n - 3)"].map(step), [1, 1, -2, 3].map(Some));
         assert_eq!(["1 - n", "2*n + 1", "n + m", "1"].map(step), [None; 4]);
     }

@@ -30,8 +30,8 @@ pub(super) fn actions(context: &ActionContext<'_>, range: Range) -> Vec<CodeActi
     };
     let mut actions = Vec::new();
     for finding in context.outcome.findings.iter().chain(context.background_findings) {
-        let marks = finding.marks.iter().any(|mark| mark.is_primary && touches(&mark.location));
-        if marks || touches(&finding.location) {
+        let is_marked = finding.marks.iter().any(|mark| mark.is_primary && touches(&mark.location));
+        if is_marked || touches(&finding.location) {
             actions.extend(actions_for_finding(context, finding));
         }
     }
@@ -43,8 +43,8 @@ pub(super) fn actions(context: &ActionContext<'_>, range: Range) -> Vec<CodeActi
         let title = format!("Insert the inferred specifications of '{}'", computation.unit);
         actions.extend(insert_action(context, &title, unit_computations));
     }
-    let mut seen = Vec::new();
-    actions.retain(|action| !seen.contains(action) && (seen.push(action.clone()), true).1);
+    let mut seen_actions = Vec::new();
+    actions.retain(|action| !seen_actions.contains(action) && (seen_actions.push(action.clone()), true).1);
     actions
 }
 
@@ -74,9 +74,9 @@ fn allow_action(context: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     let first =
         blocks.iter().find(|(first, last)| (first + 1..=*last).contains(&line)).map_or(line, |(first, _)| *first);
     let text: &[u8] = if context.outcome.is_fixed_form { b"" } else { context.positions.line(first) };
-    let blanks = &text[..text.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count()];
+    let indentation = &text[..text.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count()];
     let comment = format!("! camfort: allow({})", finding.rule.code);
-    let text = [blanks, comment.as_bytes()].concat();
+    let text = [indentation, comment.as_bytes()].concat();
     let edit = insertion_edit(context.positions, &LineInsertion { before_line: first, text });
     action(context, format!("Allow {} here", finding.rule.code), vec![edit])
 }

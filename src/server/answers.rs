@@ -90,8 +90,8 @@ pub(super) fn answer(
 
 /// Answers one of the [`NAMELIST_REQUESTS`]. The answer is empty while there is no catalogue of namelist groups.
 fn answer_in_namelist(request: Request, text: &str, catalogue: Option<&Catalogue>, files: &Files) -> Response {
-    let empty = Catalogue::default();
-    let document = NamelistDocument { text, catalogue: catalogue.unwrap_or(&empty) };
+    let empty_catalogue = Catalogue::default();
+    let document = NamelistDocument { text, catalogue: catalogue.unwrap_or(&empty_catalogue) };
     match request.method.as_str() {
         "textDocument/completion" => respond(request, |parameters: CompletionParams| {
             let items = document.completions(parameters.text_document_position_params.position);
@@ -107,11 +107,14 @@ fn answer_in_namelist(request: Request, text: &str, catalogue: Option<&Catalogue
     }
 }
 
-/// Parses the parameters of a request and answers it with `act`. An `Err` is shown to the user.
-fn respond<P: DeserializeOwned, R: Serialize>(request: Request, act: impl FnOnce(P) -> Result<R, String>) -> Response {
+/// Parses the parameters of a request and answers it with `handler`. An `Err` is shown to the user.
+fn respond<P: DeserializeOwned, R: Serialize>(
+    request: Request,
+    handler: impl FnOnce(P) -> Result<R, String>,
+) -> Response {
     let (id, method) = (request.id.clone(), request.method.clone());
     match request.extract::<P>(&method) {
-        Ok((id, parameters)) => match act(parameters) {
+        Ok((id, parameters)) => match handler(parameters) {
             Ok(result) => Response::new_ok(id, result),
             Err(message) => Response::new_err(id, ErrorCode::RequestFailed as i32, message),
         },

@@ -150,29 +150,32 @@ impl DiagnosticBoard {
             Some(old) => (move_to_new_lines(old.background, &old.document.text, &document.text), Vec::new()),
             None => (Vec::new(), Vec::new()),
         };
-        let current = PublishedDiagnostics { document: document.clone(), immediate, background, findings };
-        self.send(&current);
-        published.insert(path.to_path_buf(), current);
+        let diagnostics = PublishedDiagnostics { document: document.clone(), immediate, background, findings };
+        self.send(&diagnostics);
+        published.insert(path.to_path_buf(), diagnostics);
     }
 
     /// Replaces the background diagnostics of a document, unless another version was published in the meantime.
     fn publish_background(&self, path: &Path, document: &OpenDocument, findings: Vec<Finding>) {
         let mut background = self.diagnostics(path, document, &findings);
         let mut published = self.lock();
-        let Some(current) = published.get_mut(path).filter(|current| current.document == *document) else { return };
-        background.retain(|diagnostic| !current.immediate.contains(diagnostic));
-        current.findings = findings;
-        if current.background != background {
-            current.background = background;
-            self.send(current);
+        let Some(latest_diagnostics) = published.get_mut(path).filter(|diagnostics| diagnostics.document == *document)
+        else {
+            return;
+        };
+        background.retain(|diagnostic| !latest_diagnostics.immediate.contains(diagnostic));
+        latest_diagnostics.findings = findings;
+        if latest_diagnostics.background != background {
+            latest_diagnostics.background = background;
+            self.send(latest_diagnostics);
         }
     }
 
     /// Returns the findings of the background thread for a version of a document, or none if they are not ready.
     pub(super) fn background_findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         let published = self.lock();
-        let current = published.get(path).filter(|current| current.document == *document);
-        current.map(|current| current.findings.clone()).unwrap_or_default()
+        let diagnostics = published.get(path).filter(|diagnostics| diagnostics.document == *document);
+        diagnostics.map(|diagnostics| diagnostics.findings.clone()).unwrap_or_default()
     }
 
     /// Forgets the diagnostics of the documents that are no longer open.
@@ -210,8 +213,8 @@ pub(super) struct BackgroundAnalysis<'l> {
 
 impl BackgroundAnalysis<'_> {
     /// Analyses the waiting documents until the queue is closed.
-    pub(super) fn run(&self, waiting: &WaitingDocuments) {
-        while let Some(path) = waiting.next() {
+    pub(super) fn run(&self, backlog: &WaitingDocuments) {
+        while let Some(path) = backlog.next() {
             let Some(document) = self.documents.get(&path) else { continue };
             // The worker thread reports internal errors in the code that both threads use.
             let analyse = || catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();

@@ -21,21 +21,22 @@ pub(super) fn diagnostics(
     uri: &Uri,
     positions: &PositionMap<'_>,
 ) -> Vec<Diagnostic> {
-    let local = findings.iter().filter(|finding| finding.location.path == path);
-    let (modules, others): (Vec<_>, Vec<_>) = local.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
-    let modules = combine_missing_modules(&modules);
-    modules.iter().chain(others).map(|finding| diagnostic(finding, path, uri, positions)).collect()
+    let local_findings = findings.iter().filter(|finding| finding.location.path == path);
+    let (module_findings, other_findings): (Vec<_>, Vec<_>) =
+        local_findings.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
+    let module_finding = combine_missing_modules(&module_findings);
+    module_finding.iter().chain(other_findings).map(|finding| diagnostic(finding, path, uri, positions)).collect()
 }
 
 /// Combines the findings about missing modules into the first one, which then names each module once.
 fn combine_missing_modules(findings: &[&Finding]) -> Option<Finding> {
-    let mut combined = (*findings.first()?).clone();
+    let mut combined_finding = (*findings.first()?).clone();
     let mut causes = BTreeSet::new();
     for finding in findings.iter().filter(|finding| causes.insert(finding.cause.clone())).skip(1) {
-        combined.add_remark(&finding.message);
-        combined.cite(finding.location.clone(), &finding.message);
+        combined_finding.add_remark(&finding.message);
+        combined_finding.cite(finding.location.clone(), &finding.message);
     }
-    Some(combined)
+    Some(combined_finding)
 }
 
 /// Moves diagnostics to their lines in a new version of the text, and drops those whose line was deleted.
@@ -43,8 +44,8 @@ pub(super) fn move_to_new_lines(mut diagnostics: Vec<Diagnostic>, old: &str, new
     if diagnostics.is_empty() {
         return diagnostics;
     }
-    let map = LineMap::new(&old.lines().collect::<Vec<_>>(), &new.lines().collect::<Vec<_>>());
-    let new_line = |line: u32| map.new_index(line as usize).map(|index| index as u32);
+    let line_map = LineMap::new(&old.lines().collect::<Vec<_>>(), &new.lines().collect::<Vec<_>>());
+    let new_line = |line: u32| line_map.new_index(line as usize).map(|index| index as u32);
     let shift = |range: &mut Range| {
         let Some(start) = new_line(range.start.line) else { return false };
         range.start.line = start;
@@ -66,10 +67,10 @@ pub(super) fn move_to_new_lines(mut diagnostics: Vec<Diagnostic>, old: &str, new
 fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, positions: &PositionMap<'_>) -> Diagnostic {
     let is_in_document = |location: &camfort_diagnostics::Location| location.path == path;
     // Point to the wrong subscript, and not to its whole statement.
-    let primary = finding.marks.iter().find(|mark| mark.is_primary && is_in_document(&mark.location));
-    let location = primary.map_or(&finding.location, |mark| &mark.location);
+    let primary_mark = finding.marks.iter().find(|mark| mark.is_primary && is_in_document(&mark.location));
+    let location = primary_mark.map_or(&finding.location, |mark| &mark.location);
     let mut sentences = vec![finding.message.clone()];
-    sentences.extend(primary.filter(|mark| !mark.label.is_empty()).map(|mark| capitalised(&mark.label)));
+    sentences.extend(primary_mark.filter(|mark| !mark.label.is_empty()).map(|mark| capitalised(&mark.label)));
     sentences.extend(finding.remarks().map(str::to_owned));
     sentences.extend(finding.inferred_specifications().map(|text| format!("Inferred: {text}")));
     sentences.extend(finding.help.as_deref().map(capitalised));

@@ -77,11 +77,11 @@ pub(super) fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
 fn apply_change(text: String, change: TextDocumentContentChangeEvent) -> String {
     match change {
         TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(replacement) => replacement.text,
-        TextDocumentContentChangeEvent::TextDocumentContentChangePartial(part) => {
+        TextDocumentContentChangeEvent::TextDocumentContentChangePartial(edit) => {
             let lines = LineIndex::new(&text);
-            let start = lines.offset(part.range.start);
-            let end = lines.offset(part.range.end).max(start);
-            [&text[..start], &part.text, &text[end..]].concat()
+            let start = lines.offset(edit.range.start);
+            let end = lines.offset(edit.range.end).max(start);
+            [&text[..start], &edit.text, &text[end..]].concat()
         }
     }
 }
@@ -110,16 +110,16 @@ fn file_path(bytes: &[u8]) -> PathBuf {
 fn percent_decoded(text: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();
-    while let Some((&first, after)) = rest.split_first() {
-        let digits = after.get(..2).and_then(|digits| std::str::from_utf8(digits).ok());
+    while let Some((&first, tail)) = rest.split_first() {
+        let digits = tail.get(..2).and_then(|digits| std::str::from_utf8(digits).ok());
         match digits.and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
             Some(byte) if first == b'%' => {
                 bytes.push(byte);
-                rest = &after[2..];
+                rest = &tail[2..];
             }
             _ => {
                 bytes.push(first);
-                rest = after;
+                rest = tail;
             }
         }
     }
@@ -140,12 +140,12 @@ mod tests {
             path.clone(),
             OpenDocument { uri: "file:///a.f90".into(), version: 1, text: "ä𝔸b\nc\n".into(), is_fortran: true },
         );
-        let part = |line: u32, from: u32, to: u32, text: &str| {
+        let edit = |line: u32, start: u32, end: u32, text: &str| {
             let position = |character| Position { line, character };
-            let range = Range { start: position(from), end: position(to) };
+            let range = Range { start: position(start), end: position(end) };
             TextDocumentContentChangePartial::new(range, None, text.to_owned()).into()
         };
-        documents.change(&path, 2, vec![part(0, 3, 4, "xy\n"), part(1, 0, 0, "z")]);
+        documents.change(&path, 2, vec![edit(0, 3, 4, "xy\n"), edit(1, 0, 0, "z")]);
         let document = documents.get(&path).expect("it is open");
         assert_eq!((document.version, &*document.text), (2, "ä𝔸xy\nz\nc\n"));
         assert!(documents.close(&path).is_some() && documents.close(&path).is_none());

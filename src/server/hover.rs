@@ -92,12 +92,12 @@ fn reads_sentence(array: &AssistedArray) -> String {
     offsets.sort_unstable();
     offsets.dedup();
     let name = &array.name;
-    let times = if array.read_once { ", each once" } else { "" };
+    let frequency = if array.read_once { ", each once" } else { "" };
     let texts: Vec<&str> = offsets.iter().take(MAX_OFFSETS).map(|(_, text)| *text).collect();
     match offsets.len() {
         0 => format!("The reads of **{name}** cannot be described"),
-        1 => format!("**{name}** is read at offset {}{times}", texts.join(", ")),
-        count if count > MAX_OFFSETS => format!("**{name}** is read at {count} offsets{times}"),
-        _ => format!("**{name}** is read at offsets {}{times}", texts.join(", ")),
+        1 => format!("**{name}** is read at offset {}{frequency}", texts.join(", ")),
+        count if count > MAX_OFFSETS => format!("**{name}** is read at {count} offsets{frequency}"),
+        _ => format!("**{name}** is read at offsets {}{frequency}", texts.join(", ")),
     }
 }

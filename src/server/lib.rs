@@ -53,7 +53,7 @@ use worker::{Worker, cancelled_response};
 /// # Errors
 ///
 /// If the editor violates the protocol.
-pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -> anyhow::Result<()> {
+pub fn serve(connection: &Connection, driver: Driver, load_settings: &LoadSettings<'_>) -> anyhow::Result<()> {
     let (id, parameters) = initialize_request(connection)?;
     let roots = workspace_roots(&parameters);
     let options = serde_json::to_value(&parameters.initialization_options).unwrap_or_default();
@@ -68,7 +68,7 @@ pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -
     let sender = connection.sender.clone();
     let board = DiagnosticBoard::new(sender.clone());
     let worker =
-        Worker { documents: &documents, queue: &queue, sender, board, load_settings: load, roots, driver, guard_base };
+        Worker { documents: &documents, queue: &queue, sender, board, load_settings, roots, driver, guard_base };
     std::thread::scope(|scope| {
         let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
         let thread = builder.spawn_scoped(scope, || worker.run()).context("no thread could be started")?;
@@ -104,7 +104,7 @@ fn workspace_roots(parameters: &InitializeParams) -> Vec<PathBuf> {
     }
 }
 
-fn capabilities(hints: bool) -> ServerCapabilities {
+fn capabilities(wants_hints: bool) -> ServerCapabilities {
     let kinds = vec![CodeActionKind::QuickFix, CodeActionKind::RefactorRewrite];
     let actions = CodeActionOptions { code_action_kinds: Some(kinds), ..CodeActionOptions::default() };
     let trigger_characters = Some(["&", "$", "%"].map(str::to_owned).to_vec());
@@ -121,7 +121,7 @@ fn capabilities(hints: bool) -> ServerCapabilities {
         document_symbol_provider: Some(true.into()),
         code_action_provider: Some(actions.into()),
         rename_provider: Some(RenameOptions { prepare_provider: Some(true), ..RenameOptions::default() }.into()),
-        inlay_hint_provider: hints.then(|| true.into()),
+        inlay_hint_provider: wants_hints.then(|| true.into()),
         ..ServerCapabilities::default()
     }
 }
@@ -197,12 +197,12 @@ impl Listener<'_> {
     }
 
     fn open(&self, parameters: DidOpenTextDocumentParams) {
-        let opened = parameters.text_document;
-        let path = document_path(&opened.uri);
-        let is_saved = files::read(&path).is_ok_and(|bytes| bytes == opened.text.as_bytes());
-        let language = serde_json::to_string(&opened.language_id).unwrap_or_default().to_ascii_lowercase();
-        let is_fortran = is_fortran(&path, &language, &opened.text);
-        let (uri, version, text) = (opened.uri, opened.version, opened.text.into());
+        let item = parameters.text_document;
+        let path = document_path(&item.uri);
+        let is_saved = files::read(&path).is_ok_and(|bytes| bytes == item.text.as_bytes());
+        let language = serde_json::to_string(&item.language_id).unwrap_or_default().to_ascii_lowercase();
+        let is_fortran = is_fortran(&path, &language, &item.text);
+        let (uri, version, text) = (item.uri, item.version, item.text.into());
         let document = OpenDocument { uri, version, text, is_fortran };
         self.documents.open(path.clone(), document);
         if is_saved {
@@ -236,10 +236,10 @@ impl Listener<'_> {
     }
 }
 
-/// Passes the parameters of a notification to `act`, if they are valid.
-fn with_parameters<P: DeserializeOwned>(notification: Notification, act: impl FnOnce(P)) {
+/// Passes the parameters of a notification to `handler`, if they are valid.
+fn with_parameters<P: DeserializeOwned>(notification: Notification, handler: impl FnOnce(P)) {
     let method = notification.method.clone();
     if let Ok(parameters) = notification.extract(&method) {
-        act(parameters);
+        handler(parameters);
     }
 }

@@ -78,9 +78,10 @@ impl<'t> PositionMap<'t> {
         let start = self.source().line_start(line_column.line) as usize;
         let rest = &self.lines.text[start..];
         // A byte order mark is not part of the text.
-        let mark = if start == 0 && rest.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
+        let mark_length = if start == 0 && rest.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
         let columns = line_column.column.saturating_sub(1) as usize;
-        let length = rest[mark..].char_indices().nth(columns).map_or(rest.len(), |(offset, _)| mark + offset);
+        let length =
+            rest[mark_length..].char_indices().nth(columns).map_or(rest.len(), |(offset, _)| mark_length + offset);
         self.lines.position(start + length)
     }
 

@@ -80,8 +80,8 @@ impl JobQueue {
     /// Cancels a request, and returns its id if the worker had not started on it.
     pub(super) fn cancel(&self, id: &RequestId) -> Option<RequestId> {
         let mut state = self.lock();
-        if let Some((running, is_cancelled)) = &mut state.running_request
-            && running == id
+        if let Some((running_id, is_cancelled)) = &mut state.running_request
+            && running_id == id
         {
             *is_cancelled = true;
             return None;
@@ -135,7 +135,7 @@ impl JobQueue {
 
     /// Drops the pending check of a document that was closed.
     pub(super) fn forget(&self, path: &Path) {
-        self.lock().documents.retain(|waiting| waiting != path);
+        self.lock().documents.retain(|document| document != path);
     }
 
     /// Signals that no more jobs will be added.

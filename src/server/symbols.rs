@@ -11,9 +11,10 @@ use super::lines::PositionMap;
 pub(super) fn symbols(outcome: &AssistOutcome, positions: &PositionMap<'_>) -> Vec<DocumentSymbol> {
     let specifications = outcome.specifications.iter();
     let specifications = specifications.map(|spec| (&spec.location, spec.text.clone(), SymbolKind::Property));
-    let declared = outcome.regions.iter().filter(|mention| mention.is_declaration);
-    let declared = declared.map(|mention| (&mention.location, mention.variable.name.clone(), SymbolKind::Constant));
-    let mut entries: Vec<(&Location, String, SymbolKind)> = specifications.chain(declared).collect();
+    let declarations = outcome.regions.iter().filter(|mention| mention.is_declaration);
+    let declarations =
+        declarations.map(|mention| (&mention.location, mention.variable.name.clone(), SymbolKind::Constant));
+    let mut entries: Vec<(&Location, String, SymbolKind)> = specifications.chain(declarations).collect();
     entries.sort_by(|entry, next| entry.0.cmp(next.0));
     entries.into_iter().map(|(location, name, kind)| symbol(positions, location, name, kind)).collect()
 }

@@ -87,9 +87,9 @@ fn read_header(input: &mut impl BufRead) -> io::Result<Result<u64, Rejection>> {
             length = Some(value.trim().parse().ok().filter(|&length| length <= MAX_MESSAGE_BYTES));
         }
         if line.is_empty() && has_begun {
-            let invalid =
+            let rejection =
                 || Rejection::parse_error(format!("Content-Length must be a number up to {MAX_MESSAGE_BYTES}"));
-            return Ok(length.flatten().ok_or_else(invalid));
+            return Ok(length.flatten().ok_or_else(rejection));
         }
         has_begun |= !line.is_empty();
     }
@@ -130,14 +130,14 @@ fn replace_lone_surrogates(json: &str) -> String {
     let code_unit = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
     let (mut result, mut rest) = (String::with_capacity(json.len()), json);
     while let Some(start) = rest.find('\\') {
-        let (before, escape) = rest.split_at(start);
+        let (prefix, escape) = rest.split_at(start);
         let (length, is_lone) = match code_unit(escape) {
             Some(0xD800..=0xDBFF) if matches!(code_unit(&escape[6..]), Some(0xDC00..=0xDFFF)) => (12, false),
             Some(0xD800..=0xDFFF) => (6, true),
             _ if escape.starts_with("\\\\") => (2, false),
             _ => (1, false),
         };
-        result.push_str(before);
+        result.push_str(prefix);
         result.push_str(if is_lone { "\\uFFFD" } else { &escape[..length] });
         rest = &escape[length..];
     }

@@ -83,7 +83,7 @@ impl Worker<'_> {
         loop {
             let settings = (self.load_settings)(&self.roots)
                 .inspect_err(|error| self.log(MessageType::Error, format!("{error:#}")));
-            let ServerSettings { source, paths, assist, lint, inputs, data, guard, baseline } =
+            let ServerSettings { source, paths, assist, lint, inputs, data: data_settings, guard, baseline } =
                 settings.unwrap_or_default();
             self.board.set_baseline(baseline);
             let documents = self.documents.clone();
@@ -101,7 +101,7 @@ impl Worker<'_> {
             loop {
                 let project =
                     Project::new(&state.paths, state.modules.concat(), options.clone()).with_cache(Some(&cache));
-                let background = (&lint, &inputs, &data[..], guard.as_ref());
+                let background = (&lint, &inputs, &data_settings[..], guard.as_ref());
                 match self.work_on_project((&project, &input_log), &assist, background, &mut state) {
                     NextStep::NewSession | NextStep::RebuildProject => {}
                     NextStep::ReloadSettings => break,
@@ -116,10 +116,10 @@ impl Worker<'_> {
         &self,
         (project, input_log): (&Project, &InputLog),
         assist: &AssistOptions,
-        (lint, inputs, data, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
+        (lint, inputs, data_settings, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
     ) -> NextStep {
-        let (waiting, paths) = (WaitingDocuments::default(), state.paths.clone());
+        let (backlog, paths) = (WaitingDocuments::default(), state.paths.clone());
         let comparison = self.guard_base.as_deref().zip(guard).map(|(base, settings)| ProjectComparison {
             base,
             roots: &self.roots,
@@ -129,11 +129,21 @@ impl Worker<'_> {
         });
         let log = &|message| self.log(MessageType::Warning, message);
         let (documents, board, queue) = (self.documents, &self.board, self.queue);
-        let background =
-            BackgroundAnalysis { project, input_log, lint, inputs, data, comparison, documents, board, queue, log };
+        let background = BackgroundAnalysis {
+            project,
+            input_log,
+            lint,
+            inputs,
+            data: data_settings,
+            comparison,
+            documents,
+            board,
+            queue,
+            log,
+        };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
-            if let Err(error) = builder.spawn_scoped(scope, || background.run(&waiting)) {
+            if let Err(error) = builder.spawn_scoped(scope, || background.run(&backlog)) {
                 self.log(MessageType::Error, format!("no thread could be started: {error}"));
             }
             let mut next = NextStep::NewSession;
@@ -142,9 +152,9 @@ impl Worker<'_> {
                 if std::mem::take(&mut state.has_changed_sources) {
                     self.board.namelists.invalidate();
                 }
-                next = self.serve(&Session::new(project, assist.clone()), state, &waiting);
+                next = self.serve(&Session::new(project, assist.clone()), state, &backlog);
             }
-            waiting.close();
+            backlog.close();
             next
         })
     }
@@ -155,10 +165,10 @@ impl Worker<'_> {
     }
 
     /// Runs jobs until the analysis session must end, for example because its cached results may be out of date.
-    fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, waiting: &WaitingDocuments) -> NextStep {
+    fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, backlog: &WaitingDocuments) -> NextStep {
         let search = ModuleSearch::new(session.project().options());
         // The document that was edited during this session. The session's record of its exports may be out of date.
-        let mut edited: Option<PathBuf> = None;
+        let mut edited_path: Option<PathBuf> = None;
         for _ in 0..MAX_SESSION_LENGTH {
             let Some(job) = self.queue.next() else { return NextStep::Stop };
             let path = match &job {
@@ -177,7 +187,7 @@ impl Worker<'_> {
             let is_known = state.analyses.get(&path).is_some_and(|analysis| analysis.document == document);
             // A data file is checked again when the catalogue has changed.
             if !is_known || !document.is_fortran && matches!(job, Job::Check(_)) {
-                if edited.as_ref().is_some_and(|edited| *edited != path) {
+                if edited_path.as_ref().is_some_and(|edited_path| *edited_path != path) {
                     self.queue.put_back(job);
                     return NextStep::NewSession;
                 }
@@ -189,14 +199,14 @@ impl Worker<'_> {
                     return NextStep::RebuildProject;
                 }
                 if is_edit {
-                    edited = Some(path.clone());
+                    edited_path = Some(path.clone());
                     if self.documents.paths().len() > 1 {
                         self.queue.refresh_when_idle();
                     }
                 }
                 let outcome = self.analyse(session, &path, &document);
                 self.board.publish(&path, &document, &outcome.findings);
-                waiting.add(path.clone());
+                backlog.add(path.clone());
                 state.analyses.insert(path.clone(), DocumentAnalysis { document, outcome });
             }
             if let (Job::Answer(request, _), Some(analysis)) = (job, state.analyses.get(&path)) {

@@ -123,8 +123,8 @@ impl Analysis for Shapes {
                 return shapes;
             }
             // A halo width of 0 or a count of 1 selects a reduced build, in which the general code does not run.
-            let reduced = (view.names().without_degenerate_imports(view.tree()), Mitigation::DegenerateConstant);
-            for (names, reason) in [reduced, (view.names_in_any_build(), Mitigation::ConditionalConstant)] {
+            let reduced_build = (view.names().without_degenerate_imports(view.tree()), Mitigation::DegenerateConstant);
+            for (names, reason) in [reduced_build, (view.names_in_any_build(), Mitigation::ConditionalConstant)] {
                 let Some(view) = names.map(|names| view.with_names(names)) else { continue };
                 let schedule = Schedule::new(&view, &self.program, summaries);
                 let results = schedule.run(schedule.components_containing_or_calling(&certain_units), &request, None);

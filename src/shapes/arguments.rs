@@ -34,19 +34,19 @@ impl ObligationCollector {
         }
         let mut requirements = Vec::new();
         for (index, dimension) in dimensions.iter().enumerate() {
-            let mut harmless = vec![Condition::equal(&dimension.signed_extent()?, &extents[index])?];
+            let mut alternatives = vec![Condition::equal(&dimension.signed_extent()?, &extents[index])?];
             // A different extent shifts nothing if the dummy argument has only one column.
             let single_column_conditions =
                 extents[index + 1..].iter().map(|extent| Condition::at_most(extent, &constant(1)));
             let mut is_unshifted = single_column_conditions.collect::<Option<Vec<_>>>()?;
             is_unshifted.push(Condition::equal(&dimension.lower, &lower_bounds[index])?);
-            harmless.push(Condition::all(is_unshifted));
-            requirements.push(Condition::any(harmless));
+            alternatives.push(Condition::all(is_unshifted));
+            requirements.push(Condition::any(alternatives));
         }
         let harmless_if = Some(Condition::all(requirements)).filter(|condition| *condition != Condition::True)?;
         // A spare first plane is assumed to be harmless if the caller only passes the array to procedures.
-        let leading = actual_extents.len() - 1;
-        if actual_extents[..leading] == extents[..leading] && is_only_passed(point, actual) {
+        let leading_count = actual_extents.len() - 1;
+        if actual_extents[..leading_count] == extents[..leading_count] && is_only_passed(point, actual) {
             return None;
         }
         let variables = &point.unit.store.variables;
@@ -89,11 +89,11 @@ impl ObligationCollector {
             if let (Some(dummy_length), Some(actual)) = (dummy.string_length(), binding.actual_argument(position))
                 && let Some(length) = string_length(point, actual).filter(|&length| length < dummy_length)
             {
-                let passed = format!("argument {} of '{}' has the length", position + 1, callee.name);
-                let declared = format!("the dummy argument '{}' has the length", dummy.name);
+                let actual_text = format!("argument {} of '{}' has the length", position + 1, callee.name);
+                let dummy_text = format!("the dummy argument '{}' has the length", dummy.name);
                 let subject = Subject::Sizes {
-                    available: Amount::new(passed, constant(length)).with_quoted_code(&callee.name),
-                    required: Amount::new(declared, constant(dummy_length)).with_quoted_code(&dummy.name),
+                    available: Amount::new(actual_text, constant(length)).with_quoted_code(&callee.name),
+                    required: Amount::new(dummy_text, constant(dummy_length)).with_quoted_code(&dummy.name),
                 };
                 let accesses = binding.translate_accesses(point, &dummy.footprint);
                 let fit_conditions =
@@ -115,14 +115,15 @@ pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool 
     let mut mentions = array_mentions(point, array);
     let is_last_use = mentions.last().is_none_or(|&(id, ..)| id <= point.statement);
     mentions.retain(|&(.., access)| access != Access::Argument);
-    let (earlier, later_mentions) = mentions.split_at(mentions.partition_point(|&(id, ..)| id <= point.statement));
+    let (earlier_mentions, later_mentions) =
+        mentions.split_at(mentions.partition_point(|&(id, ..)| id <= point.statement));
     let is_same_statement = |mention: &ArrayMention<'_>, next: &ArrayMention<'_>| mention.0 == next.0;
-    let previous = earlier.chunk_by(is_same_statement).next_back().unwrap_or_default();
-    let is_prepared = previous.iter().any(|&(.., access)| access == Access::Assigned);
+    let previous_mentions = earlier_mentions.chunk_by(is_same_statement).next_back().unwrap_or_default();
+    let is_prepared = previous_mentions.iter().any(|&(.., access)| access == Access::Assigned);
     let refills = |&(_, reference, access): &ArrayMention<'_>| {
         let is_literal = |subscript: &Expression| matches!(subscript.kind, ExpressionKind::Literal(_));
         let is_one_element = reference.arguments().next().is_some()
-            && reference.arguments().all(|item| item.expression().is_some_and(is_literal));
+            && reference.arguments().all(|subscript| subscript.expression().is_some_and(is_literal));
         access == Access::Assigned && !is_one_element
     };
     let is_refilled = later_mentions.chunk_by(is_same_statement).next().is_some_and(|next| next.iter().all(refills));
@@ -162,7 +163,7 @@ fn array_mentions<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayMent
 fn is_reshaped(actual: &[Term], dummy: &[Term]) -> bool {
     let [rows, _, ..] = dummy else { return false };
     let has_size =
-        |rank: usize| extent_product(&actual[..rank]).is_some_and(|leading| extent_product(dummy) == Some(leading));
+        |rank: usize| extent_product(&actual[..rank]).is_some_and(|size| extent_product(dummy) == Some(size));
     rows.as_constant() == Some(1) || *rows != actual[0] && (1..=actual.len()).any(has_size)
 }
 

@@ -29,8 +29,8 @@ type BufferArguments = (usize, usize, CountUnit);
 /// counts. A buffer that only the root process uses is omitted, because the other processes may pass a placeholder.
 fn buffer_arguments(name: &str) -> &'static [BufferArguments] {
     use CountUnit::{Datatype, Increment};
-    let blas = name.strip_prefix('i').filter(|rest| rest.ends_with("amax")).unwrap_or(name);
-    match (name.strip_prefix("mpi_"), blas.strip_prefix(['s', 'd', 'c', 'z'])) {
+    let blas_name = name.strip_prefix('i').filter(|rest| rest.ends_with("amax")).unwrap_or(name);
+    match (name.strip_prefix("mpi_"), blas_name.strip_prefix(['s', 'd', 'c', 'z'])) {
         (Some("bcast" | "ibcast" | "send" | "bsend" | "rsend" | "ssend" | "isend" | "issend"), _)
         | (Some("sendrecv" | "sendrecv_replace" | "gather" | "gatherv" | "allgatherv"), _) => &[(0, 1, Datatype(2))],
         (Some("allgather" | "alltoall"), _) => &[(0, 1, Datatype(2)), (3, 4, Datatype(5))],
@@ -59,10 +59,10 @@ const ARGUMENTS_AFTER_LWORK: &[(&str, [usize; 2])] = &[
 
 /// Returns the positions of WORK and LWORK in a call of the LAPACK procedure `name` with `count` arguments.
 fn work_array(name: &str, count: usize) -> Option<BufferArguments> {
-    let untyped = name.strip_prefix(['s', 'd', 'c', 'z'])?;
-    let (_, after) =
-        ARGUMENTS_AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|routine| routine == untyped))?;
-    let work = count.checked_sub(after[usize::from(name.starts_with(['c', 'z']))] + 2)?;
+    let stem = name.strip_prefix(['s', 'd', 'c', 'z'])?;
+    let (_, trailing_counts) =
+        ARGUMENTS_AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|routine| routine == stem))?;
+    let work = count.checked_sub(trailing_counts[usize::from(name.starts_with(['c', 'z']))] + 2)?;
     Some((work, work + 1, CountUnit::Element))
 }
 
@@ -157,6 +157,6 @@ fn covers_whole_element(datatype: &str, element: SymbolType) -> bool {
         let value = SymbolType { kind: Some(kind), ..SymbolType::plain(base) };
         let class = |type_: SymbolType| (type_.is_integer(), type_.is_real(), is_complex(type_));
         class(element) == class(value)
-            && element.bytes().zip(value.bytes()).is_some_and(|(element_bytes, sent)| element_bytes <= sent)
+            && element.bytes().zip(value.bytes()).is_some_and(|(element_bytes, sent_bytes)| element_bytes <= sent_bytes)
     })
 }

@@ -109,11 +109,11 @@ impl ObligationCollector {
     pub(super) fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Extents {
         match &expression.kind {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
-            ExpressionKind::Parenthesised(inner) => self.shape(point, inner),
-            ExpressionKind::Unary(operator, inner) => {
-                let is_defined = matches!(operator, UnaryOperator::Defined(_)) || point.context().is_derived(inner);
-                let shape = self.shape(point, inner);
-                self.defined_operation(point, inner);
+            ExpressionKind::Parenthesised(operand) => self.shape(point, operand),
+            ExpressionKind::Unary(operator, operand) => {
+                let is_defined = matches!(operator, UnaryOperator::Defined(_)) || point.context().is_derived(operand);
+                let shape = self.shape(point, operand);
+                self.defined_operation(point, operand);
                 shape.filter(|_| !is_defined)
             }
             ExpressionKind::Binary(operations) => {
@@ -124,13 +124,13 @@ impl ObligationCollector {
             }
             ExpressionKind::Reference(reference) => self.reference(point, reference, expression.span),
             ExpressionKind::ArrayConstructor { values, .. } => self.value_count(point, values).map(|count| vec![count]),
-            ExpressionKind::ImpliedDo(implied) => {
-                self.implied_do(point, implied);
+            ExpressionKind::ImpliedDo(implied_do) => {
+                self.implied_do(point, implied_do);
                 None
             }
-            ExpressionKind::Substring(inner, list) => {
-                self.shape(point, inner);
-                self.argument_list(point, list);
+            ExpressionKind::Substring(string, range) => {
+                self.shape(point, string);
+                self.argument_list(point, range);
                 None
             }
             ExpressionKind::Conditional(branches, _) => {
@@ -139,8 +139,8 @@ impl ObligationCollector {
                 }
                 None
             }
-            ExpressionKind::PercentFunction(_, inner) => {
-                self.shape(point, inner);
+            ExpressionKind::PercentFunction(_, argument) => {
+                self.shape(point, argument);
                 None
             }
             ExpressionKind::Nil | ExpressionKind::Star | ExpressionKind::Repeat(..) => None,
@@ -148,9 +148,9 @@ impl ObligationCollector {
     }
 
     /// Collects the obligations of each item in an argument list. Subscript lists are handled elsewhere.
-    pub(super) fn argument_list(&mut self, point: &mut Point<'_, '_>, list: &ArgumentList) {
-        for item in &list.items {
-            self.argument(point, item);
+    pub(super) fn argument_list(&mut self, point: &mut Point<'_, '_>, arguments: &ArgumentList) {
+        for argument in &arguments.items {
+            self.argument(point, argument);
         }
     }
 
@@ -173,23 +173,23 @@ impl ObligationCollector {
         let is_defined = point.context().has_defined_operation(operations)
             || operations.rest.iter().any(|(operator, _)| *operator == BinaryOperator::Concatenate);
         let mut result = self.shape(point, &operations.first);
-        let mut before = Vec::new();
+        let mut guards = Vec::new();
         let mut last = &operations.first;
-        let mut shaped = operations.first.span;
+        let mut shape_span = operations.first.span;
         for (operator, operand) in &operations.rest {
             // A logical operation need not evaluate the operands after the one that decides it.
             let shape = match operator {
                 BinaryOperator::And | BinaryOperator::Or => {
                     let condition = point.condition(last);
-                    before.push(if *operator == BinaryOperator::And { condition } else { condition.not() });
-                    if limits::exceeds!(before.len(), MAX_OPERAND_GUARDS) {
+                    guards.push(if *operator == BinaryOperator::And { condition } else { condition.not() });
+                    if limits::exceeds!(guards.len(), MAX_OPERAND_GUARDS) {
                         let region = point.region();
-                        before = vec![point.unit.store.named_if_long(Condition::all(before), region)];
+                        guards = vec![point.unit.store.named_if_long(Condition::all(guards), region)];
                     }
-                    let guard = Condition::all(before.iter().cloned());
+                    let guard = Condition::all(guards.iter().cloned());
                     let first = self.obligations.obligations.len();
                     let shape = self.under_condition(guard, |collector| collector.shape(point, operand));
-                    self.check_short_circuit(point, first, &before);
+                    self.check_short_circuit(point, first, &guards);
                     shape
                 }
                 BinaryOperator::Power
@@ -210,7 +210,7 @@ impl ObligationCollector {
             };
             self.defined_operation(point, operand);
             if !is_defined {
-                (result, shaped) = self.add_operand(point, (result, shaped), (shape, operand.span));
+                (result, shape_span) = self.add_operand(point, (result, shape_span), (shape, operand.span));
             }
             last = operand;
         }
@@ -223,7 +223,7 @@ impl ObligationCollector {
         point: &Point<'_, '_>,
         operands: impl Iterator<Item = (Extents, Span)>,
     ) -> Extents {
-        let result = operands.reduce(|before, operand| self.add_operand(point, before, operand));
+        let result = operands.reduce(|combination, operand| self.add_operand(point, combination, operand));
         result.map_or(Some(Vec::new()), |(shape, _)| shape)
     }
 
@@ -233,10 +233,10 @@ impl ObligationCollector {
         point: &Point<'_, '_>,
         arguments: Vec<(Extents, &Expression)>,
     ) -> Extents {
-        let present = arguments
+        let operands = arguments
             .into_iter()
             .map(|(shape, argument)| (shape.filter(|_| !may_be_absent(point, argument)), argument.span));
-        self.elementwise(point, present)
+        self.elementwise(point, operands)
     }
 
     /// Adds one operand to an elementwise operation. Returns the shape of the result and the span of the first array
@@ -244,14 +244,14 @@ impl ObligationCollector {
     fn add_operand(
         &mut self,
         point: &Point<'_, '_>,
-        before: (Extents, Span),
+        left: (Extents, Span),
         operand: (Extents, Span),
     ) -> (Extents, Span) {
         let is_array = |shape: &Extents| shape.as_ref().is_some_and(|shape| !shape.is_empty());
-        let shaped = if is_array(&before.0) { before.1 } else { operand.1 };
-        let are_arrays = is_array(&before.0) && is_array(&operand.0);
+        let shape_span = if is_array(&left.0) { left.1 } else { operand.1 };
+        let are_arrays = is_array(&left.0) && is_array(&operand.0);
         let with_text = |(shape, span)| (shape, if are_arrays { point.text(span) } else { String::new() });
-        (self.require_conformance(&rules::SHAPES_DIFFER, operand.1, with_text(before), with_text(operand)), shaped)
+        (self.require_conformance(&rules::SHAPES_DIFFER, operand.1, with_text(left), with_text(operand)), shape_span)
     }
 
     /// Adds the obligation that two operands of an elementwise operation have the same shape, and returns that shape.
@@ -291,10 +291,10 @@ impl ObligationCollector {
             return Some(Vec::new());
         }
         let classes = point.classes(reference);
-        if let ([PartClass::Intrinsic], Some((function, list))) =
+        if let ([PartClass::Intrinsic], Some((function, arguments))) =
             (classes.as_slice(), point.context().intrinsic(reference))
         {
-            return self.intrinsic(point, function, list, span);
+            return self.intrinsic(point, function, arguments, span);
         }
         self.substring(point, reference, &classes, span);
         self.record_string_access(point, reference, span);
@@ -324,8 +324,8 @@ impl ObligationCollector {
                 }
             };
             shape = match (shape, part_shape) {
-                (Some(before), Some(after)) if before.is_empty() => Some(after),
-                (Some(before), Some(after)) if after.is_empty() => Some(before),
+                (Some(prefix_extents), Some(part_extents)) if prefix_extents.is_empty() => Some(part_extents),
+                (Some(prefix_extents), Some(part_extents)) if part_extents.is_empty() => Some(prefix_extents),
                 _ => None,
             };
         }
@@ -335,9 +335,9 @@ impl ObligationCollector {
     /// Collects the obligations of a reference to a non-intrinsic function, and returns the extents of the result.
     fn function(&mut self, point: &mut Point<'_, '_>, reference: &Reference, part: &Part) -> Extents {
         let mut shapes = Vec::new();
-        for item in part.lists.iter().flat_map(|list| &list.items) {
-            let shape = self.argument(point, item);
-            shapes.extend(item.expression().map(|actual| (shape, actual)));
+        for argument in part.lists.iter().flat_map(|list| &list.items) {
+            let shape = self.argument(point, argument);
+            shapes.extend(argument.expression().map(|actual| (shape, actual)));
         }
         self.procedure_reference(point, reference);
         let symbol = point.symbol(reference)?;
@@ -354,8 +354,8 @@ impl ObligationCollector {
     fn value_count(&mut self, point: &mut Point<'_, '_>, items: &[Expression]) -> Option<Term> {
         let mut count = Some(constant(0));
         for item in items {
-            let item_count = if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                self.implied_do(point, implied)
+            let item_count = if let ExpressionKind::ImpliedDo(implied_do) = &item.kind {
+                self.implied_do(point, implied_do)
             } else {
                 self.shape(point, item).and_then(|shape| extent_product(&shape))
             };
@@ -365,24 +365,24 @@ impl ObligationCollector {
     }
 
     /// Visits an implied DO and returns its number of values, if every iteration yields the same number.
-    pub(super) fn implied_do(&mut self, point: &mut Point<'_, '_>, implied: &ImpliedDo) -> Option<Term> {
-        let (lower, upper) = (point.integer(&implied.lower), point.integer(&implied.upper));
-        let step = implied.step.as_ref().map_or(Some(1), |step| constant_step(point, step));
-        let name = implied.variable.name;
-        let trips = step.and_then(|step| section_extent(&lower, &upper, step));
+    pub(super) fn implied_do(&mut self, point: &mut Point<'_, '_>, implied_do: &ImpliedDo) -> Option<Term> {
+        let (lower, upper) = (point.integer(&implied_do.lower), point.integer(&implied_do.upper));
+        let step = implied_do.step.as_ref().map_or(Some(1), |step| constant_step(point, step));
+        let name = implied_do.variable.name;
+        let trip_count = step.and_then(|step| section_extent(&lower, &upper, step));
         let (count_per_iteration, counter_variables) = self.inside_loop(point, |collector, point, region| {
             let text = point.unit.code.tree.names.text(name).to_owned();
             let (range, value) = point.unit.store.add_counter(region, text, lower, upper, step);
             let variables = term_variables(&value);
             point.bound_names.push((name, value));
-            (collector.under_condition(range, |collector| collector.value_count(point, &implied.items)), variables)
+            (collector.under_condition(range, |collector| collector.value_count(point, &implied_do.items)), variables)
         });
         let count_per_iteration = count_per_iteration?;
         let mut varies = |variable| counter_variables.contains(&variable) || is_from_inner_loop(point, variable);
         if any_variable(&count_per_iteration, &mut varies) {
             return None;
         }
-        product(&trips?, &count_per_iteration)
+        product(&trip_count?, &count_per_iteration)
     }
 }
 

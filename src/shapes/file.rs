@@ -78,8 +78,8 @@ impl UnitShapes {
     /// Reports, drops or downgrades each finding that depends on the procedure's calls. For each such finding,
     /// `proviso_results` is whether its condition holds at every call. The list is empty if there are no calls.
     fn resolve_provisional(&mut self, proviso_results: &[bool]) {
-        for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
-            match (provisional, proviso_results.get(number) == Some(&true)) {
+        for (number, finding) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
+            match (finding, proviso_results.get(number) == Some(&true)) {
                 (ProvisionalFinding::Equality(finding), false) => self.findings.push(*finding),
                 (ProvisionalFinding::Overrun(index), true) => {
                     self.findings[index].lower_severity(Mitigation::LargerActual)
@@ -105,8 +105,8 @@ struct SatisfiedProvisos(BTreeMap<UnitId, Vec<bool>>);
 
 impl SatisfiedProvisos {
     fn add_call(&mut self, callee: UnitId, proviso_results: &[bool]) {
-        let combined = self.0.entry(callee).or_insert_with(|| proviso_results.to_vec());
-        combined.iter_mut().zip(proviso_results).for_each(|(always, here)| *always &= here);
+        let combined_results = self.0.entry(callee).or_insert_with(|| proviso_results.to_vec());
+        combined_results.iter_mut().zip(proviso_results).for_each(|(always_holds, holds)| *always_holds &= holds);
     }
 }
 
@@ -194,7 +194,7 @@ impl<'v> FileShapes<'v> {
         let (mut outcomes, mut procedures) = (BTreeMap::new(), BTreeMap::new());
         let mut provisos = SatisfiedProvisos::default();
         for component in &components {
-            component.satisfied_provisos.0.iter().for_each(|(&callee, flags)| provisos.add_call(callee, flags));
+            component.satisfied_provisos.0.iter().for_each(|(&callee, results)| provisos.add_call(callee, results));
             for (unit, outcome, summary) in &component.units {
                 outcomes.insert(*unit, outcome.clone());
                 procedures.extend(summary.clone().map(|summary| (*unit, summary)));
@@ -203,8 +203,8 @@ impl<'v> FileShapes<'v> {
         for (unit, outcome) in &mut outcomes {
             outcome.resolve_provisional(provisos.0.get(unit).map_or(&[], Vec::as_slice));
         }
-        let public = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
-        FileShapes { tree: calls.procedures.tree, outcomes, summaries: procedures, public_summaries: public }
+        let public_summaries = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
+        FileShapes { tree: calls.procedures.tree, outcomes, summaries: procedures, public_summaries }
     }
 
     /// Returns the units that have an error or a warning.
@@ -220,8 +220,8 @@ impl<'v> FileShapes<'v> {
             let procedure = self.summaries.get(&unit);
             let has_preconditions = procedure.is_some_and(|procedure| !procedure.assumptions.is_empty());
             if has_preconditions || !outcome.undecided.is_empty() {
-                let listed = ListedProcedure::new(self.tree, unit, procedure.cloned(), outcome.undecided);
-                file_shapes.listed_procedures.push(listed);
+                let listing = ListedProcedure::new(self.tree, unit, procedure.cloned(), outcome.undecided);
+                file_shapes.listed_procedures.push(listing);
             }
             file_shapes.counts.add(&outcome.counts);
             file_shapes.findings.push((outcome.findings, outcome.out_of_bounds));
@@ -274,14 +274,14 @@ impl PointVisitor for CheckingVisitor {
         let source = point.unit.obligation_source;
         let mut obligations = source.obligations(point);
         let accesses = std::mem::take(&mut obligations.accesses);
-        if let Some(mut checked) = check_statement(point, obligations, self.report_possible) {
-            checked.proviso = if let Verdict::OnlyIf(equality) = &checked.verdict {
+        if let Some(mut statement) = check_statement(point, obligations, self.report_possible) {
+            statement.proviso = if let Verdict::OnlyIf(equality) = &statement.verdict {
                 Some(equality.condition())
             } else {
-                within_actual_condition(point.unit, &checked, &accesses)
+                within_actual_condition(point.unit, &statement, &accesses)
             };
-            self.mitigations.push(mitigation(point.unit, &checked));
-            self.checked.push(checked);
+            self.mitigations.push(mitigation(point.unit, &statement));
+            self.checked.push(statement);
         }
         for access in accesses {
             let dimensions = point.unit.entry_dimensions(&ArrayKey::new(access.dummy, &[]));
@@ -333,7 +333,7 @@ impl<'v> UnitAnalysis<'v> {
     }
 
     fn analyse_unit(&self, unit: UnitId, is_outermost: bool) -> UnitShapes {
-        self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost))
+        self.with_unit(unit, |symbolic_unit| self.outcome(symbolic_unit, unit, is_outermost))
             .unwrap_or_else(|reason| self.unanalysed_result(unit, reason))
     }
 
@@ -354,7 +354,7 @@ impl<'v> UnitAnalysis<'v> {
     pub(super) fn with_unit<R>(
         &self,
         unit: UnitId,
-        act: impl FnOnce(&mut SymbolicUnit<'_>) -> R,
+        action: impl FnOnce(&mut SymbolicUnit<'_>) -> R,
     ) -> Result<R, NotAnalysed> {
         let (tree, resolved) = (self.context.tree, self.context.resolved);
         let procedures = &self.context.calls.procedures;
@@ -387,19 +387,19 @@ impl<'v> UnitAnalysis<'v> {
         };
         let solver = ConditionSolver::new(self.request.solver, self.request.answers.clone());
         let code = UnitCode::new(parts);
-        Ok(act(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
+        Ok(action(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
     }
 
-    fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
+    fn outcome(&self, symbolic_unit: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
         let report_possible = self.request.report_possible && is_outermost;
         let mut visitor = CheckingVisitor { report_possible, ..CheckingVisitor::default() };
-        analysed.walk(&mut visitor);
-        let CheckingVisitor { checked, mitigations, footprints, .. } = visitor;
+        symbolic_unit.walk(&mut visitor);
+        let CheckingVisitor { checked: statements, mitigations, footprints, .. } = visitor;
         let mut outcome = UnitShapes::default();
         let mut overruns = ReportedOverruns::default();
-        for (statement, mitigation) in checked.iter().zip(mitigations) {
+        for (statement, mitigation) in statements.iter().zip(mitigations) {
             outcome.counts.add_statement(statement);
-            let mut finding = text::finding(analysed, statement, &checked, is_outermost);
+            let mut finding = text::finding(symbolic_unit, statement, &statements, is_outermost);
             if let Some(finding) = &mut finding {
                 if let Some(mitigation) = mitigation {
                     finding.lower_severity(mitigation);
@@ -409,9 +409,9 @@ impl<'v> UnitAnalysis<'v> {
                 {
                     finding.lower_severity(consequence);
                 }
-                provenance::add_fact_remarks(analysed, statement, finding);
+                provenance::add_fact_remarks(symbolic_unit, statement, finding);
             }
-            outcome.undecided.extend(text::undecided_statement(analysed, statement));
+            outcome.undecided.extend(text::undecided_statement(symbolic_unit, statement));
             if let Some(array) = statement.out_of_bounds_array().filter(|_| finding.is_some()) {
                 let (finding_index, array) = (outcome.findings.len(), array.to_owned());
                 outcome.out_of_bounds.push(OutOfBoundsFinding { finding_index, statement: statement.statement, array });
@@ -424,13 +424,13 @@ impl<'v> UnitAnalysis<'v> {
                 outcome.provisional.extend(overrun);
                 outcome.findings.extend(finding);
             }
-            outcome.findings.extend(text::anomaly_findings(analysed, statement, has_error));
+            outcome.findings.extend(text::anomaly_findings(symbolic_unit, statement, has_error));
         }
-        outcome.findings.extend(provenance::contradicted_facts(analysed));
+        outcome.findings.extend(provenance::contradicted_facts(symbolic_unit));
         if self.request.dump {
-            outcome.dump = crate::forward::dump(analysed, &checked, &text::obligation_text);
+            outcome.dump = crate::forward::dump(symbolic_unit, &statements, &text::obligation_text);
         }
-        if let Some(procedure) = self.summary(analysed, unit, &checked, footprints) {
+        if let Some(procedure) = self.summary(symbolic_unit, unit, &statements, footprints) {
             self.summaries.borrow_mut().insert(unit, Arc::new(procedure));
         }
         outcome

@@ -12,12 +12,13 @@ impl ObligationCollector {
     /// The operand's obligations start at index `first`. `guards` holds, for each earlier operand, the condition under
     /// which that operand does not decide the result.
     pub(super) fn check_short_circuit(&mut self, point: &Point<'_, '_>, first: usize, guards: &[Condition]) {
-        let outer = self.guard();
+        let enclosing_guard = self.guard();
         for obligation in
             self.obligations.obligations[first..].iter().filter(|obligation| obligation.regions.is_empty())
         {
             let Subject::Subscript(subscript) = &obligation.subject else { continue };
-            let is_operand_specific = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
+            let is_operand_specific =
+                |conjunct: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(conjunct));
             let specific_parts = obligation.guard.conjuncts().iter().filter(is_operand_specific);
             // An empty section or substring has no bounds to respect.
             let operand_guard = Condition::all(specific_parts.chain([&subscript.is_not_empty]).cloned());
@@ -29,7 +30,7 @@ impl ObligationCollector {
                 self.obligations.anomalies.push(Anomaly {
                     rule: &rules::RELIES_ON_SHORT_CIRCUIT,
                     span: obligation.span,
-                    guard: Condition::all([outer.clone(), operand_guard.clone(), guard.not()]),
+                    guard: Condition::all([enclosing_guard.clone(), operand_guard.clone(), guard.not()]),
                     harmless_if: obligation.condition.clone(),
                     subjects: vec![subscript.array.clone()],
                     mitigation: (obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS).then_some(Mitigation::StringScan),

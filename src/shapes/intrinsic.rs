@@ -25,21 +25,22 @@ impl ObligationCollector {
         &mut self,
         point: &mut Point<'_, '_>,
         function: &Intrinsic,
-        list: &ArgumentList,
+        argument_list: &ArgumentList,
         span: Span,
     ) -> Extents {
         // The argument of an inquiry is not read.
         if function.is_inquiry() && function.shape == ResultShape::Scalar {
             return Some(Vec::new());
         }
-        let shapes: Vec<Extents> = list.items.iter().map(|item| self.argument(point, item)).collect();
+        let shapes: Vec<Extents> = argument_list.items.iter().map(|argument| self.argument(point, argument)).collect();
         let names = &point.unit.code.tree.names;
-        let arguments = IntrinsicArguments { function, list, names, shapes };
+        let arguments = IntrinsicArguments { function, list: argument_list, names, shapes };
         match function.shape {
-            ResultShape::Sequence if list.items.len() > 2 => None,
-            ResultShape::Elemental | ResultShape::Sequence => {
-                self.elementwise(point, arguments.shapes.into_iter().zip(list.items.iter().map(|item| item.span)))
-            }
+            ResultShape::Sequence if argument_list.items.len() > 2 => None,
+            ResultShape::Elemental | ResultShape::Sequence => self.elementwise(
+                point,
+                arguments.shapes.into_iter().zip(argument_list.items.iter().map(|argument| argument.span)),
+            ),
             ResultShape::Scalar => Some(Vec::new()),
             ResultShape::Reduction | ResultShape::Location => self.reduction(point, &arguments, span),
             ResultShape::Bounds if arguments.expression("dim").is_some() => Some(Vec::new()),
@@ -99,7 +100,7 @@ impl ObligationCollector {
         let (value, upper_bound) = (point.integer(dim), constant(rank as i64));
         let in_range = Condition::at_most(&constant(1), &value)
             .zip(Condition::at_most(&value, &upper_bound))
-            .map(|(from, to)| Condition::all([from, to]));
+            .map(|(lower_check, upper_check)| Condition::all([lower_check, upper_check]));
         let subject = Subject::Sizes {
             available: Amount::new("the rank is", upper_bound),
             required: Amount::new("DIM is", value.clone()),
@@ -229,15 +230,16 @@ impl ObligationCollector {
         let right = arguments.shape_at(1)?.to_vec();
         let (inner_left, inner_right) = (left.last()?.clone(), right.first()?.clone());
         self.require_equal_extents(point, arguments, span, (0, left.len(), inner_left), (1, 1, inner_right));
-        let outer = left[..left.len() - 1].iter().chain(&right[1..]);
-        Some(outer.cloned().collect())
+        let outer_extents = left[..left.len() - 1].iter().chain(&right[1..]);
+        Some(outer_extents.cloned().collect())
     }
 
     /// Marks each argument of the intrinsic that is a whole dummy array without an explicit shape. The caller of the
     /// enclosing procedure is responsible for passing arrays whose shapes conform.
     fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
-        for item in &arguments.list.items {
-            let Some(ExpressionKind::Reference(reference)) = item.expression().map(|argument| &argument.kind) else {
+        for argument in &arguments.list.items {
+            let Some(ExpressionKind::Reference(reference)) = argument.expression().map(|argument| &argument.kind)
+            else {
                 continue;
             };
             let Some(symbol) = reference.as_name().and_then(|_| point.symbol(reference)) else { continue };
@@ -252,10 +254,10 @@ impl ObligationCollector {
     }
 
     fn pack(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
-        let mask = arguments.shape_named("mask");
-        if let Some(mask) = mask.filter(|mask| !mask.is_empty()) {
+        let mask_shape = arguments.shape_named("mask");
+        if let Some(mask_shape) = mask_shape.filter(|shape| !shape.is_empty()) {
             let array = (arguments.shape_at(0).map(<[Term]>::to_vec), arguments.text_named(point, "array"));
-            let mask = (Some(mask), arguments.text_named(point, "mask"));
+            let mask = (Some(mask_shape), arguments.text_named(point, "mask"));
             self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, array, mask);
         }
         if arguments.expression("vector").is_some() {
@@ -269,13 +271,13 @@ impl ObligationCollector {
     }
 
     fn unpack(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
-        let mask = arguments.shape_named("mask")?;
-        if let Some(field) = arguments.shape_named("field").filter(|field| !field.is_empty()) {
-            let left = (Some(mask.clone()), arguments.text_named(point, "mask"));
-            let right = (Some(field), arguments.text_named(point, "field"));
+        let mask_shape = arguments.shape_named("mask")?;
+        if let Some(field_shape) = arguments.shape_named("field").filter(|shape| !shape.is_empty()) {
+            let left = (Some(mask_shape.clone()), arguments.text_named(point, "mask"));
+            let right = (Some(field_shape), arguments.text_named(point, "field"));
             self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, left, right);
         }
-        Some(mask)
+        Some(mask_shape)
     }
 }
 
@@ -309,7 +311,8 @@ impl<'a> IntrinsicArguments<'a> {
 
     /// Returns the shape that was computed for one of the intrinsic's actual arguments.
     fn shape_of(&self, expression: &Expression) -> Extents {
-        let is_same = |item: &Argument| item.expression().is_some_and(|argument| std::ptr::eq(argument, expression));
+        let is_same =
+            |candidate: &Argument| candidate.expression().is_some_and(|argument| std::ptr::eq(argument, expression));
         self.shapes[self.list.items.iter().position(is_same)?].clone()
     }
 

@@ -17,10 +17,10 @@ impl ObligationCollector {
     /// Collects the obligations of a CALL statement.
     pub(super) fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
         let mut shapes = Vec::new();
-        for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
-            let shape = self.argument(point, item);
+        for argument in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
+            let shape = self.argument(point, argument);
             self.obligations.operand_extents.extend(shape.iter().flatten().cloned());
-            shapes.extend(item.expression().map(|actual| (shape, actual)));
+            shapes.extend(argument.expression().map(|actual| (shape, actual)));
         }
         let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
         let interface = symbol.and_then(|symbol| point.unit.code.resolved.symbol(symbol).kind.interface());
@@ -113,28 +113,28 @@ fn permuted_extents_message(
     if point.unit.solver.is_impossible(&query) {
         return None;
     }
-    let list = |extents: &[Term]| {
+    let extents_text = |extents: &[Term]| {
         let texts: Vec<String> = extents.iter().map(|extent| point.unit.store.variables.text(extent)).collect();
         texts.join(", ")
     };
     let text = point.text(actual.span);
     Some(format!(
         "'{text}' has extents ({}), but the dummy argument '{dummy}' has them in a different order: ({})",
-        list(&actual_extents),
-        list(dummy_extents)
+        extents_text(&actual_extents),
+        extents_text(dummy_extents)
     ))
 }
 
 /// Returns the condition under which it is harmless to pass only `available` elements to a dummy argument of `size`
 /// elements. Returns `None` if the procedure accesses all `size` elements.
-fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &Term) -> Option<Tolerance> {
-    if accessed.iter().any(|end| is_at_least(end, size)) {
+fn unused_surplus(extents: &[Term], size: &Term, accessed_positions: &[Term], available: &Term) -> Option<Tolerance> {
+    if accessed_positions.iter().any(|end| is_at_least(end, size)) {
         return None;
     }
     // A leading extent that is too large shifts every column but the first, so an extent of 1 proves nothing.
     let variable_extents = extents.iter().filter(|extent| extent.as_constant().is_none());
     let has_columns = variable_extents.filter_map(|extent| Condition::at_most(&constant(2), extent));
-    let fit_conditions = accessed.iter().filter_map(|end| Condition::at_most(end, available));
+    let fit_conditions = accessed_positions.iter().filter_map(|end| Condition::at_most(end, available));
     Some(Tolerance::UnusedSurplus(Condition::all(fit_conditions.chain(has_columns))))
 }
 
@@ -162,12 +162,12 @@ fn element_count_with_conditions(point: &mut Point<'_, '_>, actual: &Expression)
     let PartClass::Array { rank: 1.. } = class else {
         return size_with_conditions(point.shape(actual).filter(|extents| !extents.is_empty())?);
     };
-    let Some(list) = last.lists.first() else {
+    let Some(subscript_list) = last.lists.first() else {
         let dimensions = point.dimensions(reference)?;
-        let distances = dimensions.iter().map(|dimension| dimension.signed_extent()).collect::<Option<Vec<_>>>()?;
-        return size_with_conditions(distances);
+        let extents = dimensions.iter().map(|dimension| dimension.signed_extent()).collect::<Option<Vec<_>>>()?;
+        return size_with_conditions(extents);
     };
-    let subscripts: Option<Vec<&Expression>> = list.items.iter().map(|item| item.expression()).collect();
+    let subscripts: Option<Vec<&Expression>> = subscript_list.items.iter().map(|item| item.expression()).collect();
     let extents = point.shape(actual)?;
     if !extents.is_empty() {
         return size_with_conditions(extents);
@@ -176,16 +176,16 @@ fn element_count_with_conditions(point: &mut Point<'_, '_>, actual: &Expression)
     let dimensions = point.dimensions(reference)?;
     let subscripts = subscripts.filter(|subscripts| subscripts.len() == dimensions.len())?;
     let mut stride = constant(1);
-    let mut before = constant(0);
+    let mut preceding_count = constant(0);
     let mut guards = Vec::new();
     for (subscript, dimension) in subscripts.into_iter().zip(dimensions.iter()) {
         let distance = dimension.signed_extent()?;
         let offset = difference(&point.integer(subscript), &dimension.lower)?;
-        before = sum(&before, &product(&offset, &stride)?)?;
+        preceding_count = sum(&preceding_count, &product(&offset, &stride)?)?;
         stride = product(&stride, &distance)?;
         guards.push(Condition::at_most(&constant(1), &distance)?);
     }
-    Some((difference(&stride, &before)?, guards))
+    Some((difference(&stride, &preceding_count)?, guards))
 }
 
 /// Returns the number of elements of an array with these extents, and the conditions under which that number is valid:

@@ -54,9 +54,10 @@ impl FileShapeSummary {
     /// Downgrades each error and warning to a note, unless `general` has a finding on the same statement. `general` is
     /// the result for the same file with fewer known constants.
     pub(super) fn downgrade_unconfirmed(&mut self, general: &FileShapeSummary, reason: &Mitigation) {
-        let confirmed: FxHashSet<&Location> = general.all_findings().map(|finding| &finding.location).collect();
+        let confirmed_locations: FxHashSet<&Location> =
+            general.all_findings().map(|finding| &finding.location).collect();
         for finding in self.findings.iter_mut().flat_map(|(findings, _)| findings) {
-            if finding.severity > Severity::Note && !confirmed.contains(&finding.location) {
+            if finding.severity > Severity::Note && !confirmed_locations.contains(&finding.location) {
                 finding.lower_severity(reason.clone());
             }
         }

@@ -80,7 +80,7 @@ impl ListedProcedure {
         let preconditions = self.preconditions().filter(|_| self.options.assumptions);
         let undecided = self.undecided_checks().filter(|_| self.options.undecided);
         preconditions
-            .map(|(assumption, rule, text)| (text, precondition_origin(assumption, rule)))
+            .map(|(precondition, rule, text)| (text, precondition_origin(precondition, rule)))
             .chain(undecided.map(|(statement, rule, text)| (text, undecided_origin(statement, rule))))
     }
 
@@ -118,14 +118,14 @@ impl Entry for ListedProcedure {
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {
         let (path, start, _) = texts.locate(self.span);
-        let requires = self.preconditions().map(|(assumption, rule, text)| AssumptionRecord {
+        let requirements = self.preconditions().map(|(assumption, rule, text)| AssumptionRecord {
             text,
             rule: rule.code,
             path: path_text(&assumption.file),
             line: assumption.line,
             exact: assumption.is_exact,
         });
-        let undecided = self.undecided_checks().map(|(statement, rule, text)| UndecidedRecord {
+        let undecided_records = self.undecided_checks().map(|(statement, rule, text)| UndecidedRecord {
             text,
             rule: rule.code,
             line: statement.line,
@@ -135,8 +135,8 @@ impl Entry for ListedProcedure {
             procedure: &self.unit,
             path: path_text(path),
             line: start.line,
-            requires: requires.collect(),
-            undecided: undecided.collect(),
+            requires: requirements.collect(),
+            undecided: undecided_records.collect(),
         }
     }
 }

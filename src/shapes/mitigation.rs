@@ -21,40 +21,40 @@ pub(super) struct ReportedOverruns<'j>(Vec<&'j str>);
 impl<'j> ReportedOverruns<'j> {
     /// Records the arrays that a statement with a finding accesses out of bounds. If the statement instead requires
     /// particular sizes, and subscripts an array that was recorded earlier, returns a reason to downgrade its finding.
-    pub(super) fn consequence(&mut self, checked: &'j CheckedStatement) -> Option<Mitigation> {
-        if !matches!(checked.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
-            self.0.extend(checked.out_of_bounds_array());
+    pub(super) fn consequence(&mut self, statement: &'j CheckedStatement) -> Option<Mitigation> {
+        if !matches!(statement.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
+            self.0.extend(statement.out_of_bounds_array());
             return None;
         }
-        let array = self.0.iter().find(|array| checked.unproved_subscript_count(array) > 0)?;
+        let array = self.0.iter().find(|array| statement.unproved_subscript_count(array) > 0)?;
         Some(Mitigation::Consequence { array: (*array).to_owned() })
     }
 }
 
 /// Returns the reason why the finding of a statement is only a note, if there is one.
-pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<Mitigation> {
-    let blamed_obligations: Vec<&Obligation> = match &checked.verdict {
-        Verdict::Fails(number, _) => vec![&checked.obligations[*number]],
-        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => checked.unproved_obligations().collect(),
+pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement) -> Option<Mitigation> {
+    let blamed_obligations: Vec<&Obligation> = match &statement.verdict {
+        Verdict::Fails(number, _) => vec![&statement.obligations[*number]],
+        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => statement.unproved_obligations().collect(),
         Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
     };
     for obligation in blamed_obligations {
-        let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
-        let reason = tolerance_mitigation(unit, checked, obligation)
+        let guarded_path = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
+        let reason = tolerance_mitigation(unit, statement, obligation)
             .or_else(|| switch_mitigation(unit, &guarded_path))
             .or_else(|| empty_array(unit, obligation, &guarded_path))
             .or_else(|| empty_argument(unit, obligation, &guarded_path))
-            .or_else(|| configured_size(unit, checked, obligation, &guarded_path))
+            .or_else(|| configured_size(unit, statement, obligation, &guarded_path))
             .or_else(|| unused_option(unit, obligation, &guarded_path))
-            .or_else(|| zero_capacity(unit, checked, obligation));
+            .or_else(|| zero_capacity(unit, statement, obligation));
         if reason.is_some() {
             return reason;
         }
     }
-    match &checked.verdict {
-        Verdict::Fails(number, None) => untracked_test(unit, checked, &checked.obligations[*number]),
-        Verdict::OnlyIf(equality) if may_be_one_by_design(unit, checked, equality) => Some(Mitigation::DeliberateOne),
-        Verdict::OnlyIf(equality) if may_be_equal_by_design(unit, checked, equality) => {
+    match &statement.verdict {
+        Verdict::Fails(number, None) => untracked_test(unit, statement, &statement.obligations[*number]),
+        Verdict::OnlyIf(equality) if may_be_one_by_design(unit, statement, equality) => Some(Mitigation::DeliberateOne),
+        Verdict::OnlyIf(equality) if may_be_equal_by_design(unit, statement, equality) => {
             Some(Mitigation::DeliberatelyEqual)
         }
         Verdict::Fails(..)
@@ -69,26 +69,26 @@ pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement
 
 fn tolerance_mitigation(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     obligation: &Obligation,
 ) -> Option<Mitigation> {
     match obligation.tolerance.as_ref()? {
         Tolerance::MultiColumnWalk => Some(Mitigation::Walk),
         Tolerance::UnusedSurplus(_) => {
-            (!unit.checker().exceeds_tolerance(checked, obligation)).then_some(Mitigation::UnusedSurplus)
+            (!unit.checker().exceeds_tolerance(statement, obligation)).then_some(Mitigation::UnusedSurplus)
         }
     }
 }
 
 /// Returns whether a conjunct of a path condition comes from a branch, and does not concern a loop range or loop
 /// counter.
-fn is_branch_condition(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
-    !part.any_variable(&mut |variable| unit.store.variables.info(variable).origin == VariableOrigin::Counter)
+fn is_branch_condition(unit: &SymbolicUnit<'_>, conjunct: &Condition) -> bool {
+    !conjunct.any_variable(&mut |variable| unit.store.variables.info(variable).origin == VariableOrigin::Counter)
 }
 
 fn switch_mitigation(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Option<Mitigation> {
-    let is_simple = |part: &&Condition| matches!(part, Condition::Logical(..) | Condition::Compare(..));
-    let is_constant = |part: &&Condition| !part.any_variable(&mut |variable| !unit.is_named_constant(variable));
+    let is_simple = |conjunct: &&Condition| matches!(conjunct, Condition::Logical(..) | Condition::Compare(..));
+    let is_constant = |conjunct: &&Condition| !conjunct.any_variable(&mut |variable| !unit.is_named_constant(variable));
     let variables = condition_variables(path_condition.conjuncts().iter().filter(is_simple).find(is_constant)?);
     Some(Mitigation::Switch { name: unit.store.variables.info(*variables.first()?).text.to_string() })
 }
@@ -104,8 +104,8 @@ fn empty_array(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, path_condit
     if has_elements.any_variable(&mut |variable| !unit.is_named_constant(variable)) {
         return None;
     }
-    let question = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
-    unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray { array: array.clone() })
+    let query = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
+    unit.solver.is_impossible(&[query]).then(|| Mitigation::EmptyArray { array: array.clone() })
 }
 
 /// Recognises a call that passes an array without elements. Its size is then 0, or a negative number that serves as a
@@ -118,15 +118,15 @@ fn empty_argument(
     let Subject::Sizes { available, .. } = &obligation.subject else { return None };
     let has_elements =
         Condition::at_most(&Term::constant(1), &available.number).filter(|_| available.counts_elements)?;
-    let question = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
-    unit.solver.is_impossible(&[question]).then_some(Mitigation::EmptyArgument)
+    let query = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
+    unit.solver.is_impossible(&[query]).then_some(Mitigation::EmptyArgument)
 }
 
 /// Recognises a branch that is meant for a build of the program with larger arrays. An example is
 /// `if (p == 5) x = area(p)`, where `area` is declared as `area(npanel)` and `npanel` is the constant 2.
 fn configured_size(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     obligation: &Obligation,
     path_condition: &Condition,
 ) -> Option<Mitigation> {
@@ -134,38 +134,41 @@ fn configured_size(
     else {
         return None;
     };
-    let is_configured = checked.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
+    let is_configured =
+        statement.arrays.iter().any(|named_array| named_array.name == *array && named_array.has_named_bounds);
     let only_upper = upper.as_constant().or_else(|| unit.checker().unique_value(&Condition::True, upper));
     let has_one_element = only_upper.is_some() && only_upper == lower.as_constant();
     let is_set_elsewhere = upper.as_constant().is_none() || !unit.fact_sources(&[], &[array.as_str()]).is_empty();
     if !(is_configured && upper.as_constant().is_some() || has_one_element && is_set_elsewhere) {
         return None;
     }
-    if matches!(checked.verdict, Verdict::Contradicts(_)) {
+    if matches!(statement.verdict, Verdict::Contradicts(_)) {
         return Some(Mitigation::Placeholder { array: array.clone() });
     }
     let in_subscript = unit.store.dependency_closure(&[Condition::at_most(value, upper)?]);
-    for tested in tested_integer_variables(unit, path_condition) {
-        let fit_condition = Condition::at_most(&variable_term(tested), upper)?;
+    for tested_variable in tested_integer_variables(unit, path_condition) {
+        let fit_condition = Condition::at_most(&variable_term(tested_variable), upper)?;
         let fits_on_path = unit.store.with_definitions(Condition::all([path_condition.clone(), fit_condition.clone()]));
         let fits_elsewhere = unit.store.with_definitions(fit_condition);
         if !unit.solver.is_impossible(&[fits_on_path]) || unit.solver.is_impossible(&[fits_elsewhere]) {
             continue;
         }
         // The variable must be a count of the array's elements: it limits the subscript, or it selects this case.
-        let limits =
-            |part: &Condition| part.mentions(tested) && part.any_variable(&mut |other| in_subscript.contains(&other));
-        if path_condition.conjuncts().iter().any(limits)
-            || unit.checker().unique_value(path_condition, &variable_term(tested)).is_some()
+        let limits_subscript = |conjunct: &Condition| {
+            conjunct.mentions(tested_variable)
+                && conjunct.any_variable(&mut |variable| in_subscript.contains(&variable))
+        };
+        if path_condition.conjuncts().iter().any(limits_subscript)
+            || unit.checker().unique_value(path_condition, &variable_term(tested_variable)).is_some()
         {
-            let variable = unit.store.variables.info(tested).text.to_string();
+            let variable = unit.store.variables.info(tested_variable).text.to_string();
             return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
         }
     }
     // A subscript with a constant first or last value is wrong whatever the data are.
     let is_outside = |unit: &SymbolicUnit<'_>, excess: Option<Term>| {
         let largest =
-            excess.and_then(|excess| unit.store.largest_value(&checked.enclosing_loops, &excess)?.as_constant());
+            excess.and_then(|excess| unit.store.largest_value(&statement.enclosing_loops, &excess)?.as_constant());
         largest.is_some_and(|largest| largest > 0)
     };
     let is_certain = is_outside(unit, difference(lower, value)) || is_outside(unit, difference(value, upper));
@@ -179,7 +182,7 @@ fn unused_option(
     path_condition: &Condition,
 ) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { value, .. }) = &obligation.subject else { return None };
-    if !path_condition.conjuncts().iter().any(|part| is_branch_condition(unit, part)) {
+    if !path_condition.conjuncts().iter().any(|conjunct| is_branch_condition(unit, conjunct)) {
         return None;
     }
 
@@ -197,23 +200,24 @@ fn unused_option(
 /// leaves the array empty.
 fn zero_capacity(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     obligation: &Obligation,
 ) -> Option<Mitigation> {
     match &obligation.subject {
         Subject::Subscript(BoundedSubscript { array, lower, upper, .. }) => {
             let is_empty = Condition::at_most(lower, upper.as_ref()?) == Some(Condition::False);
-            let is_unused = checked.arrays.iter().any(|named| named.name == *array && named.has_zero_capacity)
-                || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
+            let is_unused =
+                statement.arrays.iter().any(|named_array| named_array.name == *array && named_array.has_zero_capacity)
+                    || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
             is_unused.then(|| Mitigation::ZeroCapacity { name: array.clone() })
         }
         Subject::Callee { .. } => {
-            let (code, calls) = (unit.code, unit.code.calls(checked.statement));
+            let (code, calls) = (unit.code, unit.code.calls(statement.statement));
             let call = calls.all.iter().find(|call| call.site.span == obligation.span)?;
             let callee = call.callee()?;
             call.site.arguments.iter().zip(callee.dummy_positions(call.site)).find_map(|(argument, position)| {
                 let name = argument.reference()?.as_name()?.name;
-                let symbol = code.resolved.symbol(code.resolved.symbol_at(checked.statement, name)?);
+                let symbol = code.resolved.symbol(code.resolved.symbol_at(statement.statement, name)?);
                 let is_zero = matches!(symbol.kind, SymbolKind::Parameter(Some(0)));
                 (is_zero && callee.is_size_argument(position?))
                     .then(|| Mitigation::ZeroCapacity { name: code.tree.names.text(name).to_owned() })
@@ -225,11 +229,11 @@ fn zero_capacity(
 
 /// Returns the integer variables of a condition, excluding loop counters.
 fn tested_integer_variables(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
-    let (mut variables, truths) = (condition_variables(condition), boolean_variables(condition));
+    let (mut variables, booleans) = (condition_variables(condition), boolean_variables(condition));
     variables.sort_unstable();
     variables.dedup();
     variables.retain(|variable| {
-        !truths.contains(variable) && unit.store.variables.info(*variable).origin != VariableOrigin::Counter
+        !booleans.contains(variable) && unit.store.variables.info(*variable).origin != VariableOrigin::Counter
     });
     variables
 }
@@ -238,36 +242,37 @@ fn tested_integer_variables(unit: &SymbolicUnit<'_>, condition: &Condition) -> V
 /// never happen. A branch for 0 or for the last index does not count, because searches do return these values.
 fn untracked_test(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     obligation: &Obligation,
 ) -> Option<Mitigation> {
     let Subject::Subscript(subscript) = &obligation.subject else { return None };
-    let untracked = term_variables(&subscript.value).into_iter().find(|&variable| unit.store.is_opaque(variable))?;
-    let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
-    let is_test = |part: &Condition| part.mentions(untracked) && is_branch_condition(unit, part);
+    let opaque_variable =
+        term_variables(&subscript.value).into_iter().find(|&variable| unit.store.is_opaque(variable))?;
+    let guarded_path = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
+    let is_test = |conjunct: &Condition| conjunct.mentions(opaque_variable) && is_branch_condition(unit, conjunct);
     let (tests, other_conjuncts): (Vec<_>, Vec<_>) = guarded_path.conjuncts().iter().cloned().partition(is_test);
     if tests.is_empty() || tests.iter().any(|test| matches!(test, Condition::Compare(Relation::Zero, _))) {
         return None;
     }
-    let within_array = Condition::at_most(&variable_term(untracked), subscript.upper.as_ref()?)?;
+    let within_array = Condition::at_most(&variable_term(opaque_variable), subscript.upper.as_ref()?)?;
     let within_array = unit.store.with_definitions(Condition::all([guarded_path, within_array]));
     if !unit.solver.is_impossible(&[within_array]) {
         return None;
     }
     let without_tests =
         unit.store.with_definitions(Condition::all(other_conjuncts.into_iter().chain([obligation.condition.clone()])));
-    let name = unit.store.variables.info(untracked).text.to_string();
+    let name = unit.store.variables.info(opaque_variable).text.to_string();
     unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest { name })
 }
 
 /// Returns whether code that works only if an extent equals 1 may be written that way on purpose. It is taken to be a
 /// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not a
 /// case that another argument selects, as in `if (rule == 2)`.
-fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> bool {
+fn may_be_one_by_design(unit: &SymbolicUnit<'_>, statement: &CheckedStatement, equality: &Equality) -> bool {
     let is_argument = |variable| is_argument_value(unit, variable);
     let is_unit_extent = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
-    let selects_case = |test: &Condition| {
-        let Condition::Compare(Relation::Zero, term) = test else { return false };
+    let selects_case = |conjunct: &Condition| {
+        let Condition::Compare(Relation::Zero, term) = conjunct else { return false };
         let is_selector =
             |variable| is_argument(variable) && !any_variable(&equality.left.1, &mut |size| size == variable);
         term.constant_term() != 0 && term.atoms().count() == 1 && any_variable(term, &mut { is_selector })
@@ -276,20 +281,20 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equ
         obligation.rule == &rules::ARGUMENT_TOO_SMALL || matches!(obligation.subject, Subject::Callee { .. })
     };
     equality.right.is_none()
-        && (checked.path_condition.conjuncts().iter().any(selects_case)
+        && (statement.path_condition.conjuncts().iter().any(selects_case)
             || any_variable(&equality.left.1, &mut |variable| !is_argument(variable))
-            || checked.unproved_obligations().any(comes_from_call)
-            || checked.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_unit_extent)))
+            || statement.unproved_obligations().any(comes_from_call)
+            || statement.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_unit_extent)))
 }
 
 /// Returns whether code that works only if two extents are equal may be written that way on purpose, as most code for
 /// matrices is. It is taken to be a mistake only if the procedure receives the two sizes as separate arguments. It
 /// does not receive them if it only matches the whole shape of an array that is allocated elsewhere.
-fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> bool {
+fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, equality: &Equality) -> bool {
     let Some((_, right)) = &equality.right else { return false };
     let is_set_elsewhere = |extent: &Term| any_variable(extent, &mut |variable| !is_argument_value(unit, variable));
     let matches_shapes =
-        checked.unproved_obligations().all(|obligation| matches!(obligation.subject, Subject::Shapes { .. }));
+        statement.unproved_obligations().all(|obligation| matches!(obligation.subject, Subject::Shapes { .. }));
     is_set_elsewhere(right)
         || is_set_elsewhere(&equality.left.1)
         || matches_shapes && !unit.fact_sources(&[], &[equality.array.as_str()]).is_empty()
@@ -305,16 +310,16 @@ fn is_argument_value(unit: &SymbolicUnit<'_>, variable: SymbolicVariable) -> boo
 /// argument. `accesses` are the statement's references to dummy arrays.
 pub(super) fn within_actual_condition(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     accesses: &[DummyAccess],
 ) -> Option<Condition> {
-    let Verdict::Fails(number, _) = checked.verdict else { return None };
-    let obligation = &checked.obligations[number];
-    let enclosing = accesses.iter().filter(|access| access.span.encloses(obligation.span));
-    let access = enclosing.max_by_key(|access| access.span.start)?;
+    let Verdict::Fails(number, _) = statement.verdict else { return None };
+    let obligation = &statement.obligations[number];
+    let enclosing_accesses = accesses.iter().filter(|access| access.span.encloses(obligation.span));
+    let access = enclosing_accesses.max_by_key(|access| access.span.start)?;
     let key = ArrayKey::new(access.dummy, &[]);
     let dimensions = unit.entry_dimensions(&key)?;
-    let loops = [checked.enclosing_loops.as_slice(), &obligation.regions].concat();
+    let loops = [statement.enclosing_loops.as_slice(), &obligation.regions].concat();
     let storage = variable_term(unit.entry_variable(&key, Aspect::Storage));
     match &obligation.subject {
         Subject::Subscript(BoundedSubscript { array, dimension: (dimension, rank), value, lower, .. })
@@ -322,8 +327,8 @@ pub(super) fn within_actual_condition(
         {
             let offset = difference(value, lower)?;
             let below_start = unit.store.largest_value(&loops, &offset.clone().checked_mul(-1)?)?;
-            let slices = unit.store.largest_value(&loops, &offset)?.checked_add_constant(1)?;
-            let required = product(&slices, &element_count(dimensions.get(..rank - 1)?)?)?;
+            let slice_count = unit.store.largest_value(&loops, &offset)?.checked_add_constant(1)?;
+            let required = product(&slice_count, &element_count(dimensions.get(..rank - 1)?)?)?;
             let is_above_start = Condition::at_most(&below_start, &Term::constant(0))?;
             let has_elements =
                 dimensions.iter().filter_map(|bounds| Condition::at_most(&bounds.lower, bounds.upper.as_ref()?));
@@ -333,8 +338,8 @@ pub(super) fn within_actual_condition(
         Subject::Sizes { available, required }
             if obligation.rule == &rules::ARGUMENT_TOO_SMALL && access.span == obligation.span =>
         {
-            let missing = unit.store.largest_value(&loops, &difference(&required.number, &available.number)?)?;
-            Condition::at_most(&sum(&element_count(&dimensions)?, &missing)?, &storage)
+            let shortfall = unit.store.largest_value(&loops, &difference(&required.number, &available.number)?)?;
+            Condition::at_most(&sum(&element_count(&dimensions)?, &shortfall)?, &storage)
         }
         Subject::Subscript(_) | Subject::Sizes { .. } | Subject::Shapes { .. } | Subject::Callee { .. } => None,
     }

@@ -10,23 +10,23 @@ use crate::forward::{CheckedStatement, FactContradiction, Obligation, Subject, S
 const MAX_SHOWN_FACTS: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.
-pub(super) fn add_fact_remarks(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
-    let blamed_obligations: Vec<&Obligation> = match (&checked.verdict, &checked.counterexample) {
-        (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&checked.obligations[*number]],
-        _ => checked.unproved_obligations().collect(),
+pub(super) fn add_fact_remarks(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, finding: &mut Finding) {
+    let blamed_obligations: Vec<&Obligation> = match (&statement.verdict, &statement.counterexample) {
+        (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&statement.obligations[*number]],
+        _ => statement.unproved_obligations().collect(),
     };
     let mut conditions: Vec<Condition> =
         blamed_obligations.iter().map(|obligation| obligation.condition.clone()).collect();
     // The range of a loop matters if a subscript depends on its variable.
     let variables = unit.store.dependency_closure(&conditions);
-    let is_related = |part: &&Condition| part.any_variable(&mut |variable| variables.contains(&variable));
-    conditions.extend(checked.path_condition.conjuncts().iter().filter(is_related).cloned());
+    let is_related = |conjunct: &&Condition| conjunct.any_variable(&mut |variable| variables.contains(&variable));
+    conditions.extend(statement.path_condition.conjuncts().iter().filter(is_related).cloned());
     let mut arrays: Vec<&str> = Vec::new();
     for obligation in blamed_obligations {
         match &obligation.subject {
             Subject::Subscript(subscript) => arrays.push(&subscript.array),
             Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => {
-                arrays.extend(checked.arrays.iter().map(|array| array.name.as_str()));
+                arrays.extend(statement.arrays.iter().map(|array| array.name.as_str()));
             }
         }
     }

@@ -59,8 +59,8 @@ impl<'v> Schedule<'v> {
         program: &'v ProgramModel,
         summaries: &'v SummaryLookup<'v, FileShapeSummary>,
     ) -> Self {
-        let traced = Traced::new(|| FileCalls::new(view, &program.calls));
-        let calls = traced.get();
+        let traced_calls = Traced::new(|| FileCalls::new(view, &program.calls));
+        let calls = traced_calls.get();
         let (mut components, mut index_of) = (Vec::<ScheduledComponent>::new(), BTreeMap::new());
         for CallComponent { units, is_recursive } in calls.components() {
             let callees = units.iter().flat_map(|&unit| calls.callees(unit));
@@ -69,7 +69,7 @@ impl<'v> Schedule<'v> {
             index_of.extend(units.iter().map(|&unit| (unit, components.len())));
             components.push(ScheduledComponent { units, is_recursive, is_outermost: !is_recursive, callees });
         }
-        Schedule { view, program, other_summaries: summaries, calls: traced, components }
+        Schedule { view, program, other_summaries: summaries, calls: traced_calls, components }
     }
 
     pub(super) fn calls(&self) -> &FileCalls<'v> {
@@ -89,9 +89,9 @@ impl<'v> Schedule<'v> {
 
     /// Returns for each component whether it contains or directly calls one of the `units`.
     pub(super) fn components_containing_or_calling(&self, units: &BTreeSet<UnitId>) -> Vec<bool> {
-        let contains = |index: &usize| self.components[*index].units.iter().any(|unit| units.contains(unit));
+        let contains_unit = |index: &usize| self.components[*index].units.iter().any(|unit| units.contains(unit));
         (0..self.components.len())
-            .map(|index| contains(&index) || self.components[index].callees.iter().any(contains))
+            .map(|index| contains_unit(&index) || self.components[index].callees.iter().any(contains_unit))
             .collect()
     }
 
@@ -107,52 +107,55 @@ impl<'v> Schedule<'v> {
                 component.callees.iter().for_each(|&callee| is_wanted[callee] = true);
             }
         }
-        let wanted: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
+        let wanted_indices: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
         let results: Vec<OnceLock<Arc<ComponentShapes>>> = self.components.iter().map(|_| OnceLock::new()).collect();
-        match cache.filter(|_| self.statement_count(&wanted) >= MIN_STATEMENTS_TO_STORE) {
-            None => self.analyse(&wanted, request, &results),
-            Some(cache) => cache.update(self.view, &|stored: Option<StoredComponents>| {
-                let (keys, stored) = (self.input_hashes(&wanted), stored.unwrap_or_default().0);
+        match cache.filter(|_| self.statement_count(&wanted_indices) >= MIN_STATEMENTS_TO_STORE) {
+            None => self.analyse(&wanted_indices, request, &results),
+            Some(cache) => cache.update(self.view, &|stored_components: Option<StoredComponents>| {
+                let (keys, stored_results) =
+                    (self.input_hashes(&wanted_indices), stored_components.unwrap_or_default().0);
                 for (&index, key) in &keys {
-                    if let Some(result) = key.and_then(|key| stored.get(&key)) {
+                    if let Some(result) = key.and_then(|key| stored_results.get(&key)) {
                         results[index].get_or_init(|| Arc::clone(result));
                     }
                 }
-                self.analyse(&wanted, request, &results);
-                let keyed = |(&index, &key): (&usize, &Option<u128>)| key.zip(results[index].get().cloned());
-                StoredComponents(keys.iter().filter_map(keyed).collect())
+                self.analyse(&wanted_indices, request, &results);
+                let keyed_result = |(&index, &key): (&usize, &Option<u128>)| key.zip(results[index].get().cloned());
+                StoredComponents(keys.iter().filter_map(keyed_result).collect())
             }),
         }
         results.into_iter().filter_map(OnceLock::into_inner).collect()
     }
 
     /// Fills in the missing results of the wanted components.
-    fn analyse(&self, wanted: &[usize], request: &FileRequest<'v>, results: &[OnceLock<Arc<ComponentShapes>>]) {
-        let missing: Vec<usize> = wanted.iter().copied().filter(|&index| results[index].get().is_none()).collect();
-        tracing::debug!(path = ?self.view.path(), analysed = missing.len(), of = self.components.len(), "components");
+    fn analyse(&self, wanted_indices: &[usize], request: &FileRequest<'v>, results: &[OnceLock<Arc<ComponentShapes>>]) {
+        let pending: Vec<usize> =
+            wanted_indices.iter().copied().filter(|&index| results[index].get().is_none()).collect();
+        tracing::debug!(path = ?self.view.path(), analysed = pending.len(), of = self.components.len(), "components");
         let Schedule { view, program, other_summaries: summaries, ref components, .. } = *self;
         let next = AtomicUsize::new(0);
         let work = |calls: &FileCalls<'_>| {
             let analysis = LazyCell::new(|| UnitAnalysis::new(view, calls, summaries, request));
-            while let Some(&index) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
+            while let Some(&index) = pending.get(next.fetch_add(1, Ordering::Relaxed)) {
                 component_result(index, &analysis, components, results);
             }
         };
         // The calls of a file have caches that threads cannot share.
         let work_on_other_thread = || work(&FileCalls::new(view, &program.calls));
-        share_among_threads(self.statement_count(&missing), || work(self.calls()), &work_on_other_thread);
+        share_among_threads(self.statement_count(&pending), || work(self.calls()), &work_on_other_thread);
     }
 
     /// Returns a hash of the inputs of each wanted component, apart from the facts about the program, on which the
     /// stored results depend as a whole. The hash is `None` if it cannot be computed.
-    fn input_hashes(&self, wanted: &[usize]) -> BTreeMap<usize, Option<u128>> {
+    fn input_hashes(&self, wanted_indices: &[usize]) -> BTreeMap<usize, Option<u128>> {
         let (tree, texts) = (self.view.tree(), self.view.procedure_texts());
         let declarations = tree.statements.iter().zip(&tree.source.statements);
         let declarations = declarations.filter(|(statement, _)| matches!(statement.kind, declarative!()));
-        let declarations: Vec<&[u8]> = declarations.map(|(_, logical)| tree.source.text(logical)).collect();
+        let declarations: Vec<&[u8]> =
+            declarations.map(|(_, logical_statement)| tree.source.text(logical_statement)).collect();
         let file_digest = digest(&(declarations, self.view.names().meaning_fingerprint(tree)));
         let mut keys: BTreeMap<usize, Option<u128>> = BTreeMap::new();
-        for &index in wanted {
+        for &index in wanted_indices {
             let ScheduledComponent { units, is_outermost, callees, .. } = &self.components[index];
             let unit_texts =
                 Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.unit_digest(unit))));

@@ -154,8 +154,8 @@ impl ObligationCollector {
             if !uses_any_name(item, &defined_names) {
                 self.visit(point, item);
             }
-            if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                defined_names.push(implied.variable.name);
+            if let ExpressionKind::ImpliedDo(implied_do) = &item.kind {
+                defined_names.push(implied_do.variable.name);
             }
         }
     }
@@ -204,8 +204,8 @@ impl ObligationCollector {
         let mask_shape = point.shape(mask);
         let mask_text =
             camfort_semantics::names::ExpressionContext { statement: header, ..point.context() }.text(mask.span);
-        let pair = ((shape.clone(), text.to_owned()), (mask_shape, mask_text));
-        self.require_conformance(&rules::SHAPES_DIFFER, span, pair.0, pair.1);
+        let operands = ((shape.clone(), text.to_owned()), (mask_shape, mask_text));
+        self.require_conformance(&rules::SHAPES_DIFFER, span, operands.0, operands.1);
     }
 
     /// Collects the obligations of a mask expression inside a WHERE construct.
@@ -228,10 +228,10 @@ impl ObligationCollector {
 
     fn allocate(&mut self, point: &mut Point<'_, '_>, objects: &[Reference], options: &[(Identifier, Expression)]) {
         for object in objects {
-            let Some(list) = object.parts.last().and_then(|part| part.lists.first()) else { continue };
-            for item in &list.items {
-                self.argument(point, item);
-                self.allocated_extent(point, object, item);
+            let Some(bounds_list) = object.parts.last().and_then(|part| part.lists.first()) else { continue };
+            for dimension in &bounds_list.items {
+                self.argument(point, dimension);
+                self.allocated_extent(point, object, dimension);
             }
         }
         for (_, option) in options {
@@ -239,8 +239,8 @@ impl ObligationCollector {
         }
     }
 
-    fn allocated_extent(&mut self, point: &mut Point<'_, '_>, object: &Reference, item: &Argument) {
-        let (lower, upper) = match &item.value {
+    fn allocated_extent(&mut self, point: &mut Point<'_, '_>, object: &Reference, dimension: &Argument) {
+        let (lower, upper) = match &dimension.value {
             ArgumentValue::Expression(upper) => (None, Some(upper)),
             ArgumentValue::Section(section) => (section.lower.as_deref(), section.upper.as_deref()),
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return,
@@ -257,15 +257,15 @@ impl ObligationCollector {
         let variables = &point.unit.store.variables;
         let bounds = format!("{}:{}", variables.text(&lower), variables.text(&upper));
         let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
-        self.record_anomaly(&rules::EXTENT_NEGATIVE, item.span, not_negative, message, vec![name.to_owned()]);
+        self.record_anomaly(&rules::EXTENT_NEGATIVE, dimension.span, not_negative, message, vec![name.to_owned()]);
     }
 
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
         let shape = self.shape(point, value);
-        let Some(list) = target.parts.last().and_then(|part| part.lists.first()) else { return };
+        let Some(bounds_list) = target.parts.last().and_then(|part| part.lists.first()) else { return };
         let mut required = constant(1);
-        for item in &list.items {
-            let ArgumentValue::Section(section) = &item.value else { return };
+        for dimension in &bounds_list.items {
+            let ArgumentValue::Section(section) = &dimension.value else { return };
             let Some(upper) = &section.upper else { return };
             let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
             let upper = point.integer(upper);
@@ -324,8 +324,8 @@ fn collect_defined_names(item: &Expression, defined_names: &mut Vec<Name>) {
         ExpressionKind::Reference(reference) if may_be_scalar(reference) => {
             defined_names.push(reference.parts[0].name.name)
         }
-        ExpressionKind::ImpliedDo(implied) => {
-            implied.items.iter().for_each(|inner| collect_defined_names(inner, defined_names))
+        ExpressionKind::ImpliedDo(implied_do) => {
+            implied_do.items.iter().for_each(|nested_item| collect_defined_names(nested_item, defined_names))
         }
         ExpressionKind::Literal(_)
         | ExpressionKind::Complex(_)
@@ -346,18 +346,19 @@ fn collect_defined_names(item: &Expression, defined_names: &mut Vec<Name>) {
 /// Returns whether an input item uses one of these names in a subscript or in the bounds of an implied DO.
 fn uses_any_name(item: &Expression, names: &[Name]) -> bool {
     let mut uses_name = false;
-    let mut visit = |inner: &Expression| {
-        if let ExpressionKind::Reference(reference) = &inner.kind {
+    let mut visit = |expression: &Expression| {
+        if let ExpressionKind::Reference(reference) = &expression.kind {
             uses_name |= reference.parts.first().is_some_and(|part| names.contains(&part.name.name));
         }
     };
     match &item.kind {
         ExpressionKind::Reference(reference) => walk_indices(reference, &mut visit),
-        ExpressionKind::ImpliedDo(implied) => {
-            let bounds = [Some(&implied.lower), Some(&implied.upper), implied.step.as_ref()];
+        ExpressionKind::ImpliedDo(implied_do) => {
+            let bounds = [Some(&implied_do.lower), Some(&implied_do.upper), implied_do.step.as_ref()];
             bounds.into_iter().flatten().for_each(|bound| walk_subexpressions(bound, &mut visit));
-            let outer_names: Vec<Name> = names.iter().copied().filter(|name| *name != implied.variable.name).collect();
-            return uses_name || implied.items.iter().any(|inner| uses_any_name(inner, &outer_names));
+            let outer_names: Vec<Name> =
+                names.iter().copied().filter(|name| *name != implied_do.variable.name).collect();
+            return uses_name || implied_do.items.iter().any(|nested_item| uses_any_name(nested_item, &outer_names));
         }
         ExpressionKind::Literal(_)
         | ExpressionKind::Complex(_)

@@ -50,20 +50,21 @@ impl ObligationCollector {
                 continue;
             };
             let subscripts = reference.parts[0].lists.first().map(|list| &list.items);
-            if subscripts.is_some_and(|items| items.iter().any(|item| item.expression().is_none())) {
+            if subscripts.is_some_and(|subscripts| subscripts.iter().any(|subscript| subscript.expression().is_none()))
+            {
                 continue;
             }
             let is_string = dummy_string(point, reference).is_some();
             let Some(ends) = passed_footprint(point, call, position, is_string) else { continue };
             let Some(argument_access) = access.last_accesses.pop() else { continue };
             let first = if subscripts.is_some() { argument_access.position } else { constant(1) };
-            let shifted = ends.iter().filter_map(|end| {
+            let shifted_accesses = ends.iter().filter_map(|end| {
                 let position = sum(&first, &largest_reached(point, &end.position)?)?.checked_add_constant(-1)?;
                 let guard =
                     Condition::all([argument_access.guard.clone(), point.unit.store.entry_conjuncts(&end.guard)]);
                 Some(LastAccess { position, guard })
             });
-            access.last_accesses = shifted.collect();
+            access.last_accesses = shifted_accesses.collect();
         }
     }
 }
@@ -89,10 +90,12 @@ fn dummy_string(point: &Point<'_, '_>, reference: &Reference) -> Option<(SymbolI
 fn last_position(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Term> {
     let dimensions = point.dimensions(reference)?;
     // An assumed-size array has no last element, and can only be passed on.
-    let Some(list) = reference.parts[0].lists.first() else { return element_count(&dimensions).or(Some(constant(1))) };
+    let Some(subscripts) = reference.parts[0].lists.first() else {
+        return element_count(&dimensions).or(Some(constant(1)));
+    };
     let mut position = constant(1);
-    for (index, (item, dimension)) in list.items.iter().zip(dimensions.iter()).enumerate() {
-        let last = last_subscript(point, item, dimension);
+    for (index, (subscript, dimension)) in subscripts.items.iter().zip(dimensions.iter()).enumerate() {
+        let last = last_subscript(point, subscript, dimension);
         if let Some(largest) = last.and_then(|last| largest_reached(point, &last)) {
             let offset = difference(&largest, &dimension.lower)?;
             position = sum(&position, &product(&offset, &element_count(&dimensions[..index])?)?)?;
@@ -110,8 +113,8 @@ fn largest_reached(point: &Point<'_, '_>, term: &Term) -> Option<Term> {
 }
 
 /// Returns the value of a scalar subscript, or the upper bound of a section without a stride.
-fn last_subscript(point: &mut Point<'_, '_>, item: &Argument, dimension: &DimensionBounds) -> Option<Term> {
-    match &item.value {
+fn last_subscript(point: &mut Point<'_, '_>, argument: &Argument, dimension: &DimensionBounds) -> Option<Term> {
+    match &argument.value {
         ArgumentValue::Expression(subscript) => Some(point.integer(subscript)),
         ArgumentValue::Section(section) if section.stride.is_none() => match &section.upper {
             Some(upper) => Some(point.integer(upper)),
@@ -131,32 +134,35 @@ pub(super) fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
 
 /// Recognises a subscript that deliberately runs over several columns, as in `g(i,1)` for `i = 1, nx*ny`.
 ///
-/// `dimensions` starts at the subscript's own dimension, and `following` holds the later subscripts. The loop must
-/// cover at least two columns without leaving the array. An off-by-one error or a loop over the wrong dimension does
-/// not count.
+/// `dimensions` starts at the subscript's own dimension, and `later_subscripts` holds the later subscripts. The loop
+/// must cover at least two columns without leaving the array. An off-by-one error or a loop over the wrong dimension
+/// does not count.
 pub(super) fn walk_tolerance(
     point: &mut Point<'_, '_>,
     value: &Term,
     dimensions: &[DimensionBounds],
-    following: &[Argument],
+    later_subscripts: &[Argument],
 ) -> Option<Tolerance> {
     let [current, next, ..] = dimensions else { return None };
     let last = point.unit.store.largest_in_loops(&point.enclosing_loops, value).filter(|last| last != value)?;
-    let (length, column) = (difference(&last, &current.lower)?.checked_add_constant(1)?, current.signed_extent()?);
-    let columns = column_count(&length, &column);
+    let (length, column_length) =
+        (difference(&last, &current.lower)?.checked_add_constant(1)?, current.signed_extent()?);
+    let columns = column_count(&length, &column_length);
     // A linear length cannot equal or nearly fill a product of two variable extents.
-    let is_product =
-        column.as_constant().is_none() && next.signed_extent().is_some_and(|distance| distance.as_constant().is_none());
+    let is_product = column_length.as_constant().is_none()
+        && next.signed_extent().is_some_and(|distance| distance.as_constant().is_none());
     let ranks = if is_product && is_linear(&length) { 0..0 } else { 2..dimensions.len() + 1 };
     let counts: Vec<Term> = ranks.map_while(|rank| element_count(&dimensions[..rank])).collect();
     let whole_rank = counts.iter().position(|count| *count == length).map(|index| index + 2);
-    let is_partial = counts.first().is_some_and(|plane| nearly_fills(&length, plane));
-    let has_whole_columns = is_variable_multiple(&length, &column);
+    let is_partial = counts.first().is_some_and(|plane_size| nearly_fills(&length, plane_size));
+    let has_whole_columns = is_variable_multiple(&length, &column_length);
     if columns.is_none() && whole_rank.is_none() && !is_partial && !has_whole_columns {
         return None;
     }
-    let subscripts =
-        following.iter().map(|item| Some(point.integer(item.expression()?))).collect::<Option<Vec<_>>>()?;
+    let subscripts = later_subscripts
+        .iter()
+        .map(|subscript| Some(point.integer(subscript.expression()?)))
+        .collect::<Option<Vec<_>>>()?;
     let is_at_start =
         |rank: usize| dimensions[1..rank].iter().zip(&subscripts).all(|(bounds, value)| bounds.lower == *value);
     if whole_rank.or(is_partial.then_some(2)).is_some_and(is_at_start) {
@@ -184,28 +190,30 @@ fn is_linear(term: &Term) -> bool {
 }
 
 /// Returns whether `length` is the size of a plane minus a few columns or elements, as `nx*(ny-1) + 1` is for `nx*ny`.
-fn nearly_fills(length: &Term, plane: &Term) -> bool {
+fn nearly_fills(length: &Term, plane_size: &Term) -> bool {
     let is_positive = |margin: &Term| {
         margin.as_constant().map_or_else(|| margin.terms().all(|(_, factor)| factor > 0), |margin| margin > 0)
     };
-    !is_linear(plane) && difference(plane, length).is_some_and(|margin| is_linear(&margin) && is_positive(&margin))
+    !is_linear(plane_size)
+        && difference(plane_size, length).is_some_and(|margin| is_linear(&margin) && is_positive(&margin))
 }
 
-/// Returns whether `length` is the product of the variable `column` and a factor that is not constant.
-fn is_variable_multiple(length: &Term, column: &Term) -> bool {
-    let without_column = substitute(length, &|variable| (variable_term(variable) == *column).then(|| constant(0)));
+/// Returns whether `length` is the product of the variable `column_length` and a factor that is not constant.
+fn is_variable_multiple(length: &Term, column_length: &Term) -> bool {
+    let without_column =
+        substitute(length, &|variable| (variable_term(variable) == *column_length).then(|| constant(0)));
     without_column == Some(constant(0)) && length.atoms().any(|atom| matches!(atom, Atom::Application(_)))
 }
 
 /// Returns the number of columns that `length` consecutive elements touch, if that number is constant and the elements
 /// fill at least two columns.
-fn column_count(length: &Term, column: &Term) -> Option<i64> {
-    if let (Some(length), Some(column)) = (length.as_constant(), column.as_constant()) {
-        return (column > 1 && length / column >= 2).then(|| (length - 1) / column + 1);
+fn column_count(length: &Term, column_length: &Term) -> Option<i64> {
+    if let (Some(length), Some(column_length)) = (length.as_constant(), column_length.as_constant()) {
+        return (column_length > 1 && length / column_length >= 2).then(|| (length - 1) / column_length + 1);
     }
-    let (atom, factor) = column.terms().next()?;
+    let (atom, factor) = column_length.terms().next()?;
     let count = length.coefficient(atom).checked_div(factor)?;
-    (count >= 2 && column.clone().checked_mul(count)? == *length).then_some(count)
+    (count >= 2 && column_length.clone().checked_mul(count)? == *length).then_some(count)
 }
 
 /// Returns whether two lists of extents differ at most in extents of 1, which do not affect the order of elements.

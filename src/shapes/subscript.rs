@@ -21,41 +21,41 @@ impl ObligationCollector {
         span: Span,
     ) -> Extents {
         let part = &reference.parts[part_index];
-        let shortened = (part_index + 1 < reference.parts.len())
+        let owned_prefix = (part_index + 1 < reference.parts.len())
             .then(|| Reference { parts: reference.parts[..=part_index].iter().cloned().collect() });
-        let prefix = shortened.as_ref().unwrap_or(reference);
+        let prefix = owned_prefix.as_ref().unwrap_or(reference);
         let dimensions = point.dimensions(prefix);
         self.record_access(point, prefix, span);
-        let Some(list) = part.lists.first() else {
+        let Some(subscripts) = part.lists.first() else {
             let dimensions = dimensions?;
             self.record_array_name(point, prefix, &dimensions);
             return dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
         };
         part.lists.iter().skip(1).for_each(|list| self.argument_list(point, list));
-        if may_be_substring(point, prefix, list) {
-            self.argument_list(point, list);
+        if may_be_substring(point, prefix, subscripts) {
+            self.argument_list(point, subscripts);
             return None;
         }
         let is_usable = |dimensions: &Dimensions| {
-            dimensions.len() == list.items.len() && !is_declared_empty(point, prefix, dimensions)
+            dimensions.len() == subscripts.items.len() && !is_declared_empty(point, prefix, dimensions)
         };
         let dimensions = dimensions.filter(is_usable);
         if let Some(dimensions) = &dimensions {
             self.record_array_name(point, prefix, dimensions);
         }
-        let rank = list.items.len();
+        let rank = subscripts.items.len();
         let mut extents = Some(Vec::new());
-        for (number, item) in list.items.iter().enumerate() {
+        for (number, subscript) in subscripts.items.iter().enumerate() {
             let bounds = dimensions.as_ref().map(|dimensions| &dimensions[number]);
-            let rest = dimensions.as_ref().map(|dimensions| (&dimensions[number..], &list.items[number + 1..]));
+            let rest = dimensions.as_ref().map(|dimensions| (&dimensions[number..], &subscripts.items[number + 1..]));
             let site = SubscriptContext {
                 array: prefix,
                 reference_span: span,
-                item_span: item.span,
+                item_span: subscript.span,
                 dimension: (number + 1, rank),
                 remaining_dimensions: rest,
             };
-            let extent = match &item.value {
+            let extent = match &subscript.value {
                 ArgumentValue::Expression(index) => self.subscript(point, index, bounds, &site),
                 ArgumentValue::Section(section) => self.section(point, section, bounds, &site).map(Some),
                 ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => None,
@@ -77,8 +77,8 @@ impl ObligationCollector {
             let shape = shapes.last().copied().flatten();
             let has_named_bounds = shape.is_some_and(|shape| shape.has_named_bounds);
             let has_zero_capacity = shape.is_some_and(|shape| shape.has_zero_capacity);
-            let named = NamedArray { has_named_bounds, has_zero_capacity, ..NamedArray::new(name, dimensions) };
-            self.obligations.arrays.push(named);
+            let named_array = NamedArray { has_named_bounds, has_zero_capacity, ..NamedArray::new(name, dimensions) };
+            self.obligations.arrays.push(named_array);
         }
     }
 
@@ -119,7 +119,7 @@ impl ObligationCollector {
         point: &mut Point<'_, '_>,
         index: &Expression,
         dimension: Option<&DimensionBounds>,
-        site: &SubscriptContext<'_>,
+        context: &SubscriptContext<'_>,
     ) {
         if let Some(dimension @ DimensionBounds { lower, upper, .. }) = dimension
             && point.is_integer(index)
@@ -129,11 +129,11 @@ impl ObligationCollector {
             if in_bounds == Some(Condition::True) {
                 return;
             }
-            let tolerance = site
+            let tolerance = context
                 .remaining_dimensions
-                .and_then(|(dimensions, following)| walk_tolerance(point, &value, dimensions, following));
-            let subject = site.subject(point, value, dimension, Condition::True);
-            self.require_with_tolerance(&rules::OUT_OF_BOUNDS, site.item_span, in_bounds, subject, tolerance);
+                .and_then(|(dimensions, later_subscripts)| walk_tolerance(point, &value, dimensions, later_subscripts));
+            let subject = context.subject(point, value, dimension, Condition::True);
+            self.require_with_tolerance(&rules::OUT_OF_BOUNDS, context.item_span, in_bounds, subject, tolerance);
         }
     }
 
@@ -200,7 +200,7 @@ fn is_declared_empty(point: &Point<'_, '_>, array: &Reference, dimensions: &[Dim
 /// Returns whether `x(a:b)` may be a substring instead of an array section, because the declaration of `x` was not
 /// found.
 fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentList) -> bool {
-    let is_section = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
+    let is_section = matches!(list.items.as_slice(), [argument] if matches!(argument.value, ArgumentValue::Section(_)));
     is_section && point.symbol(array).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_doubtful)
 }
 

@@ -23,7 +23,7 @@ impl UnitAnalysis<'_> {
         &self,
         unit: &mut SymbolicUnit<'_>,
         id: UnitId,
-        checked: &[CheckedStatement],
+        statements: &[CheckedStatement],
         mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
@@ -44,7 +44,7 @@ impl UnitAnalysis<'_> {
             text: &text::obligation_text,
             includes_possible: self.request.report_possible,
         };
-        Some(summarise(unit, summary, checked, &options))
+        Some(summarise(unit, summary, statements, &options))
     }
 
     /// Creates the initial summaries of mutually recursive procedures. Each procedure is assumed to change every
@@ -53,19 +53,19 @@ impl UnitAnalysis<'_> {
     pub(super) fn seed_cycle(&self, cycle: &[UnitId]) {
         let expected = cycle.iter().filter_map(|&unit| Some((unit, self.initial_summary(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
-        let expect = |changes: &SharedChanges| {
+        let seed = |changes: &SharedChanges| {
             let summaries = expected.iter().map(|(unit, procedure)| {
                 (*unit, Arc::new(ProcedureSummary { shared_changes: changes.clone(), ..procedure.clone() }))
             });
             self.summaries.borrow_mut().extend(summaries);
         };
-        expect(&SharedChanges::default());
+        seed(&SharedChanges::default());
         let mut changes = SharedChanges::default();
         for &unit in cycle {
             let unit_changes = self.with_unit(unit, |symbolic_unit| shared_changes(symbolic_unit));
             changes.add_all(&unit_changes.unwrap_or_else(|_| SharedChanges::everything()));
         }
-        expect(&changes);
+        seed(&changes);
     }
 
     /// Returns the initial summary of a procedure in a recursive cycle, built from its declarations. The summary omits
@@ -198,8 +198,8 @@ fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
         changes.add_all(&SharedChanges::everything());
     }
     // Callers do not see the changes that its internal procedures make to its local variables.
-    let host = unit.code.tree.units[unit.code.flow.unit].parent.map(|host| unit.code.tree.units[host].kind);
-    changes.includes_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
+    let host_kind = unit.code.tree.units[unit.code.flow.unit].parent.map(|host| unit.code.tree.units[host].kind);
+    changes.includes_host &= host_kind.is_some_and(|kind| !matches!(kind, UnitKind::Module | UnitKind::Submodule));
     changes
 }
 

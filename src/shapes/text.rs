@@ -30,12 +30,14 @@ pub(super) fn finding(
     let obligation = |&(id, number): &(_, usize)| {
         statements.iter().find(|candidate| candidate.statement == id)?.obligations.get(number)
     };
-    let earlier: Vec<&Obligation> = checked.earlier_obligations.iter().filter_map(obligation).collect();
+    let earlier_obligations: Vec<&Obligation> = checked.earlier_obligations.iter().filter_map(obligation).collect();
     match &checked.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
         Verdict::Fails(number, instance) => Some(failure_finding(unit, checked, *number, instance.as_ref())),
-        Verdict::Contradicts(with_earlier) => Some(contradiction_finding(unit, checked, *with_earlier, &earlier)),
-        Verdict::OnlyIf(equality) => Some(equality_finding(unit, checked, equality, &earlier)),
+        Verdict::Contradicts(with_earlier) => {
+            Some(contradiction_finding(unit, checked, *with_earlier, &earlier_obligations))
+        }
+        Verdict::OnlyIf(equality) => Some(equality_finding(unit, checked, equality, &earlier_obligations)),
         Verdict::Assumed => {
             let (number, model) = checked.counterexample.as_ref().filter(|_| is_outermost)?;
             Some(possible_failure_finding(unit, checked, *number, model))
@@ -44,12 +46,14 @@ pub(super) fn finding(
 }
 
 /// Describes a statement whose verdict is undecided.
-pub(super) fn undecided_statement(unit: &SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<UndecidedStatement> {
-    let Verdict::Undecided(gap) = checked.verdict else { return None };
-    let open = checked.unproved_obligations();
+pub(super) fn undecided_statement(unit: &SymbolicUnit<'_>, statement: &CheckedStatement) -> Option<UndecidedStatement> {
+    let Verdict::Undecided(gap) = statement.verdict else { return None };
+    let unproved_obligations = statement.unproved_obligations();
     Some(UndecidedStatement {
-        line: line_of(unit, unit.code.tree.statements[checked.statement].span),
-        obligations: open.map(|obligation| (obligation.rule, obligation_text(unit, obligation))).collect(),
+        line: line_of(unit, unit.code.tree.statements[statement.statement].span),
+        obligations: unproved_obligations
+            .map(|obligation| (obligation.rule, obligation_text(unit, obligation)))
+            .collect(),
         reason: gap.text(&unit.store.variables),
     })
 }
@@ -58,19 +62,19 @@ pub(super) fn undecided_statement(unit: &SymbolicUnit<'_>, checked: &CheckedStat
 /// If `has_error` is set, the statement already has an error, and no further finding about array bounds is returned.
 pub(super) fn anomaly_findings(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     has_error: bool,
 ) -> Vec<Finding> {
-    let has_rule = |rule: &Rule| checked.anomalies.iter().any(|anomaly| anomaly.rule == rule);
+    let has_rule = |rule: &Rule| statement.anomalies.iter().any(|anomaly| anomaly.rule == rule);
     let mut findings: Vec<Finding> = Vec::new();
-    for anomaly in &checked.anomalies {
+    for anomaly in &statement.anomalies {
         let is_shifted = anomaly.rule == &rules::DUMMY_BOUNDS_DIFFER;
         let concerns_bounds = is_shifted || anomaly.rule == &rules::RELIES_ON_SHORT_CIRCUIT;
         let is_repeated = findings.iter().any(|finding| finding.rule == anomaly.rule);
         if concerns_bounds && (has_error || is_repeated) || is_shifted && has_rule(&rules::PERMUTED_EXTENTS) {
             continue;
         }
-        let mut finding = Finding::new(anomaly.rule, location(unit, checked), anomaly.message.clone());
+        let mut finding = Finding::new(anomaly.rule, location(unit, statement), anomaly.message.clone());
         if let Some(mitigation) = anomaly.mitigation.clone() {
             finding.lower_severity(mitigation);
         }
@@ -85,8 +89,8 @@ pub(super) fn anomaly_findings(
     findings
 }
 
-fn location(unit: &SymbolicUnit<'_>, checked: &CheckedStatement) -> Location {
-    Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[checked.statement].span)
+fn location(unit: &SymbolicUnit<'_>, statement: &CheckedStatement) -> Location {
+    Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[statement.statement].span)
 }
 
 fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
@@ -105,21 +109,21 @@ pub(super) fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
 
 fn failure_finding(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     number: usize,
     instance: Option<&Instance>,
 ) -> Finding {
-    let obligation = &checked.obligations[number];
+    let obligation = &statement.obligations[number];
     let mut message = failure_message(unit, obligation, instance);
     if let Some(name) = ambiguous_name(unit, obligation, instance) {
         message += &format!(" (with two different values of '{name}')");
     }
-    let mut finding = Finding::new(obligation.rule, location(unit, checked), message);
+    let mut finding = Finding::new(obligation.rule, location(unit, statement), message);
     record_failed_obligation(unit, obligation, &mut finding);
     if let Some(instance) = instance {
         add_iteration_notes(unit, instance, obligation, &mut finding);
     }
-    add_known_values(unit, checked, obligation, instance, &mut finding);
+    add_known_values(unit, statement, obligation, instance, &mut finding);
     finding
 }
 
@@ -128,22 +132,22 @@ fn ambiguous_name(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Op
     let terms = obligation.subject.terms().into_iter();
     let variables: Vec<_> = terms.flat_map(|term| term_variables(&in_iteration(unit, term, instance))).collect();
     let name = |variable: &SymbolicVariable| &unit.store.variables.info(*variable).text;
-    let ambiguous =
+    let ambiguous_variable =
         variables.iter().find(|&left| variables.iter().any(|right| right != left && name(right) == name(left)))?;
-    Some(name(ambiguous).to_string())
+    Some(name(ambiguous_variable).to_string())
 }
 
 /// Adds to a finding the values that the variables in a failing obligation must have when the statement fails.
 fn add_known_values(
     unit: &mut SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     obligation: &Obligation,
     instance: Option<&Instance>,
     finding: &mut Finding,
 ) {
     let path_condition = match instance {
         Some(instance) => instance.path_condition.clone(),
-        None => Condition::all([checked.path_condition.clone(), obligation.guard.clone()]),
+        None => Condition::all([statement.path_condition.clone(), obligation.guard.clone()]),
     };
     for term in obligation.subject.terms() {
         let term = in_iteration(unit, term, instance);
@@ -239,14 +243,14 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
 
 /// Formats the values of the loop counters in `instance` for a message: ` at i = 1`.
 fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
-    let mut parts = Vec::new();
+    let mut bindings = Vec::new();
     for iteration in &instance.iterations {
         for counter in &unit.store.regions[iteration.region].counters {
             let value = in_iteration(unit, &counter.value, Some(instance));
-            parts.push(format!("{} = {}", counter.name, unit.store.variables.text(&value)));
+            bindings.push(format!("{} = {}", counter.name, unit.store.variables.text(&value)));
         }
     }
-    if parts.is_empty() { String::new() } else { format!(" at {}", parts.join(", ")) }
+    if bindings.is_empty() { String::new() } else { format!(" at {}", bindings.join(", ")) }
 }
 
 /// Adds a note with the range of each loop in which the failing iteration occurs.
@@ -282,37 +286,40 @@ fn fix_hint(
         return None;
     }
     let value = in_iteration(unit, &subscript.value, Some(instance));
-    let below = difference(&subscript.lower, &value)?.as_constant().filter(|&distance| distance > 0);
-    let above = subscript.upper.as_ref().and_then(|upper| difference(&value, upper));
-    let above = above.and_then(|distance| distance.as_constant()).filter(|&distance| distance > 0);
-    let excess = below.or(above)?;
+    let underrun = difference(&subscript.lower, &value)?.as_constant().filter(|&distance| distance > 0);
+    let overrun = subscript.upper.as_ref().and_then(|upper| difference(&value, upper));
+    let overrun = overrun.and_then(|distance| distance.as_constant()).filter(|&distance| distance > 0);
+    let excess = underrun.or(overrun)?;
     let end = if is_last { counter.last.clone()? } else { counter.first.clone() };
-    let forward = if below.is_some() { slope } else { -slope };
-    let suggested_end = end.checked_add_constant(excess.checked_mul(forward)?)?;
-    let word = if is_last { "to" } else { "from" };
-    let side = if below.is_some() { "lower" } else { "upper" };
-    let wider = unit.store.variables.text(&value);
+    let direction = if underrun.is_some() { slope } else { -slope };
+    let suggested_end = end.checked_add_constant(excess.checked_mul(direction)?)?;
+    let preposition = if is_last { "to" } else { "from" };
+    let side = if underrun.is_some() { "lower" } else { "upper" };
+    let wider_bound = unit.store.variables.text(&value);
     let suggested_end = unit.store.variables.text(&suggested_end);
-    Some(format!("to stay within the bounds, run the loop {word} {suggested_end}, or make the {side} bound {wider}"))
+    Some(format!(
+        "to stay within the bounds, run the loop {preposition} {suggested_end}, or make the {side} bound {wider_bound}"
+    ))
 }
 
 /// Adds a remark for each of the first few unproven obligations. The obligations for the lower and upper bound of a
-/// subscript have the same text, which is shown once. Also blames the `earlier` obligations on which the finding rests.
+/// subscript have the same text, which is shown once. Also blames the `earlier_obligations` obligations on which the
+/// finding rests.
 fn list_requirements(
     unit: &SymbolicUnit<'_>,
-    checked: &CheckedStatement,
-    earlier: &[&Obligation],
+    statement: &CheckedStatement,
+    earlier_obligations: &[&Obligation],
     finding: &mut Finding,
 ) {
-    if !earlier.is_empty() {
-        finding.blame(location(unit, checked), "the fault is either here or in the earlier code");
+    if !earlier_obligations.is_empty() {
+        finding.blame(location(unit, statement), "the fault is either here or in the earlier code");
     }
-    for obligation in earlier {
+    for obligation in earlier_obligations {
         finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, &obligation_text(unit, obligation)));
     }
     finding.marks.dedup();
     let mut texts: Vec<String> = Vec::new();
-    for text in checked.unproved.iter().map(|&number| obligation_text(unit, &checked.obligations[number])) {
+    for text in statement.unproved.iter().map(|&number| obligation_text(unit, &statement.obligations[number])) {
         if !texts.contains(&text) {
             texts.push(text);
         }
@@ -325,19 +332,19 @@ fn list_requirements(
 
 fn contradiction_finding(
     unit: &SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     with_earlier: bool,
-    earlier: &[&Obligation],
+    earlier_obligations: &[&Obligation],
 ) -> Finding {
     let message = if with_earlier {
         "The array sizes that this statement requires contradict those of earlier statements"
     } else {
         "The array sizes that this statement requires contradict each other"
     };
-    let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, checked), message);
-    let quoted = checked.unproved.iter().flat_map(|&number| checked.obligations[number].subject.quoted_code());
-    quoted.for_each(|code| finding.add_subject(code));
-    list_requirements(unit, checked, earlier, &mut finding);
+    let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, statement), message);
+    let quoted_code = statement.unproved.iter().flat_map(|&number| statement.obligations[number].subject.quoted_code());
+    quoted_code.for_each(|code| finding.add_subject(code));
+    list_requirements(unit, statement, earlier_obligations, &mut finding);
     finding
 }
 
@@ -366,14 +373,14 @@ pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) 
 
 fn equality_finding(
     unit: &SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     equality: &Equality,
-    earlier: &[&Obligation],
+    earlier_obligations: &[&Obligation],
 ) -> Finding {
     let variables = &unit.store.variables;
     let Equality { array, left, right, slack } = equality;
     let concerns_callee =
-        checked.unproved_obligations().all(|obligation| obligation.rule == &rules::CALL_BREAKS_ASSUMPTION);
+        statement.unproved_obligations().all(|obligation| obligation.rule == &rules::CALL_BREAKS_ASSUMPTION);
     let left_extent = variables.extent_text(&left.1);
     let (rule, condition) = match right {
         Some(right) => {
@@ -393,9 +400,9 @@ fn equality_finding(
     };
     let (rule, noun) = if concerns_callee { (&rules::CALL_BREAKS_ASSUMPTION, "call") } else { (rule, "statement") };
     let mut finding =
-        Finding::new(rule, location(unit, checked), format!("The {noun} is correct only if the {condition}"));
+        Finding::new(rule, location(unit, statement), format!("The {noun} is correct only if the {condition}"));
     if let Some(other_array) =
-        earlier.iter().flat_map(|obligation| obligation.subject.quoted_code()).find(|name| name != array)
+        earlier_obligations.iter().flat_map(|obligation| obligation.subject.quoted_code()).find(|name| name != array)
     {
         finding.message =
             format!("An earlier use of '{other_array}' and this {noun} are both correct only for special sizes");
@@ -405,27 +412,27 @@ fn equality_finding(
     if concerns_callee {
         finding.lower_severity(Mitigation::ValidForSomeExtents);
     }
-    list_requirements(unit, checked, earlier, &mut finding);
+    list_requirements(unit, statement, earlier_obligations, &mut finding);
     finding
 }
 
 fn possible_failure_finding(
     unit: &SymbolicUnit<'_>,
-    checked: &CheckedStatement,
+    statement: &CheckedStatement,
     number: usize,
     model: &Model,
 ) -> Finding {
-    let obligation = &checked.obligations[number];
+    let obligation = &statement.obligations[number];
     let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
-    let conditions = [&checked.path_condition, &obligation.guard, &obligation.condition];
+    let conditions = [&statement.path_condition, &obligation.guard, &obligation.condition];
     let mut variables: Vec<_> = conditions.into_iter().flat_map(condition_variables).collect();
     variables.sort_unstable();
     variables.dedup();
-    let truths = boolean_variables(&checked.path_condition);
+    let booleans = boolean_variables(&statement.path_condition);
     let mut values: Vec<String> = Vec::new();
     for variable in variables {
         let info = unit.store.variables.info(variable);
-        if !truths.contains(&variable) && !matches!(info.origin, VariableOrigin::Data(_)) {
+        if !booleans.contains(&variable) && !matches!(info.origin, VariableOrigin::Data(_)) {
             values.push(format!("{} = {}", info.text, value(variable)));
         }
     }
@@ -456,7 +463,7 @@ fn possible_failure_finding(
     };
     let values_clause = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
     let message = format!("The statement may fail{values_clause}: {description}");
-    let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, checked), message);
+    let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, statement), message);
     record_failed_obligation(unit, obligation, &mut finding);
     finding
 }

@@ -23,7 +23,7 @@ fn agreed_answer(z3_answer: Answer, native_answer: Answer) -> Answer {
     match (z3_answer, native_answer) {
         (Answer::Unknown(reason), _) | (_, Answer::Unknown(reason)) => Answer::Unknown(reason),
         (Answer::Empty, Answer::Empty) => Answer::Empty,
-        (Answer::Witness(point), Answer::Witness(_)) => Answer::Witness(point),
+        (Answer::Witness(witness), Answer::Witness(_)) => Answer::Witness(witness),
         (Answer::Empty, Answer::Witness(_)) | (Answer::Witness(_), Answer::Empty) => {
             Answer::Unknown("Z3 and the native procedure disagree (please report this)".to_owned())
         }

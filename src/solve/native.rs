@@ -33,12 +33,12 @@ impl Solver for Native {
         }
         match left.find_uncovered(right, &mut Budget::new(self.max_steps)) {
             Ok(None) => Answer::Empty,
-            Ok(Some(part)) => {
+            Ok(Some(uncovered_scheme)) => {
                 let nearest = |component: &Component<IntegerSet>| match component {
                     Component::Within(set) => set.nearest_to_zero(),
                     Component::Unconstrained => 0,
                 };
-                Answer::Witness(towards_zero(part.components.iter().map(nearest).collect(), left, right))
+                Answer::Witness(towards_zero(uncovered_scheme.components.iter().map(nearest).collect(), left, right))
             }
             Err(BudgetExhausted) => {
                 Answer::Unknown("the sets of offsets are too irregular for the native solver".to_owned())

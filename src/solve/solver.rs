@@ -44,12 +44,12 @@ pub fn compare(
     right: &UnionNormalForm<IntegerSet>,
 ) -> Comparison {
     match solver.difference(left, right) {
-        Answer::Witness(point) => return Comparison::OnlyLeft(point),
+        Answer::Witness(witness) => return Comparison::OnlyLeft(witness),
         Answer::Unknown(reason) => return Comparison::Undecided(reason),
         Answer::Empty => {}
     }
     match solver.difference(right, left) {
-        Answer::Witness(point) => Comparison::OnlyRight(point),
+        Answer::Witness(witness) => Comparison::OnlyRight(witness),
         Answer::Unknown(reason) => Comparison::Undecided(reason),
         Answer::Empty => Comparison::Same,
     }
@@ -71,7 +71,7 @@ pub(super) fn towards_zero(
     left: &UnionNormalForm<IntegerSet>,
     right: &UnionNormalForm<IntegerSet>,
 ) -> Vec<i64> {
-    let mut tests = Budget::new(MAX_TESTS);
+    let mut budget = Budget::new(MAX_TESTS);
     let cost_of_test = left.schemes().len() + right.schemes().len();
     for dimension in 0..witness.len() {
         // Membership can change only at the end of a range.
@@ -87,7 +87,7 @@ pub(super) fn towards_zero(
         candidates.dedup();
         let original_value = witness[dimension];
         for value in candidates {
-            if tests.spend(cost_of_test).is_err() {
+            if budget.spend(cost_of_test).is_err() {
                 return witness;
             }
             witness[dimension] = value;

@@ -28,11 +28,11 @@ fn the_linked_z3_keeps_its_contract() {
     assert_eq!(model.eval(&y, true).and_then(|value| value.as_i64()), Some(i64::MIN));
     solver.assert(x.eq(Int::from_i64(-3)).not());
     assert_eq!(solver.check(), SatResult::Unsat);
-    let empty: &[Bool] = &[];
+    let no_operands: &[Bool] = &[];
     let solver = Z3Solver::new();
-    solver.assert(Bool::and(empty));
+    solver.assert(Bool::and(no_operands));
     assert_eq!(solver.check(), SatResult::Sat);
-    solver.assert(Bool::or(empty));
+    solver.assert(Bool::or(no_operands));
     assert_eq!(solver.check(), SatResult::Unsat);
 }
 
@@ -40,7 +40,7 @@ fn the_linked_z3_keeps_its_contract() {
 fn a_resource_limit_gives_unknown() {
     // Pairwise different offsets in a range one too small: a pigeonhole problem, hard for any solver of this kind.
     let pigeons = 11;
-    let points = |dimension: usize, other_dimension: usize, value: i64| {
+    let collision = |dimension: usize, other_dimension: usize, value: i64| {
         let component = |index| {
             if index == dimension || index == other_dimension {
                 Component::Within(IntegerSet::single(value))
@@ -50,12 +50,12 @@ fn a_resource_limit_gives_unknown() {
         };
         Scheme::new((0..pigeons).map(component).collect())
     };
-    let hole = IntegerSet::from_ranges([(0, pigeons as i64 - 2)]).expect("not empty");
-    let left = UnionNormalForm::new(pigeons, [Scheme::new(vec![Component::Within(hole); pigeons])]);
-    let pairs = (0..pigeons).flat_map(|first| {
-        (0..first).flat_map(move |two| (0..pigeons as i64 - 1).map(move |value| (first, two, value)))
+    let holes = IntegerSet::from_ranges([(0, pigeons as i64 - 2)]).expect("not empty");
+    let left = UnionNormalForm::new(pigeons, [Scheme::new(vec![Component::Within(holes); pigeons])]);
+    let collisions = (0..pigeons).flat_map(|first| {
+        (0..first).flat_map(move |second| (0..pigeons as i64 - 1).map(move |value| (first, second, value)))
     });
-    let right = UnionNormalForm::new(pigeons, pairs.map(|(first, two, value)| points(first, two, value)));
+    let right = UnionNormalForm::new(pigeons, collisions.map(|(first, second, value)| collision(first, second, value)));
     assert!(matches!(Z3::new(100_000).difference(&left, &right), Answer::Unknown(_)));
     assert!(matches!(Native::new(100_000).difference(&left, &right), Answer::Unknown(_)));
 }
@@ -69,9 +69,9 @@ fn a_witness_is_moved_within_a_budget() {
         1,
         [Scheme::new(vec![Component::Within(IntegerSet::from_ranges([(7, 9_000_000)]).expect("not empty"))])],
     );
-    let parts =
+    let schemes =
         ranges.map(|range| Scheme::new(vec![Component::Within(IntegerSet::from_ranges([range]).expect("not empty"))]));
-    let right = UnionNormalForm::new(1, parts);
+    let right = UnionNormalForm::new(1, schemes);
     let witness = towards_zero(vec![9_000_000], &left, &right);
     assert!(left.contains(&witness) && !right.contains(&witness));
 }
@@ -173,9 +173,9 @@ fn test_points(rank: usize) -> Vec<Vec<i64>> {
     let radius = max_offset(rank) + 1;
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
-        let longer =
+        let extensions =
             |point: &Vec<i64>| (-radius..=radius).map(|last| [point.as_slice(), &[last]].concat()).collect::<Vec<_>>();
-        points = points.iter().flat_map(longer).collect();
+        points = points.iter().flat_map(extensions).collect();
     }
     points
 }
@@ -190,7 +190,7 @@ proptest! {
             prop_assert_eq!(&native_answer, &z3_answer);
             match native_answer {
                 Answer::Empty => {}
-                Answer::Witness(point) => prop_assert!(left.contains(&point) && !right.contains(&point)),
+                Answer::Witness(witness) => prop_assert!(left.contains(&witness) && !right.contains(&witness)),
                 Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
             }
         }
@@ -201,9 +201,9 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(if cfg!(feature = "long-tests") { 10_000 } else { 300 }))]
 
     #[test]
-    fn native_and_z3_agree_with_brute_force((left, right, shared) in (1usize..=5).prop_flat_map(|rank| (union(rank), union(rank), any::<bool>()))) {
+    fn native_and_z3_agree_with_brute_force((left, right, is_subset) in (1usize..=5).prop_flat_map(|rank| (union(rank), union(rank), any::<bool>()))) {
         // In every second pair, one set contains the other. Random pairs rarely do.
-        let right = if shared { right.union(&left) } else { right };
+        let right = if is_subset { right.union(&left) } else { right };
         let (mut native, mut z3) = (Native::default(), Z3::default());
         let has_witness = test_points(left.rank()).iter().any(|point| left.contains(point) && !right.contains(point));
         let (native_answer, z3_answer) = (native.difference(&left, &right), z3.difference(&left, &right));
@@ -212,7 +212,7 @@ proptest! {
         for answer in [native_answer, z3_answer] {
             match answer {
                 Answer::Empty => prop_assert!(!has_witness),
-                Answer::Witness(point) => prop_assert!(has_witness && left.contains(&point) && !right.contains(&point)),
+                Answer::Witness(witness) => prop_assert!(has_witness && left.contains(&witness) && !right.contains(&witness)),
                 Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
             }
         }

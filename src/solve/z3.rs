@@ -28,8 +28,8 @@ const HEADROOM_BYTES: usize = 32 << 20;
 
 impl Z3 {
     /// Creates a solver that is limited by Z3's machine-independent measure of work (`rlimit`). 0 means no limit.
-    pub fn new(resources: u32) -> Self {
-        Z3 { resource_limit: resources }
+    pub fn new(resource_limit: u32) -> Self {
+        Z3 { resource_limit }
     }
 
     /// Returns the version of the linked library.
@@ -69,8 +69,8 @@ impl Solver for Z3 {
                 let value = |offset: &Int| model.as_ref()?.eval(offset, true)?.as_i64();
                 match offsets.iter().map(value).collect::<Option<Vec<i64>>>() {
                     // Verify the model before trusting it.
-                    Some(point) if left.contains(&point) && !right.contains(&point) => {
-                        Answer::Witness(canonical_witness(point, left, right))
+                    Some(witness) if left.contains(&witness) && !right.contains(&witness) => {
+                        Answer::Witness(canonical_witness(witness, left, right))
                     }
                     _ => Answer::Unknown("Z3 returned an invalid model".to_owned()),
                 }
@@ -101,11 +101,11 @@ fn atom_count(union: &UnionNormalForm<IntegerSet>) -> usize {
 /// Returns a Z3 formula that is true exactly if the vector `offsets` is in `union`.
 fn membership_formula(union: &UnionNormalForm<IntegerSet>, offsets: &[Int]) -> Bool {
     let in_scheme = |scheme: &IndexScheme| {
-        let factors = scheme.components.iter().zip(offsets).filter_map(|(component, offset)| match component {
+        let conjuncts = scheme.components.iter().zip(offsets).filter_map(|(component, offset)| match component {
             Component::Within(set) => Some(in_set(set, offset)),
             Component::Unconstrained => None,
         });
-        Bool::and(&factors.collect::<Vec<Bool>>())
+        Bool::and(&conjuncts.collect::<Vec<Bool>>())
     };
     Bool::or(&union.schemes().iter().map(in_scheme).collect::<Vec<Bool>>())
 }

@@ -47,24 +47,24 @@ impl Configuration {
 
     /// Returns the overrides in words, such as `MASKING and UV_COR are defined and ORDER is 4`.
     pub fn description(&self) -> String {
-        let (mut defined, mut clauses) = (Vec::new(), Vec::new());
+        let (mut defined_names, mut clauses) = (Vec::new(), Vec::new());
         for MacroOverride { name, setting, .. } in &self.overrides {
             match setting {
-                MacroSetting::Example(1) => defined.push(name.clone()),
+                MacroSetting::Example(1) => defined_names.push(name.clone()),
                 MacroSetting::Undefined => clauses.push(format!("{name} is not defined")),
                 MacroSetting::Exact(value) | MacroSetting::Example(value) => clauses.push(format!("{name} is {value}")),
             }
         }
-        if !defined.is_empty() {
-            let verb = if defined.len() == 1 { "is" } else { "are" };
-            clauses.insert(0, format!("{} {verb} defined", join_with_and(defined)));
+        if !defined_names.is_empty() {
+            let verb = if defined_names.len() == 1 { "is" } else { "are" };
+            clauses.insert(0, format!("{} {verb} defined", join_with_and(defined_names)));
         }
         join_with_and(clauses)
     }
 }
 
 /// Joins items with commas and a final "and".
-fn join_with_and(mut items: Vec<String>) -> String {
-    let last = items.pop().unwrap_or_default();
-    if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
+fn join_with_and(mut phrases: Vec<String>) -> String {
+    let last = phrases.pop().unwrap_or_default();
+    if phrases.is_empty() { last } else { format!("{} and {last}", phrases.join(", ")) }
 }

@@ -181,11 +181,11 @@ impl Cooker {
                     Ok(next) => position = next,
                     Err(ampersand) => return CookingEnd::Ampersand(ampersand),
                 },
-                LexicalContext::Hollerith(missing) => {
-                    let count = (missing as usize).min(text.len() - position);
+                LexicalContext::Hollerith(remaining_length) => {
+                    let count = (remaining_length as usize).min(text.len() - position);
                     self.copy(&text[position..position + count], position, origin);
                     position += count;
-                    let left = missing - count as u32;
+                    let left = remaining_length - count as u32;
                     self.context = if left == 0 { LexicalContext::Code } else { LexicalContext::Hollerith(left) };
                 }
                 LexicalContext::Code => match classify_byte(text[position]) {
@@ -202,7 +202,7 @@ impl Cooker {
                         position += 1;
                     }
                     ByteClass::Ampersand => {
-                        let next = first_nonblank(&text[position + 1..]).map(|skip| text[position + 1 + skip]);
+                        let next = first_nonblank(&text[position + 1..]).map(|blanks| text[position + 1 + blanks]);
                         if self.keep_blanks && matches!(next, None | Some(b'!')) {
                             return CookingEnd::Ampersand(position);
                         }
@@ -218,14 +218,14 @@ impl Cooker {
     /// Appends the expansion of a macro use. The expansion's last byte gets the source offset of the last byte of
     /// `use_span`.
     pub(super) fn cook_macro(&mut self, text: &[u8], use_span: Span) -> CookingEnd {
-        let before = self.cooked.len();
-        let stop = self.cook(text, TextOrigin::Macro(use_span.start));
-        if self.cooked.len() > before
+        let old_length = self.cooked.len();
+        let ending = self.cook(text, TextOrigin::Macro(use_span.start));
+        if self.cooked.len() > old_length
             && let Some(last) = self.origins.last_mut()
         {
             *last = use_span.end.max(use_span.start + 1) - 1;
         }
-        stop
+        ending
     }
 
     /// Appends blanks for the `columns` that a short fixed-form line lacks, if the line ends inside a character or
@@ -235,23 +235,26 @@ impl Cooker {
             _ if self.awaits_arguments => 0,
             LexicalContext::Code => 0,
             LexicalContext::Quoted(_) => columns,
-            LexicalContext::Hollerith(missing) => columns.min(missing),
+            LexicalContext::Hollerith(remaining_length) => columns.min(remaining_length),
         };
         let count = if limits::exceeds!(count, MAX_PADDING) { MAX_PADDING } else { count };
         let length = self.cooked.len() + count as usize;
         self.cooked.resize(length, b' ');
         self.origins.resize(length, origin);
-        if let LexicalContext::Hollerith(missing) = self.context {
-            self.context =
-                if missing == count { LexicalContext::Code } else { LexicalContext::Hollerith(missing - count) };
+        if let LexicalContext::Hollerith(remaining_length) = self.context {
+            self.context = if remaining_length == count {
+                LexicalContext::Code
+            } else {
+                LexicalContext::Hollerith(remaining_length - count)
+            };
         }
     }
 
     /// Ends the current statement.
     pub(super) fn finish(&mut self) {
-        let quoted = matches!(self.context, LexicalContext::Quoted(_));
+        let is_quoted = matches!(self.context, LexicalContext::Quoted(_));
         let from_macro = std::mem::take(&mut self.from_macro);
-        let hides = std::mem::replace(&mut self.is_fypp_generated, self.is_line_fypp_generated);
+        let is_generated = std::mem::replace(&mut self.is_fypp_generated, self.is_line_fypp_generated);
         self.context = LexicalContext::Code;
         self.pending_blank = false;
         self.closing_quote_end = usize::MAX;
@@ -263,10 +266,10 @@ impl Cooker {
         if start == end && label.is_none() {
             return;
         }
-        if quoted {
-            let opening = self.origins.get(self.opening_quote_index).copied().unwrap_or_default();
+        if is_quoted {
+            let quote_offset = self.origins.get(self.opening_quote_index).copied().unwrap_or_default();
             let last = self.origins.last().copied().unwrap_or_default();
-            self.unterminated_constants.push(Span::new(opening, last.max(opening) + 1));
+            self.unterminated_constants.push(Span::new(quote_offset, last.max(quote_offset) + 1));
             self.discard();
             return;
         }
@@ -298,7 +301,7 @@ impl Cooker {
             position_on_line: self.position_on_line,
             shares_line: false,
             from_macro,
-            is_fypp_generated: hides,
+            is_fypp_generated: is_generated,
         });
         self.position_on_line += 1;
         self.statement_start = end;
@@ -318,9 +321,9 @@ impl Cooker {
     }
 
     /// Copies code up to the next special character and returns its index.
-    fn copy_code(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
-        let mut position = first_nonblank(&text[from..]).map_or(text.len(), |blanks| from + blanks);
-        self.pending_blank |= position > from;
+    fn copy_code(&mut self, text: &[u8], start: usize, origin: TextOrigin) -> usize {
+        let mut position = first_nonblank(&text[start..]).map_or(text.len(), |blanks| start + blanks);
+        self.pending_blank |= position > start;
         if self.cooked.len() == self.statement_start
             && self.label.is_none()
             && text.get(position).is_some_and(u8::is_ascii_digit)
@@ -332,7 +335,7 @@ impl Cooker {
                 TextOrigin::Sequential(base) => self.copy_words(text, position, |index| base + index as u32),
                 _ => self.copy_words(text, position, |index| origin.source_offset(index)),
             };
-            self.from_macro |= matches!(origin, TextOrigin::Macro(_)) && position > from;
+            self.from_macro |= matches!(origin, TextOrigin::Macro(_)) && position > start;
             if !text.get(position).is_some_and(|byte| byte.eq_ignore_ascii_case(&b'h')) {
                 return position;
             }
@@ -352,8 +355,8 @@ impl Cooker {
 
     /// Copies code up to the next special character, or to an `h` after a digit (a possible Hollerith constant), and
     /// returns that character's index.
-    fn copy_words(&mut self, text: &[u8], from: usize, origin: impl Fn(usize) -> u32) -> usize {
-        let mut position = from;
+    fn copy_words(&mut self, text: &[u8], start: usize, origin: impl Fn(usize) -> u32) -> usize {
+        let mut position = start;
         loop {
             let end = text.len().min(position + CHUNK_SIZE);
             position = self.copy_words_chunk(&text[..end], position, &origin);
@@ -365,20 +368,20 @@ impl Cooker {
 
     /// Like `copy_words`, but copies at most `CHUNK_SIZE` bytes. Space is reserved for all of those bytes, although the
     /// statement may end sooner.
-    fn copy_words_chunk(&mut self, text: &[u8], from: usize, origin: &impl Fn(usize) -> u32) -> usize {
-        let begin = self.cooked.len();
-        let (mut last, mut last_origin) = match begin > self.statement_start {
-            true => (self.cooked[begin - 1], self.origins[begin - 1]),
+    fn copy_words_chunk(&mut self, text: &[u8], start: usize, origin: &impl Fn(usize) -> u32) -> usize {
+        let cooked_start = self.cooked.len();
+        let (mut last, mut last_origin) = match cooked_start > self.statement_start {
+            true => (self.cooked[cooked_start - 1], self.origins[cooked_start - 1]),
             false => (b' ', 0),
         };
         // Reserve space for everything, plus one pending blank from an earlier line.
-        let capacity = text.len() - from + 1;
-        self.cooked.resize(begin + capacity, 0);
-        self.origins.resize(begin + capacity, 0);
-        let cooked = &mut self.cooked[begin..begin + capacity];
-        let origins = &mut self.origins[begin..begin + capacity];
+        let capacity = text.len() - start + 1;
+        self.cooked.resize(cooked_start + capacity, 0);
+        self.origins.resize(cooked_start + capacity, 0);
+        let cooked = &mut self.cooked[cooked_start..cooked_start + capacity];
+        let origins = &mut self.origins[cooked_start..cooked_start + capacity];
         let (keep_blanks, mut pending_blank) = (self.keep_blanks, self.pending_blank);
-        let (mut position, mut to) = (from, 0);
+        let (mut position, mut output_index) = (start, 0);
         while let Some(&byte) = text.get(position) {
             match classify_byte(byte) {
                 ByteClass::Blank => {
@@ -391,26 +394,28 @@ impl Cooker {
                 _ => break,
             }
             if std::mem::take(&mut pending_blank) && keep_blanks && is_name_byte(last) && is_name_byte(byte) {
-                (cooked[to], origins[to]) = (b' ', blank_origin(last_origin, origin(position)));
-                to += 1;
+                (cooked[output_index], origins[output_index]) = (b' ', blank_origin(last_origin, origin(position)));
+                output_index += 1;
             }
-            (cooked[to], origins[to]) = (byte.to_ascii_lowercase(), origin(position));
-            (position, to) = (position + 1, to + 1);
+            (cooked[output_index], origins[output_index]) = (byte.to_ascii_lowercase(), origin(position));
+            (position, output_index) = (position + 1, output_index + 1);
             // The ordinary bytes that follow are copied without checking their context.
-            let run = position;
-            for ((&byte, cooked), source) in text[position..].iter().zip(&mut cooked[to..]).zip(&mut origins[to..]) {
+            let run_start = position;
+            for ((&byte, cooked_byte), source) in
+                text[position..].iter().zip(&mut cooked[output_index..]).zip(&mut origins[output_index..])
+            {
                 if PLAIN_LOWER_CASE[usize::from(byte)] == 0 {
                     break;
                 }
-                (*cooked, *source) = (PLAIN_LOWER_CASE[usize::from(byte)], origin(position));
+                (*cooked_byte, *source) = (PLAIN_LOWER_CASE[usize::from(byte)], origin(position));
                 position += 1;
             }
-            to += position - run;
-            (last, last_origin) = (cooked[to - 1], origins[to - 1]);
+            output_index += position - run_start;
+            (last, last_origin) = (cooked[output_index - 1], origins[output_index - 1]);
         }
         self.pending_blank = pending_blank;
-        self.cooked.truncate(begin + to);
-        self.origins.truncate(begin + to);
+        self.cooked.truncate(cooked_start + output_index);
+        self.origins.truncate(cooked_start + output_index);
         position
     }
 
@@ -418,8 +423,8 @@ impl Cooker {
     /// `text` is the source text before the `h`, which has already been cooked.
     fn keep_blank_before_count(&mut self, text: &[u8], origin: TextOrigin) {
         let text = trim_end(text);
-        let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
-        let (in_text, in_cooked) = (text.len() - digits, self.cooked.len().saturating_sub(digits));
+        let digit_count = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
+        let (in_text, in_cooked) = (text.len() - digit_count, self.cooked.len().saturating_sub(digit_count));
         let after_blank = text[..in_text].last().is_some_and(|&byte| is_blank(byte));
         if after_blank && self.cooked.get(self.statement_start..in_cooked).is_some_and(may_precede_count) {
             self.origins.insert(in_cooked, blank_origin(self.origins[in_cooked - 1], origin.source_offset(in_text)));
@@ -428,30 +433,32 @@ impl Cooker {
     }
 
     /// Reads the digits with which a statement begins as its label.
-    fn take_label(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
-        let digits = text[from..].iter().take_while(|byte| byte.is_ascii_digit()).count();
-        let span = Span::new(origin.source_offset(from), origin.source_offset(from + digits - 1) + 1);
-        self.label = Some((label_value(&text[from..from + digits]), span));
-        from + digits
+    fn take_label(&mut self, text: &[u8], start: usize, origin: TextOrigin) -> usize {
+        let digit_count = text[start..].iter().take_while(|byte| byte.is_ascii_digit()).count();
+        let span = Span::new(origin.source_offset(start), origin.source_offset(start + digit_count - 1) + 1);
+        self.label = Some((label_value(&text[start..start + digit_count]), span));
+        start + digit_count
     }
 
     /// Appends bytes to the cooked text unchanged.
-    fn copy(&mut self, bytes: &[u8], from: usize, origin: TextOrigin) {
+    fn copy(&mut self, bytes: &[u8], start: usize, origin: TextOrigin) {
         self.cooked.extend_from_slice(bytes);
-        self.copy_origins(bytes.len(), from, origin);
+        self.copy_origins(bytes.len(), start, origin);
     }
 
-    fn copy_origins(&mut self, count: usize, from: usize, origin: TextOrigin) {
+    fn copy_origins(&mut self, count: usize, start: usize, origin: TextOrigin) {
         match origin {
             TextOrigin::Sequential(base) => {
-                let first = base + from as u32;
+                let first = base + start as u32;
                 self.origins.extend(first..first + count as u32);
             }
             TextOrigin::Macro(offset) => {
                 self.origins.resize(self.origins.len() + count, offset);
                 self.from_macro = true;
             }
-            TextOrigin::Mapped(_) => self.origins.extend((from..from + count).map(|index| origin.source_offset(index))),
+            TextOrigin::Mapped(_) => {
+                self.origins.extend((start..start + count).map(|index| origin.source_offset(index)))
+            }
         }
     }
 
@@ -468,8 +475,8 @@ impl Cooker {
     /// Handles a quote in code, which opens a constant or completes a doubled quote.
     fn handle_quote(&mut self, quote: u8, origin: u32) {
         let adjoins_constant = self.closing_quote_end == self.cooked.len();
-        let doubled = adjoins_constant && !self.pending_blank && self.cooked.last() == Some(&quote);
-        if !doubled {
+        let is_doubled = adjoins_constant && !self.pending_blank && self.cooked.last() == Some(&quote);
+        if !is_doubled {
             if is_record_marker(quote, &self.cooked[self.statement_start..]) {
                 self.pending_blank = false;
                 self.push(quote, origin);
@@ -487,18 +494,18 @@ impl Cooker {
 
     /// Copies a character constant up to its closing quote, and returns the index after the quote or the end of the
     /// text. The error is the index of an ampersand that continues the constant.
-    fn copy_quoted(&mut self, text: &[u8], from: usize, origin: TextOrigin, quote: u8) -> Result<usize, usize> {
-        if let Some(length) = memchr::memchr(quote, &text[from..]) {
-            let after = from + length + 1;
-            self.copy(&text[from..after], from, origin);
+    fn copy_quoted(&mut self, text: &[u8], start: usize, origin: TextOrigin, quote: u8) -> Result<usize, usize> {
+        if let Some(length) = memchr::memchr(quote, &text[start..]) {
+            let constant_end = start + length + 1;
+            self.copy(&text[start..constant_end], start, origin);
             self.closing_quote_end = self.cooked.len();
             self.context = LexicalContext::Code;
-            return Ok(after);
+            return Ok(constant_end);
         }
-        let continued = self.keep_blanks && text.last() == Some(&b'&');
-        let end = text.len() - usize::from(continued);
-        self.copy(&text[from..end], from, origin);
-        if continued { Err(end) } else { Ok(end) }
+        let is_continued = self.keep_blanks && text.last() == Some(&b'&');
+        let end = text.len() - usize::from(is_continued);
+        self.copy(&text[start..end], start, origin);
+        if is_continued { Err(end) } else { Ok(end) }
     }
 }
 

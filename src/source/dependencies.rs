@@ -109,10 +109,10 @@ pub struct Traced<T> {
 impl<T> Traced<T> {
     /// Computes a value. The enclosing computation does not depend on its inputs until it uses the value.
     pub fn new(compute: impl FnOnce() -> T) -> Self {
-        let enclosing = EnclosingTrace(CURRENT.replace(Some(Trace::default())));
+        let enclosing_trace = EnclosingTrace(CURRENT.replace(Some(Trace::default())));
         let value = compute();
         let trace = CURRENT.take().unwrap_or_default();
-        drop(enclosing);
+        drop(enclosing_trace);
         Traced::with_dependencies(value, trace.into_dependencies())
     }
 
@@ -238,10 +238,10 @@ mod tests {
     fn only_the_named_facts_count() {
         let (mut digests, keys) = (FactDigests::default(), [key("a"), key("b")].into_iter().collect());
         digests.add(key("a"), &1);
-        let before = digests.combined(&keys);
+        let original_digest = digests.combined(&keys);
         digests.add(key("c"), &1);
-        assert_eq!(digests.combined(&keys), before);
+        assert_eq!(digests.combined(&keys), original_digest);
         digests.add(key("b"), &1);
-        assert_ne!(digests.combined(&keys), before);
+        assert_ne!(digests.combined(&keys), original_digest);
     }
 }

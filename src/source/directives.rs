@@ -52,8 +52,8 @@ pub struct JoinedDirective {
 /// Splits a comment into an OpenMP or OpenACC sentinel and the rest. `comment` starts with the comment character.
 pub(super) fn split_sentinel(comment: &[u8]) -> Option<(DirectiveApi, &[u8])> {
     let (sentinel, rest) = comment.split_at_checked(SENTINEL_LENGTH)?;
-    let matches = |api: &DirectiveApi| sentinel[1..].eq_ignore_ascii_case(&api.sentinel().as_bytes()[1..]);
-    Some((DirectiveApi::ALL.into_iter().find(matches)?, rest))
+    let has_sentinel = |api: &DirectiveApi| sentinel[1..].eq_ignore_ascii_case(&api.sentinel().as_bytes()[1..]);
+    Some((DirectiveApi::ALL.into_iter().find(has_sentinel)?, rest))
 }
 
 /// Returns the OpenMP and OpenACC directives of a file in source order, and a copy of the file whose cooked text holds
@@ -64,7 +64,7 @@ pub fn join_directives(source: &Prescanned) -> Option<(Vec<JoinedDirective>, Pre
         return None;
     }
     let mut cooker = Cooker::new(source.form, 0);
-    let mut joined = Vec::new();
+    let mut directives = Vec::new();
     // A compiler sees the lines of the other standard as comments, so they may stand between continuation lines.
     for api in DirectiveApi::ALL {
         let api_lines: Vec<&DirectiveLine<'_>> = lines.iter().filter(|line| line.api == api).collect();
@@ -75,12 +75,12 @@ pub fn join_directives(source: &Prescanned) -> Option<(Vec<JoinedDirective>, Pre
                 statements_before: group[0].directive.statements_before,
                 text: cook(&mut cooker, source.form, group),
             };
-            joined.push(directive);
+            directives.push(directive);
         }
     }
-    joined.sort_by_key(|directive| (directive.statements_before, directive.api == DirectiveApi::OpenAcc));
+    directives.sort_by_key(|directive| (directive.statements_before, directive.api == DirectiveApi::OpenAcc));
     let Cooker { cooked, origins, statements, .. } = cooker;
-    Some((joined, Prescanned { cooked, origins, statements, ..source.clone() }))
+    Some((directives, Prescanned { cooked, origins, statements, ..source.clone() }))
 }
 
 struct DirectiveLine<'s> {
@@ -123,12 +123,12 @@ fn read_line<'s>(source: &'s Prescanned, directive: &'s Directive) -> Option<Dir
 /// Removes a sequence number that follows the last significant column of a fixed-form line. Any other text there is
 /// retained, because it shows that the file is compiled with long lines, even if all its statements are short.
 fn without_sequence_number(text: &[u8], columns: Option<u32>) -> &[u8] {
-    let cut = columns.and_then(|columns| text.split_at_checked((columns as usize).saturating_sub(SENTINEL_LENGTH)));
+    let split = columns.and_then(|columns| text.split_at_checked((columns as usize).saturating_sub(SENTINEL_LENGTH)));
     let is_number = |rest: &[u8]| {
         let has_words_only = rest.iter().all(|&byte| byte.is_ascii_alphanumeric() || is_blank(byte));
         has_words_only && rest.len() <= SEQUENCE_FIELD_WIDTH && rest.last().is_some_and(u8::is_ascii_digit)
     };
-    cut.filter(|(_, rest)| is_number(trim_end(rest))).map_or(text, |(code, _)| code)
+    split.filter(|(_, rest)| is_number(trim_end(rest))).map_or(text, |(code, _)| code)
 }
 
 fn without_comment(text: &[u8]) -> &[u8] {
@@ -137,7 +137,7 @@ fn without_comment(text: &[u8]) -> &[u8] {
         match (quote, byte) {
             (None, b'!') => return &text[..index],
             (None, b'\'' | b'"') => quote = Some(byte),
-            (Some(open), _) if open == byte => quote = None,
+            (Some(delimiter), _) if delimiter == byte => quote = None,
             _ => {}
         }
     }

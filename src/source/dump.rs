@@ -7,16 +7,16 @@ use super::prescanned::Prescanned;
 /// Prints one statement per line: `line:column`, its label (or `-`), and its cooked text. Invalid UTF-8 is shown as
 /// replacement characters. A statement of an included file has the file's name before its position.
 pub fn dump(prescanned: &Prescanned) -> String {
-    let mut out = String::new();
+    let mut output = String::new();
     for statement in &prescanned.statements {
         let (path, start, _) = prescanned.texts.locate(statement.span);
         if !prescanned.texts.is_in_root(statement.span) {
-            let _ = write!(out, "{}:", path.display());
+            let _ = write!(output, "{}:", path.display());
         }
         let label = statement.label.map_or_else(|| "-".to_owned(), |label| label.to_string());
         let text = String::from_utf8_lossy(prescanned.text(statement));
         // Writing to a string can't fail.
-        let _ = writeln!(out, "{}:{}\t{label}\t{text}", start.line, start.column);
+        let _ = writeln!(output, "{}:{}\t{label}\t{text}", start.line, start.column);
     }
-    out
+    output
 }

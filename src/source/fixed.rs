@@ -83,7 +83,7 @@ fn initial_card(line: &[u8], field_end: usize, text: usize, text_end: usize) -> 
     let no_label = line[..field_end].iter().all(|&byte| is_blank(byte));
     match first_nonblank(&line[text..text_end]) {
         None if no_label => Card::Blank,
-        Some(skip) if no_label && line[text + skip] == b'!' => Card::Comment(text + skip),
+        Some(blanks) if no_label && line[text + blanks] == b'!' => Card::Comment(text + blanks),
         _ => Card::Initial { field_end, text_start: text, text_end },
     }
 }
@@ -92,15 +92,15 @@ impl Prescanner<'_> {
     /// Processes one fixed-form line. `offset` is the offset of its first byte.
     pub(super) fn scan_fixed_line(&mut self, line: &[u8], offset: u32) {
         let mut card = read_card(line, self.options.fixed_line_length);
-        let unmasked;
+        let unmasked_line;
         let mut code = line;
         if let Card::Comment(comment_start) = card {
             if !self.is_conditional_code(&line[comment_start..]) {
                 self.record_comment_line(line, comment_start, offset);
                 return;
             }
-            unmasked = [&line[..comment_start], b"  ", &line[comment_start + 2..]].concat();
-            code = &unmasked;
+            unmasked_line = [&line[..comment_start], b"  ", &line[comment_start + 2..]].concat();
+            code = &unmasked_line;
             card = read_card(code, self.options.fixed_line_length);
         }
         let (text, text_end) = match card {
@@ -134,15 +134,15 @@ impl Prescanner<'_> {
     /// to this line, the next line gets the remaining columns.
     pub(super) fn scan_fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
         let (code, is_spliced) = self.strip_splice(code);
-        let stop = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);
-        if let CookingEnd::Comment(comment_start) = stop {
+        let ending = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);
+        if let CookingEnd::Comment(comment_start) = ending {
             self.record_trailing_comment(line, text + comment_start, offset);
         } else if is_spliced {
             self.spliced_columns = Some(columns.saturating_sub(code.len()));
             return;
         }
-        let missing = self.options.fixed_line_length.map_or(0, |length| length.saturating_sub(line.len() as u32));
-        self.line_padding = (missing, offset + (line.len() as u32).saturating_sub(1));
+        let padding = self.options.fixed_line_length.map_or(0, |length| length.saturating_sub(line.len() as u32));
+        self.line_padding = (padding, offset + (line.len() as u32).saturating_sub(1));
         if self.cooker.is_include_line() {
             self.finish_fixed_statement();
         }

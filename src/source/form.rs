@@ -68,26 +68,27 @@ pub fn needs_free_continuation(bytes: &[u8]) -> bool {
 /// fixed form ignores, and the next line has `&` in column 6.
 pub fn is_written_for_both_forms(bytes: &[u8]) -> bool {
     memmem::find_iter(bytes, b"\n     &").any(|end| {
-        let start = memchr::memrchr(b'\n', &bytes[..end]).map_or(0, |before| before + 1);
+        let start = memchr::memrchr(b'\n', &bytes[..end]).map_or(0, |newline| newline + 1);
         trim_end(&bytes[start..end]).get(72..) == Some(&b"&"[..])
     })
 }
 
 /// Returns the source form to try first for a file.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
-    let suggested = form_of_extension(path);
-    if let Some(form) = suggested
+    let suggested_form = form_of_extension(path);
+    if let Some(form) = suggested_form
         && !may_contradict(form, bytes)
     {
         return form;
     }
     // Sampling stops when the rest cannot change the verdict. Each line counts at most twice for a form.
-    let is_decided = |FormEvidence { fixed_only_lines: fixed, free_only_lines: free }, lines: u32| {
+    let is_decided = |FormEvidence { fixed_only_lines: fixed_count, free_only_lines: free_count }, lines: u32| {
         let rest = 2 * (MAX_SAMPLE_LINES - lines);
-        FormEvidence { fixed_only_lines: fixed + rest, free_only_lines: free }.choose_form(suggested)
-            == FormEvidence { fixed_only_lines: fixed, free_only_lines: free + rest }.choose_form(suggested)
+        FormEvidence { fixed_only_lines: fixed_count + rest, free_only_lines: free_count }.choose_form(suggested_form)
+            == FormEvidence { fixed_only_lines: fixed_count, free_only_lines: free_count + rest }
+                .choose_form(suggested_form)
     };
-    FormEvidence::gather(bytes, MAX_SAMPLE_BYTES, is_decided).choose_form(suggested)
+    FormEvidence::gather(bytes, MAX_SAMPLE_BYTES, is_decided).choose_form(suggested_form)
 }
 
 /// Returns whether any sampled line, taken alone, may be invalid in the source form `form`. Most files have no such
@@ -125,8 +126,8 @@ struct FormEvidence {
 
 impl FormEvidence {
     /// Chooses the form from this evidence and the form that the extension suggests, if any.
-    fn choose_form(self, suggested: Option<SourceForm>) -> SourceForm {
-        match suggested {
+    fn choose_form(self, suggested_form: Option<SourceForm>) -> SourceForm {
+        match suggested_form {
             Some(SourceForm::Fixed) if self.free_only_lines > 2 * self.fixed_only_lines => SourceForm::Free,
             Some(SourceForm::Free) if self.fixed_only_lines > 2 * self.free_only_lines => SourceForm::Fixed,
             Some(form) => form,
@@ -145,9 +146,9 @@ impl FormEvidence {
         let mut position = 0;
         // Whether the last line that is not a free-form comment ended in `&`. The next line may then begin with
         // anything.
-        let mut continued = false;
+        let mut is_continued = false;
         // Whether the last line ends in a character that needs something after it.
-        let mut unfinished = false;
+        let mut is_unfinished = false;
         // Whether the rest of the text may still contain the end of a C comment.
         let mut c_comments = true;
         while position < bytes.len() && !is_enough(evidence, code_lines) {
@@ -169,22 +170,22 @@ impl FormEvidence {
                 continue;
             }
             code_lines += 1;
-            let ampersand = line.last() == Some(&b'&') && line.len() > first + 1;
-            if !continued {
-                evidence.count_line(line, first, unfinished);
+            let has_ampersand = line.last() == Some(&b'&') && line.len() > first + 1;
+            if !is_continued {
+                evidence.count_line(line, first, is_unfinished);
             }
-            if ampersand && line.len() <= 72 && !is_comment_in_fixed_form(line) && !line[first..].contains(&b'!') {
+            if has_ampersand && line.len() <= 72 && !is_comment_in_fixed_form(line) && !line[first..].contains(&b'!') {
                 evidence.free_only_lines += 1;
             }
-            unfinished = matches!(line.last(), Some(b',' | b'(' | b'+' | b'-' | b'='));
-            continued = ends_in_ampersand(line) || (continued && line[first] == b'!');
+            is_unfinished = matches!(line.last(), Some(b',' | b'(' | b'+' | b'-' | b'='));
+            is_continued = ends_in_ampersand(line) || (is_continued && line[first] == b'!');
         }
         evidence
     }
 
     /// Counts a line as evidence for fixed or free form if it is valid in only one of them. The line must not be a
     /// free-form continuation line.
-    fn count_line(&mut self, line: &[u8], first: usize, unfinished: bool) {
+    fn count_line(&mut self, line: &[u8], first: usize, is_unfinished: bool) {
         if first == 0 && is_comment_in_fixed_form(line) {
             self.fixed_only_lines += u32::from(cannot_be_statement(line));
         } else if first == 5 && !line[..5].contains(&b'\t') {
@@ -192,7 +193,8 @@ impl FormEvidence {
             let sign = line[5];
             self.fixed_only_lines += u32::from(!sign.is_ascii_alphanumeric() && sign != b'_');
             let digit_then_code = sign.is_ascii_digit() && sign != b'0' && !line.get(6).is_some_and(u8::is_ascii_digit);
-            self.fixed_only_lines += u32::from(digit_then_code && (unfinished || !is_labelled_statement(&line[5..])));
+            self.fixed_only_lines +=
+                u32::from(digit_then_code && (is_unfinished || !is_labelled_statement(&line[5..])));
         } else if first < 5 && !line[..first].contains(&b'\t') && line[first].is_ascii_alphabetic() {
             self.free_only_lines += u32::from(begins_like_statement(&line[first..]));
         }
@@ -242,7 +244,7 @@ fn ends_in_ampersand(line: &[u8]) -> bool {
         match quote {
             None if byte == b'!' => break,
             None if matches!(byte, b'\'' | b'"') => quote = Some(byte),
-            Some(open) if byte == open => quote = None,
+            Some(delimiter) if byte == delimiter => quote = None,
             _ => {}
         }
         if !byte.is_ascii_whitespace() {

@@ -23,8 +23,8 @@ impl Prescanner<'_> {
         if self.continuation == Continuation::WithAmpersand && !has_ampersand {
             self.finish_statement();
         }
-        let continuing = self.continuation != Continuation::None;
-        if continuing {
+        let is_continuation = self.continuation != Continuation::None;
+        if is_continuation {
             if has_ampersand {
                 start += 1;
             } else if self.is_in_constant() {
@@ -39,7 +39,7 @@ impl Prescanner<'_> {
         let text = &line[start.min(line.len())..];
         // A line with only `&`, or `&` and a comment, is not standard (clause 6.3.2.4). Compilers let it end the
         // statement. If the next line begins with `&`, they skip it like a comment line.
-        if continuing && !self.is_in_constant() && first_nonblank(text).is_none_or(|index| text[index] == b'!') {
+        if is_continuation && !self.is_in_constant() && first_nonblank(text).is_none_or(|index| text[index] == b'!') {
             if let Some(comment_start) = first_nonblank(text) {
                 self.record_trailing_comment(untrimmed_line, start + comment_start, offset);
             }
@@ -63,12 +63,12 @@ impl Prescanner<'_> {
             }
             CookingEnd::Ampersand(ampersand_index) => {
                 self.continuation = Continuation::Certain;
-                if let Some(skip) = text.get(ampersand_index + 1..).and_then(first_nonblank) {
-                    self.record_trailing_comment(untrimmed_line, start + ampersand_index + 1 + skip, offset);
+                if let Some(blanks) = text.get(ampersand_index + 1..).and_then(first_nonblank) {
+                    self.record_trailing_comment(untrimmed_line, start + ampersand_index + 1 + blanks, offset);
                 }
             }
-            stop => {
-                if let CookingEnd::Comment(comment_start) = stop {
+            ending => {
+                if let CookingEnd::Comment(comment_start) = ending {
                     self.record_trailing_comment(untrimmed_line, start + comment_start, offset);
                 }
                 if self.arguments_continue(offset + untrimmed_line.len() as u32 + 1) {

@@ -18,12 +18,12 @@ pub(super) fn include_name(text: &[u8]) -> Option<&[u8]> {
 }
 
 /// Returns whether an apostrophe is the DEC marker before a record number, as in `read(10'irec)`.
-pub(super) fn is_record_marker(quote: u8, before: &[u8]) -> bool {
-    if quote != b'\'' || !before.last().is_some_and(|&byte| is_name_byte(byte)) {
+pub(super) fn is_record_marker(quote: u8, preceding_text: &[u8]) -> bool {
+    if quote != b'\'' || !preceding_text.last().is_some_and(|&byte| is_name_byte(byte)) {
         return false;
     }
-    let unit = before.iter().rev().take_while(|&&byte| is_name_byte(byte)).count();
-    let head = &before[..before.len() - unit];
+    let unit = preceding_text.iter().rev().take_while(|&&byte| is_name_byte(byte)).count();
+    let head = &preceding_text[..preceding_text.len() - unit];
     [&b"read("[..], b"write(", b"rewrite(", b"find(", b"delete("].iter().any(|keyword| head.ends_with(keyword))
 }
 
@@ -32,20 +32,20 @@ pub(super) fn is_record_marker(quote: u8, before: &[u8]) -> bool {
 /// Digits before an `h` start a Hollerith constant unless they end a name (`x2h`), a type's length (`real*8 heap`), a
 /// statement label (`do 10 h = 1, 5`, which also ends in a letter and digits) or a real number.
 pub fn hollerith_length(text: &[u8]) -> Option<u32> {
-    let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
-    let (before, digits) = text.split_at(text.len() - digits);
+    let digit_count = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
+    let (prefix, digits) = text.split_at(text.len() - digit_count);
     let length = digits
         .iter()
         .try_fold(0, |value: u32, digit| Some(value * 10 + u32::from(digit - b'0')).filter(|&value| value <= 9_999))?;
-    let (last, head) = before.split_last()?;
-    let possible = match last {
+    let (last, head) = prefix.split_last()?;
+    let is_possible = match last {
         b'.' => head.last().is_some_and(u8::is_ascii_alphabetic),
         b'*' => !ends_with_type(head),
         // Edit descriptors need no comma between them: `2x4hend.`
-        b'x' | b'p' if before.starts_with(b"format(") => true,
+        b'x' | b'p' if prefix.starts_with(b"format(") => true,
         &byte => !is_name_byte(byte),
     };
-    (possible && length > 0).then_some(length)
+    (is_possible && length > 0).then_some(length)
 }
 
 /// Returns whether the statement text before a `*` ends with a type, so that a length follows. Text that consists only

@@ -108,7 +108,8 @@ pub fn prescan(path: impl Into<PathBuf>, bytes: Vec<u8>, options: &PrescanOption
         FormChoice::Free => SourceForm::Free,
     };
     let mut prescanner = Prescanner::new(form, bytes.len(), options);
-    if options.form == FormChoice::Auto && form_of_extension(&path).is_some_and(|suggested| suggested != form) {
+    if options.form == FormChoice::Auto && form_of_extension(&path).is_some_and(|suggested_form| suggested_form != form)
+    {
         prescanner.notes.add(Span::default(), SourceNote::FormGuessed { used: form });
     }
     prescanner.preprocessor.prepare(&path, &bytes, options);
@@ -328,14 +329,14 @@ impl<'o> Prescanner<'o> {
             frame.comment_continues = ends_in_backslash;
             return;
         }
-        let comments = self.cooker.comments.len();
-        let spliced = self.spliced_columns.take();
-        if spliced.is_none() && self.preprocess(&line, offset, bytes, frame) {
+        let comment_count = self.cooker.comments.len();
+        let spliced_columns = self.spliced_columns.take();
+        if spliced_columns.is_none() && self.preprocess(&line, offset, bytes, frame) {
             return;
         }
         let line = self.without_c_comments(line, bytes, frame);
         let line = self.replace_inline_expressions(line);
-        match (self.form, spliced) {
+        match (self.form, spliced_columns) {
             (SourceForm::Fixed, None) => self.scan_fixed_line(&line, offset),
             (SourceForm::Fixed, Some(columns)) => {
                 self.scan_fixed_text(&line, &line[..line.len().min(columns)], 0, columns, offset)
@@ -343,7 +344,7 @@ impl<'o> Prescanner<'o> {
             (SourceForm::Free, None) => self.scan_free_line(&line, offset),
             (SourceForm::Free, Some(_)) => self.scan_free_text(&line, 0, offset),
         }
-        frame.comment_continues = ends_in_backslash && self.cooker.comments.len() > comments;
+        frame.comment_continues = ends_in_backslash && self.cooker.comments.len() > comment_count;
     }
 
     /// Handles the end of a file.
@@ -378,10 +379,10 @@ impl<'o> Prescanner<'o> {
     pub(super) fn record_comment_line(&mut self, line: &[u8], sign: usize, offset: u32) {
         let span = Span::new(offset + sign as u32, offset + line.len() as u32);
         let statements_before = self.cooker.started_count();
-        let parallel = split_sentinel(&line[sign..]).map(|(_, text)| text);
+        let directive_text = split_sentinel(&line[sign..]).map(|(_, text)| text);
         // In fixed form any character may follow the sentinel, as the continuation mark.
-        if is_directive(&line[sign..]) || parallel.is_some() && self.form == SourceForm::Fixed && sign == 0 {
-            let expansion = parallel.and_then(|text| self.preprocessor.expansion(text));
+        if is_directive(&line[sign..]) || directive_text.is_some() && self.form == SourceForm::Fixed && sign == 0 {
+            let expansion = directive_text.and_then(|text| self.preprocessor.expansion(text));
             self.cooker.directives.push(Directive { span, statements_before, expansion });
         } else {
             self.cooker.comments.push(Comment { span, statements_before, has_own_line: true });
@@ -414,12 +415,12 @@ impl<'o> Prescanner<'o> {
             cooker, options, notes, preprocessor, texts, include_cache: known_texts, root_form: form, ..
         } = self;
         drop(known_texts);
-        let mut opened = texts.into_iter().map(|text| (text.path, Rc::unwrap_or_clone(text.bytes)));
-        let mut texts = match opened.next() {
+        let mut files = texts.into_iter().map(|text| (text.path, Rc::unwrap_or_clone(text.bytes)));
+        let mut texts = match files.next() {
             Some((path, bytes)) => SourceTexts::new(path, bytes),
             None => SourceTexts::default(),
         };
-        for (path, bytes) in opened {
+        for (path, bytes) in files {
             texts.add(path, bytes);
         }
         let mut statements = cooker.statements;

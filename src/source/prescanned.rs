@@ -239,8 +239,9 @@ impl Prescanned {
     /// Returns whether a span is in an included file that was chosen among different files with the same name.
     fn is_in_ambiguous_include(&self, span: Span) -> bool {
         let path = |span: Span| &self.texts.text_at(span.start).path;
-        let mut ambiguous = self.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
-        !self.texts.is_in_root(span) && ambiguous.any(|(start, _)| path(*start) == path(span))
+        let mut ambiguity_notes =
+            self.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
+        !self.texts.is_in_root(span) && ambiguity_notes.any(|(start, _)| path(*start) == path(span))
     }
 
     /// Returns the cooked text of a statement.
@@ -248,14 +249,14 @@ impl Prescanned {
         &self.cooked[statement.start as usize..statement.end as usize]
     }
 
-    /// Returns the source span of the range `from..to` of [`Prescanned::cooked`]. An empty range maps to the position
-    /// of its first byte. A range that covers several files is truncated to the file in which it begins.
-    pub fn span(&self, from: u32, to: u32) -> Span {
-        let start = self.origins.get(from as usize).copied().unwrap_or_default();
-        if to <= from {
+    /// Returns the source span of the range `cooked_start..to` of [`Prescanned::cooked`]. An empty range maps to the
+    /// position of its first byte. A range that covers several files is truncated to the file in which it begins.
+    pub fn span(&self, cooked_start: u32, cooked_end: u32) -> Span {
+        let start = self.origins.get(cooked_start as usize).copied().unwrap_or_default();
+        if cooked_end <= cooked_start {
             return Span::new(start, start);
         }
-        let origins = &self.origins[from as usize..to as usize];
+        let origins = &self.origins[cooked_start as usize..cooked_end as usize];
         self.texts.clamp_to_text(Span::new(start, origins[origins.len() - 1] + 1), origins)
     }
 }

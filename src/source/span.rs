@@ -101,21 +101,21 @@ impl SourceText {
         self.line_starts().get(line.saturating_sub(1) as usize).copied().unwrap_or(self.bytes.len() as u32)
     }
 
-    /// Returns the number, counted from 1, of the line that contains the byte at offset `local` of this file.
-    pub fn line_at(&self, local: u32) -> u32 {
-        self.line_starts().partition_point(|&start| start <= local).max(1) as u32
+    /// Returns the number, counted from 1, of the line that contains the byte at offset `offset` of this file.
+    pub fn line_at(&self, offset: u32) -> u32 {
+        self.line_starts().partition_point(|&start| start <= offset).max(1) as u32
     }
 
-    /// Returns the line and column of the byte at offset `local` of this file.
-    pub fn line_column(&self, local: u32) -> LineColumn {
-        let line = self.line_at(local);
+    /// Returns the line and column of the byte at offset `offset` of this file.
+    pub fn line_column(&self, offset: u32) -> LineColumn {
+        let line = self.line_at(offset);
         let start = self.line_start(line) as usize;
-        let end = (local as usize).min(self.bytes.len());
-        let before = &self.bytes[start..end];
+        let end = (offset as usize).min(self.bytes.len());
+        let prefix = &self.bytes[start..end];
         // A byte order mark does not count as a character.
-        let before = if start == 0 { before.strip_prefix(BYTE_ORDER_MARK).unwrap_or(before) } else { before };
+        let prefix = if start == 0 { prefix.strip_prefix(BYTE_ORDER_MARK).unwrap_or(prefix) } else { prefix };
         let is_ascii = *self.is_ascii.get_or_init(|| self.bytes.is_ascii());
-        LineColumn { line, column: if is_ascii { before.len() as u32 } else { character_count(before) } + 1 }
+        LineColumn { line, column: if is_ascii { prefix.len() as u32 } else { character_count(prefix) } + 1 }
     }
 }
 
@@ -220,9 +220,9 @@ impl SourceTexts {
     /// Returns the original bytes of a span.
     pub fn bytes(&self, span: Span) -> &[u8] {
         let text = self.text_at(span.start);
-        let from = ((span.start - text.base) as usize).min(text.bytes.len());
-        let to = ((span.end.saturating_sub(text.base)) as usize).clamp(from, text.bytes.len());
-        &text.bytes[from..to]
+        let start = ((span.start - text.base) as usize).min(text.bytes.len());
+        let end = ((span.end.saturating_sub(text.base)) as usize).clamp(start, text.bytes.len());
+        &text.bytes[start..end]
     }
 
     /// Returns the path, start and exclusive end of a span.

@@ -188,20 +188,22 @@ impl Analysis for Assist {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let checked = self.stencils.check(&file, context, self.require, None);
+        let checked_file = self.stencils.check(&file, context, self.require, None);
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
-        let mut findings = checked.findings;
+        let mut findings = checked_file.findings;
         self.stencils.options.levels.apply(&mut findings);
         let tree = view.tree();
         let lines = |inference: &Inference| {
-            wrap_insertions(insertions(tree, inference, &checked.covered, self.marker), self.line_length)
+            wrap_insertions(insertions(tree, inference, &checked_file.covered, self.marker), self.line_length)
         };
-        let attached = input.specifications.attached.iter();
+        let specifications = input.specifications.attached.iter();
         AssistOutcome {
             findings,
             computations: computations(input, lines),
-            specifications: attached.filter_map(|attached| written_specification(input, attached)).collect(),
+            specifications: specifications
+                .filter_map(|specification| written_specification(input, specification))
+                .collect(),
             regions: region_mentions(input.scopes, input.specifications),
             foldable_ranges: foldable_ranges(tree, input.specifications),
             is_fixed_form: tree.source.form == SourceForm::Fixed,
@@ -209,11 +211,11 @@ impl Analysis for Assist {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> AssistOutcome) -> AssistOutcome {
-        let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        let (mut merged_outcome, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         for (further_view, outcome) in view.configurations()[1..].iter().zip(other_outcomes) {
-            merged.add_configuration(further_view, outcome);
+            merged_outcome.add_configuration(further_view, outcome);
         }
-        merged
+        merged_outcome
     }
 }
 
@@ -235,22 +237,22 @@ impl Assist {
 /// Returns the array computations of the input file. `lines` supplies the comment lines that can be inserted for them.
 fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineInsertion>) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
-    let inferred: HashMap<_, &InferredComputation> =
+    let inferences: HashMap<_, &InferredComputation> =
         input.inference.computations.iter().map(|computation| (computation.statement, computation)).collect();
     let is_in_input_file =
         |computation: &&Computation| tree.source.texts.is_in_root(tree.statements[computation.statement].span);
-    let assisted = |computation: &Computation| {
-        let inferred = inferred.get(&computation.statement).copied();
-        let single_inference = Inference { computations: inferred.cloned().into_iter().collect() };
+    let describe = |computation: &Computation| {
+        let inference = inferences.get(&computation.statement).copied();
+        let single_inference = Inference { computations: inference.cloned().into_iter().collect() };
         AssistedComputation {
             location: input.statement_location(computation.statement),
             unit: tree.unit_path(computation.unit),
-            arrays: arrays(&tree.source.texts, computation, inferred),
+            arrays: arrays(&tree.source.texts, computation, inference),
             insertions: lines(&single_inference),
-            is_annotated_by_default: input.paper || inferred.is_some_and(|inferred| inferred.reads_neighbour),
+            is_annotated_by_default: input.paper || inference.is_some_and(|inference| inference.reads_neighbour),
         }
     };
-    let mut computations: Vec<_> = input.computations.iter().filter(is_in_input_file).map(assisted).collect();
+    let mut computations: Vec<_> = input.computations.iter().filter(is_in_input_file).map(describe).collect();
     computations.sort_by(|previous, next| previous.location.cmp(&next.location));
     computations
 }
@@ -258,18 +260,18 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
 fn arrays(
     texts: &SourceTexts,
     computation: &Computation,
-    inferred: Option<&InferredComputation>,
+    inference: Option<&InferredComputation>,
 ) -> Vec<AssistedArray> {
     let specifications = |name: &str| -> Vec<String> {
-        let lines = inferred.into_iter().flat_map(|inferred| &inferred.specifications);
+        let lines = inference.into_iter().flat_map(|inference| &inference.specifications);
         let lines = lines.filter(|line| line.variables.iter().any(|variable| variable == name));
         lines.map(|line| line.text.clone()).collect()
     };
     let reason = |name: &str| {
-        let unspecified_arrays = inferred.map_or(&[][..], |inferred| &inferred.unspecified);
+        let unspecified_arrays = inference.map_or(&[][..], |inference| &inference.unspecified);
         unspecified_arrays.iter().find(|entry| entry.variable == name).map(|entry| entry.reason.explanation())
     };
-    let assisted = |array: &Result<ArrayAccess, UndescribedArray>| match array {
+    let describe = |array: &Result<ArrayAccess, UndescribedArray>| match array {
         Ok(access) => {
             let reads = access.reads.iter().map(|read| AssistedRead {
                 location: Location::from_span(texts, read.span),
@@ -292,18 +294,18 @@ fn arrays(
             reason: Some(undescribed.reason.explanation()),
         },
     };
-    computation.arrays.iter().map(assisted).collect()
+    computation.arrays.iter().map(describe).collect()
 }
 
 /// Converts an attached specification for display, or returns `None` if it is not in the input file.
-fn written_specification(input: CheckInput<'_>, attached: &AttachedSpecification) -> Option<WrittenSpecification> {
+fn written_specification(input: CheckInput<'_>, attachment: &AttachedSpecification) -> Option<WrittenSpecification> {
     let texts = &input.scopes.tree.source.texts;
-    let span = whole_span(&attached.text);
+    let span = whole_span(&attachment.text);
     texts.is_in_root(span).then(|| WrittenSpecification {
         location: Location::from_span(texts, span),
-        text: one_line(&attached.text),
-        statement: input.statement_location(attached.statement),
-        arrays: attached.specification.variables.iter().map(super::spec::SpelledName::key).collect(),
+        text: one_line(&attachment.text),
+        statement: input.statement_location(attachment.statement),
+        arrays: attachment.specification.variables.iter().map(super::spec::SpelledName::key).collect(),
     })
 }
 
@@ -316,15 +318,15 @@ fn one_line(text: &SpecificationText) -> String {
 fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -> Vec<RegionMention> {
     let texts = &scopes.tree.source.texts;
     let mut mentions = Vec::new();
-    for attached in &specifications.attached {
-        let site = (&attached.text, attached.unit, attached.order);
-        collect_uses(scopes, &attached.specification.region, site, &mut mentions);
+    for attachment in &specifications.attached {
+        let site = (&attachment.text, attachment.unit, attachment.order);
+        collect_uses(scopes, &attachment.specification.region, site, &mut mentions);
     }
-    for (declared, _) in specifications.regions.all() {
-        let site = (&declared.text, declared.unit, declared.order);
-        collect_uses(scopes, &declared.declaration.region, site, &mut mentions);
-        let location = Location::from_span(texts, declared.name_span());
-        let variable = local_region_variable(scopes.tree, declared);
+    for (declaration, _) in specifications.regions.all() {
+        let site = (&declaration.text, declaration.unit, declaration.order);
+        collect_uses(scopes, &declaration.declaration.region, site, &mut mentions);
+        let location = Location::from_span(texts, declaration.name_span());
+        let variable = local_region_variable(scopes.tree, declaration);
         mentions.push(RegionMention { variable, file: location.path.clone(), location, is_declaration: true });
     }
     mentions.retain(|mention| mention.location.path == texts.root().path);
@@ -344,10 +346,10 @@ fn collect_uses(
     let sources: HashMap<String, RegionSource<'_>> = scopes.sources(region, unit, order).into_iter().collect();
     visit_region_variables(region, &mut |name| {
         let key = name.key();
-        let declared = match sources.get(&key) {
-            Some(RegionSource::ThisFile(declared)) => {
-                let file = Location::from_span(texts, declared.name_span()).path;
-                Some((local_region_variable(scopes.tree, declared), file))
+        let origin = match sources.get(&key) {
+            Some(RegionSource::ThisFile(declaration)) => {
+                let file = Location::from_span(texts, declaration.name_span()).path;
+                Some((local_region_variable(scopes.tree, declaration), file))
             }
             Some(RegionSource::Module(module)) => {
                 let file = scopes.resolved.file_of_module(module);
@@ -355,7 +357,7 @@ fn collect_uses(
             }
             None => None,
         };
-        if let Some((variable, file)) = declared {
+        if let Some((variable, file)) = origin {
             let location = Location::from_span(texts, name_span(text, name));
             mentions.push(RegionMention { variable, location, is_declaration: false, file });
         }
@@ -363,29 +365,29 @@ fn collect_uses(
 }
 
 /// Returns the identity of a region variable that is declared in this file.
-fn local_region_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariable {
-    let module = declared.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
+fn local_region_variable(tree: &Tree, declaration: &attach::DeclaredRegion) -> RegionVariable {
+    let module = declaration.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
     let scope = match module {
         Some(unit) => tree.unit_path(unit).to_ascii_lowercase(),
         None => {
-            let Location { path, start, .. } = Location::from_span(&tree.source.texts, declared.name_span());
+            let Location { path, start, .. } = Location::from_span(&tree.source.texts, declaration.name_span());
             format!("{}:{}:{}", path.display(), start.line, start.column)
         }
     };
-    RegionVariable { name: declared.declaration.name.key(), scope }
+    RegionVariable { name: declaration.declaration.name.key(), scope }
 }
 
 /// Returns the first and last line of each multi-line statement and specification in the input file.
 fn foldable_ranges(tree: &Tree, specifications: &Specifications) -> Vec<(u32, u32)> {
     let texts = &tree.source.texts;
     let statements = tree.source.statements.iter().map(|statement| statement.span);
-    let attached = specifications.attached.iter().map(|attached| whole_span(&attached.text));
-    let declared = specifications.regions.all().iter().map(|(declared, _)| whole_span(&declared.text));
+    let specification_spans = specifications.attached.iter().map(|attachment| whole_span(&attachment.text));
+    let declaration_spans = specifications.regions.all().iter().map(|(declaration, _)| whole_span(&declaration.text));
     let lines = |span: Span| {
         let (_, start, end) = texts.locate(span);
         (start.line, end.line)
     };
-    let spans = statements.chain(attached).chain(declared).filter(|span| texts.is_in_root(*span));
+    let spans = statements.chain(specification_spans).chain(declaration_spans).filter(|span| texts.is_in_root(*span));
     let mut blocks: Vec<(u32, u32)> = spans.map(lines).filter(|(first, last)| first < last).collect();
     blocks.sort_unstable();
     blocks

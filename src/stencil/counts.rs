@@ -34,7 +34,7 @@ impl CheckCounts {
         let specifications = counted(self.checked_count, "specification");
         match self.checked_count {
             0 => specifications,
-            checked if checked == self.holding_count => format!("{specifications}, all hold"),
+            count if count == self.holding_count => format!("{specifications}, all hold"),
             _ => format!("{specifications}, {} hold", self.holding_count),
         }
     }
@@ -121,14 +121,14 @@ impl InferenceCounts {
     /// Formats the percentage of computations that have a specification for every array. Returns an empty string if
     /// there are no computations.
     pub fn coverage_text(&self) -> String {
-        let share = |denominator: usize| 100.0 * self.fully_specified as f64 / denominator.max(1) as f64;
+        let percentage = |denominator: usize| 100.0 * self.fully_specified as f64 / denominator.max(1) as f64;
         match self.computations {
             0 => String::new(),
             total => format!(
                 "{} with a specification for every array that has a stencil shape:\n{:>8.1} % of all {total}\n{:>8.1} % of the {} without an indirect or non-linear index\n",
                 counted(self.fully_specified, "array computation"),
-                share(total),
-                share(self.linear_computations),
+                percentage(total),
+                percentage(self.linear_computations),
                 self.linear_computations,
             ),
         }

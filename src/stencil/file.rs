@@ -114,12 +114,14 @@ impl Stencils {
     ) -> StencilFile<'v> {
         let (tree, names) = (view.tree(), view.names());
         let mut file = self.read_comments(view, context);
-        let specified: BTreeSet<_> = file.specifications.attached.iter().map(|attached| attached.statement).collect();
-        let (paper, library) = (self.options.paper, &context.summaries);
+        let specified_statements: BTreeSet<_> =
+            file.specifications.attached.iter().map(|attachment| attachment.statement).collect();
+        let (paper_mode, library) = (self.options.paper, &context.summaries);
         if depth == AnalysisDepth::Specified {
-            file.computations = computations::specified_computations(tree, names, paper, &specified, library);
+            file.computations =
+                computations::specified_computations(tree, names, paper_mode, &specified_statements, library);
         } else {
-            file.computations = computations::computations(tree, names, paper, &specified, library);
+            file.computations = computations::computations(tree, names, paper_mode, &specified_statements, library);
             file.inference = infer::infer(tree, &file.computations, self.options.inference_options(), &self.drafts);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()));
@@ -147,14 +149,14 @@ impl Stencils {
         &self,
         file: &StencilFile<'_>,
         context: &Context<'_, FileReadSummaries>,
-        require: Require,
+        requirement: Require,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckedFile {
         let request = CheckRequest {
-            require,
+            require: requirement,
             registry: self.options.rules,
             levels: &self.options.levels,
-            is_input_file: &|included| context.project.contains_file(included),
+            is_input_file: &|path| context.project.contains_file(path),
             filter,
         };
         check::check(file.check_input(&file.scopes()), &mut self.solver(), request, file.view.front_end_findings())

@@ -66,7 +66,9 @@ pub(super) fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<Ind
 pub(super) fn index_record(dimension: usize, code: i64, names: &ConstantNames) -> IndexRecord {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(Direction::Usual, offset) => IndexRecord::Offset(offset),
-        DecodedIndex::Offset(Direction::Along(along), offset) => IndexRecord::Along { offset, along },
+        DecodedIndex::Offset(Direction::Along(target_dimension), offset) => {
+            IndexRecord::Along { offset, along: target_dimension }
+        }
         DecodedIndex::Offset(Direction::Free, offset) => IndexRecord::Free { offset, free: true },
         _ => IndexRecord::Fixed { fixed: fixed_record(dimension, code, names) },
     }
@@ -93,7 +95,7 @@ fn range_record(dimension: usize, interval: &Interval, names: &ConstantNames) ->
     let offsets = (interval.lower(), interval.upper(), interval.contains_zero());
     match interval.direction() {
         Some(Direction::Usual) => RangeRecord::Offsets(offsets.0, offsets.1, offsets.2),
-        Some(Direction::Along(along)) => RangeRecord::Along { offsets, along },
+        Some(Direction::Along(target_dimension)) => RangeRecord::Along { offsets, along: target_dimension },
         Some(Direction::Free) => RangeRecord::Free { offsets, free: true },
         None => {
             let code = interval.fixed_index().and_then(DecodedIndex::encode).unwrap_or(UNKNOWN_FIXED);

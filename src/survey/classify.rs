@@ -72,16 +72,16 @@ pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[SurveyRead], is_arra
     let is_related = category.relation.is_some_and(|relation| relation != Relation::Inconsistent);
     let shifts = if is_related { left_offsets(left).unwrap_or_default() } else { BTreeMap::new() };
     let unshifted_points = offset_vectors(reads, &BTreeMap::new());
-    let relative = offset_vectors(reads, &shifts);
-    category.relativised = relative != unshifted_points;
+    let relative_offsets = offset_vectors(reads, &shifts);
+    category.relativised = relative_offsets != unshifted_points;
     category.contiguity = Some(match axes {
-        Some(_) => pattern::contiguity(&relative),
+        Some(_) => pattern::contiguity(&relative_offsets),
         // Reads along different variables are never adjacent.
         None => super::class::Contiguity::Disjoint,
     });
-    category.position = Some(pattern::position(&relative));
+    category.position = Some(pattern::position(&relative_offsets));
     category.reuse = Some(if has_repeated_read(reads) { Reuse::Repeated } else { Reuse::Once });
-    let shape = (right.is_neighbourhood() && axes.is_some()).then(|| pattern::format_offsets(&relative));
+    let shape = (right.is_neighbourhood() && axes.is_some()).then(|| pattern::format_offsets(&relative_offsets));
     ReadClasses { category, shape }
 }
 

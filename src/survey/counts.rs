@@ -122,9 +122,9 @@ fn shares<K: Ord + Clone>(histogram: &Histogram<K>, total: u64) -> Histogram<K> 
         |count: u64| (u128::from(count) * u128::from(NORMALISED_TOTAL)).checked_div(u128::from(total)).unwrap_or(0);
     let mut sum = 0;
     let mut next = |count: u64| {
-        let before = share(sum);
+        let previous_share = share(sum);
         sum += count;
-        (share(sum) - before) as u64
+        (share(sum) - previous_share) as u64
     };
     histogram.iter().map(|(key, &count)| (key.clone(), next(count))).collect()
 }

@@ -85,12 +85,16 @@ pub struct ArrayRow {
     pub specifications: Vec<SpecificationClass>,
 }
 
-/// Classifies the computations of one file. `paper` is whether the computations were found as in the paper and CamFort.
-pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], paper: bool) -> FileSurvey {
+/// Classifies the computations of one file. `paper_mode` is whether the computations were found as in the paper and
+/// CamFort.
+pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], paper_mode: bool) -> FileSurvey {
     let insertion_points = InsertionPoints::new(tree, computations.iter().map(|surveyed| &surveyed.computation));
     FileSurvey {
         sizes: Sizes::from_file(bytes, tree),
-        assignments: computations.iter().map(|surveyed| assignment(tree, surveyed, &insertion_points, paper)).collect(),
+        assignments: computations
+            .iter()
+            .map(|surveyed| assignment(tree, surveyed, &insertion_points, paper_mode))
+            .collect(),
     }
 }
 
@@ -98,7 +102,7 @@ fn assignment(
     tree: &Tree,
     surveyed: &SurveyComputation,
     insertion_points: &InsertionPoints<'_>,
-    paper: bool,
+    paper_mode: bool,
 ) -> Assignment {
     let computation = &surveyed.computation;
     let (_, start, _) = tree.source.texts.locate(tree.statements[computation.statement].span);
@@ -109,7 +113,7 @@ fn assignment(
         };
         let obstacle = insertion_points.obstacle(computation, spelling);
         let specifications = match (array, obstacle) {
-            (Ok(access), None) => outcome::specifications(access, Language { paper, fixed: false }),
+            (Ok(access), None) => outcome::specifications(access, Language { paper: paper_mode, fixed: false }),
             _ => Vec::new(),
         };
         let outcome = match (array, obstacle) {
@@ -118,13 +122,13 @@ fn assignment(
             (Ok(_), None) => outcome::outcome(&specifications),
         };
         let is_array = !matches!(array, Err(undescribed) if undescribed.reason == Reason::UndeclaredArray);
-        let classified = classify::classify(surveyed.left.as_deref(), reads, is_array);
+        let classes = classify::classify(surveyed.left.as_deref(), reads, is_array);
         ArrayRow {
             array: spelling.clone(),
-            category: classified.category,
+            category: classes.category,
             dimensionality: reads.iter().map(|read| read.indices.len()).max().unwrap_or(0) as u32,
             reference_count: classify::reference_count(reads) as u32,
-            shape: classified.shape,
+            shape: classes.shape,
             outcome,
             specifications,
         }

@@ -27,8 +27,8 @@ pub enum SpecificationOutcome {
 impl SpecificationOutcome {
     /// Returns every outcome, in the order in which tables list them.
     pub fn all() -> impl Iterator<Item = SpecificationOutcome> {
-        let specified = [Self::Exact, Self::AtMost, Self::AtLeast, Self::Both];
-        specified.into_iter().chain(Reason::ALL.into_iter().map(SpecificationOutcome::Nothing))
+        let outcomes = [Self::Exact, Self::AtMost, Self::AtLeast, Self::Both];
+        outcomes.into_iter().chain(Reason::ALL.into_iter().map(SpecificationOutcome::Nothing))
     }
 
     /// Returns the name that reports and machine-readable output use.
@@ -90,7 +90,7 @@ pub struct SpecificationClass {
 /// Infers and classifies the specifications of one array. The result is empty, one specification, or a pair of bounds.
 pub(super) fn specifications(access: &ArrayAccess, language: Language) -> Vec<SpecificationClass> {
     let regions = regions_of(access, language);
-    let classified = regions.iter().filter_map(|(approximation, region)| {
+    let classes = regions.iter().filter_map(|(approximation, region)| {
         let operators = OperatorCounts::from_region(&union_to_region(region, &|_, _| None)?);
         Some(SpecificationClass {
             is_stencil: access.kind == ComputationKind::Stencil,
@@ -106,7 +106,7 @@ pub(super) fn specifications(access: &ArrayAccess, language: Language) -> Vec<Sp
             sums: operators.sums,
         })
     });
-    classified.collect()
+    classes.collect()
 }
 
 /// Returns the outcome for an array with these specifications.
@@ -175,8 +175,8 @@ mod tests {
     use camfort_stencil::spec::{SpecificationLine, parse};
 
     fn action_of(region: &str) -> (Action, u32, u32, bool) {
-        let parsed = parse(format!("stencil {region} :: a").as_bytes()).expect("it is a specification").line;
-        let SpecificationLine::Specification(specification) = parsed else { panic!("it is no declaration") };
+        let line = parse(format!("stencil {region} :: a").as_bytes()).expect("it is a specification").line;
+        let SpecificationLine::Specification(specification) = line else { panic!("it is no declaration") };
         let operators = OperatorCounts::from_region(&specification.region);
         (operators.action(), operators.products, operators.sums, operators.has_hole)
     }

@@ -23,9 +23,9 @@ impl Package {
     /// Returns the name that identifies a file of the package in results. The name does not depend on the package's
     /// location.
     pub fn name_of(&self, file: &Path) -> FileName {
-        let below = file.strip_prefix(&self.directory).unwrap_or(file);
-        let parts = below.components().map(|part| part.as_os_str().to_string_lossy());
-        FileName { package: self.name.clone(), path: parts.collect::<Vec<_>>().join("/") }
+        let relative_path = file.strip_prefix(&self.directory).unwrap_or(file);
+        let components = relative_path.components().map(|component| component.as_os_str().to_string_lossy());
+        FileName { package: self.name.clone(), path: components.collect::<Vec<_>>().join("/") }
     }
 }
 
@@ -60,11 +60,12 @@ pub fn find_packages(paths: &[PathBuf], split: bool, exclusions: &Exclusions) ->
         }
     }
     let names = package_names(roots.keys());
-    let is_nested = |outer: &PathBuf, inner: &PathBuf| inner != outer && inner.starts_with(outer);
-    for ((directory, searched), name) in roots.iter().zip(names) {
-        let DiscoveredFiles { files, unreadable, .. } = discovery::find(searched, exclusions);
-        let inner: Vec<&PathBuf> = roots.keys().filter(|root| is_nested(directory, root)).collect();
-        let is_in_package = |file: &PathBuf| !inner.iter().any(|inner| file.starts_with(inner));
+    let is_nested =
+        |ancestor: &PathBuf, descendant: &PathBuf| descendant != ancestor && descendant.starts_with(ancestor);
+    for ((directory, search_paths), name) in roots.iter().zip(names) {
+        let DiscoveredFiles { files, unreadable, .. } = discovery::find(search_paths, exclusions);
+        let nested_roots: Vec<&PathBuf> = roots.keys().filter(|root| is_nested(directory, root)).collect();
+        let is_in_package = |file: &PathBuf| !nested_roots.iter().any(|root| file.starts_with(root));
         let files = files.into_iter().filter(is_in_package).collect();
         packages.all.push(Package { name, directory: directory.clone(), files });
         packages.unreadable.extend(unreadable);
@@ -95,10 +96,11 @@ fn package_names<'a>(directories: impl Iterator<Item = &'a PathBuf>) -> Vec<Stri
         let name = name.or_else(|| resolved.ok()?.file_name().map(ToOwned::to_owned));
         name.map_or_else(|| directory.display().to_string(), |name| name.to_string_lossy().into_owned())
     };
-    let named: Vec<(&PathBuf, String)> = directories.map(|directory| (directory, base_name(directory))).collect();
-    let is_unique = |name: &String| named.iter().filter(|(_, other_name)| other_name == name).count() == 1;
+    let named_directories: Vec<(&PathBuf, String)> =
+        directories.map(|directory| (directory, base_name(directory))).collect();
+    let is_unique = |name: &String| named_directories.iter().filter(|(_, other_name)| other_name == name).count() == 1;
     let name = |(directory, name): &(&PathBuf, String)| {
         if is_unique(name) { name.clone() } else { directory.display().to_string() }
     };
-    named.iter().map(name).collect()
+    named_directories.iter().map(name).collect()
 }

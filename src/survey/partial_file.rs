@@ -26,8 +26,8 @@ impl PartialFile {
         if path.exists() {
             files::open(path).with_context(|| format!("cannot open '{}'", path.display()))?;
         }
-        let opened = OpenOptions::new().read(true).append(true).create(true).open(path);
-        let mut file = opened.with_context(|| format!("cannot open '{}'", path.display()))?;
+        let result = OpenOptions::new().read(true).append(true).create(true).open(path);
+        let mut file = result.with_context(|| format!("cannot open '{}'", path.display()))?;
         if file.try_lock().is_err() {
             bail!("another run is writing to '{}'", path.display());
         }

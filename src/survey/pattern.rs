@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn connected_reads_are_contiguous() {
-        let contiguous: &[&[&[i64]]] = &[
+        let contiguous_stencils: &[&[&[i64]]] = &[
             &[&[0]],
             &[&[5]],
             &[&[0], &[1], &[2]],
@@ -99,12 +99,12 @@ mod tests {
             &[&[1, 0], &[0, 1]],
             &[&[0, 0], &[0, 1], &[1, 1]],
         ];
-        for points in contiguous {
+        for points in contiguous_stencils {
             assert_eq!(contiguity(&set(points)), Contiguity::Contiguous, "{points:?}");
         }
-        let disjoint: &[&[&[i64]]] =
+        let disjoint_stencils: &[&[&[i64]]] =
             &[&[&[0], &[2]], &[&[-1], &[2]], &[&[-2], &[2]], &[&[0, 0], &[1, 1]], &[&[1, 1], &[-1, -1]]];
-        for points in disjoint {
+        for points in disjoint_stencils {
             assert_eq!(contiguity(&set(points)), Contiguity::Disjoint, "{points:?}");
         }
     }

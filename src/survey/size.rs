@@ -32,14 +32,14 @@ pub struct Sizes {
 impl Sizes {
     /// Measures one file from its contents and its tree.
     pub fn from_file(bytes: &[u8], tree: &Tree) -> Self {
-        let unparsed = tree.unparsed_statements().count();
-        let stray = tree.source.notes.iter().filter(|(_, note)| is_parse_problem(note)).count();
+        let unparsed_count = tree.unparsed_statements().count();
+        let problem_count = tree.source.notes.iter().filter(|(_, note)| is_parse_problem(note)).count();
         let (mut raw_lines, mut physical_lines) = (0, 0);
         for line in lines(bytes) {
             raw_lines += 1;
             physical_lines += u64::from(!is_blank_or_comment(line, tree.source.form));
         }
-        let is_understood = u64::from(unparsed == 0 && stray == 0 && tree.nesting_errors.is_empty());
+        let is_understood = u64::from(unparsed_count == 0 && problem_count == 0 && tree.nesting_errors.is_empty());
         Sizes {
             files: 1,
             understood_files: is_understood,
@@ -48,7 +48,7 @@ impl Sizes {
             raw_lines,
             understood_raw_lines: is_understood * raw_lines,
             statements: tree.statements.len() as u64,
-            not_understood_statements: unparsed as u64,
+            not_understood_statements: unparsed_count as u64,
         }
     }
 

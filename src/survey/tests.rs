@@ -143,8 +143,8 @@ proptest! {
         records in records(), parts in prop::collection::vec(0..3_usize, 8), swap in any::<bool>(),
     ) {
         let part = |part_number: usize| -> Study {
-            let chosen = records.iter().zip(&parts).filter(|&(_, &part)| part == part_number);
-            study(&chosen.map(|(record, _)| record.clone()).collect::<Vec<_>>())
+            let members = records.iter().zip(&parts).filter(|&(_, &assigned_part)| assigned_part == part_number);
+            study(&members.map(|(record, _)| record.clone()).collect::<Vec<_>>())
         };
         let (first, second, third) = (part(0), part(1), part(2));
         let whole_study = study(&records);
@@ -163,16 +163,16 @@ proptest! {
     /// Duplicate files do not change the result of a merge.
     #[test]
     fn files_that_are_met_again_change_nothing(records in records(), duplicate in any::<prop::sample::Index>()) {
-        let mut doubled = records.clone();
+        let mut with_duplicate = records.clone();
         if !records.is_empty() {
-            doubled.push(records[duplicate.index(records.len())].clone());
+            with_duplicate.push(records[duplicate.index(records.len())].clone());
         }
-        prop_assert_eq!(study(&doubled), study(&records));
+        prop_assert_eq!(study(&with_duplicate), study(&records));
     }
 
     /// Parsing a partial result returns all its records or, if it is truncated, a prefix of them.
     #[test]
-    fn records_round_trip(records in records(), cut in any::<prop::sample::Index>()) {
+    fn records_round_trip(records in records(), cut_point in any::<prop::sample::Index>()) {
         let header = PartialHeader::new("paper false".to_owned());
         let text = json_line(&header) + &records.iter().map(json_line).collect::<String>();
         let read = |text: &str| -> Result<Vec<FileCounts>, PartialError> {
@@ -180,17 +180,17 @@ proptest! {
             std::iter::from_fn(|| reader.next_record().transpose()).collect()
         };
         prop_assert_eq!(&read(&text).expect("it is whole"), &records);
-        let cut = &text[..cut.index(text.len() + 1)];
-        let whole_lines = cut.matches('\n').count().saturating_sub(1);
-        prop_assert_eq!(read(cut).expect("the last line may be cut off"), &records[..whole_lines]);
+        let prefix = &text[..cut_point.index(text.len() + 1)];
+        let whole_lines = prefix.matches('\n').count().saturating_sub(1);
+        prop_assert_eq!(read(prefix).expect("the last line may be cut off"), &records[..whole_lines]);
     }
 
     /// The rows of every table add up to its total.
     #[test]
     fn rows_add_up(records in records(), record_numbers in subsequence((0..8_usize).collect::<Vec<_>>(), 0..8)) {
         let mut counts = Counts::default();
-        let chosen = record_numbers.into_iter().filter_map(|number| records.get(number));
-        chosen.for_each(|record| counts.add(&record.counts));
+        let sample = record_numbers.into_iter().filter_map(|number| records.get(number));
+        sample.for_each(|record| counts.add(&record.counts));
         for table in crate::render::tables::StudyTables::new(&counts).tables {
             let expected_total = match table.whole.name() {
                 "computations" => counts.computations(),

@@ -126,20 +126,20 @@ impl FormatParser<'_> {
             self.accept(b'+');
         }
         let count = self.number();
-        let single_item = |edit| Some(FormatItem { repeat: Some(1), edit });
+        let single_item = |descriptor| Some(FormatItem { repeat: Some(1), edit: descriptor });
         let letter = self.peek()?;
         if letter == b'(' {
             return self.nested(Some(count.unwrap_or(1)), depth);
         }
         self.position += 1;
-        let repeated = |edit| Some(FormatItem { repeat: Some(count.unwrap_or(1)), edit });
+        let repeated_item = |descriptor| Some(FormatItem { repeat: Some(count.unwrap_or(1)), edit: descriptor });
         match letter {
             b'p' => {
                 let scale = i32::try_from(count?).ok()?;
                 single_item(EditDescriptor::Scale(if is_negative { -scale } else { scale }))
             }
             b'x' => single_item(EditDescriptor::Right(count.unwrap_or(1))),
-            b'/' => repeated(EditDescriptor::NextRecord),
+            b'/' => repeated_item(EditDescriptor::NextRecord),
             b':' => single_item(EditDescriptor::Colon),
             b'\'' | b'"' => self.text(letter),
             b'h' => {
@@ -175,7 +175,7 @@ impl FormatParser<'_> {
                 single_item(EditDescriptor::DecimalComma(is_comma))
             }
             b'i' | b'b' | b'o' | b'z' | b'f' | b'e' | b'd' | b'g' | b'l' | b'a' => {
-                repeated(EditDescriptor::Data(self.data(letter)?))
+                repeated_item(EditDescriptor::Data(self.data(letter)?))
             }
             _ => None,
         }
@@ -189,10 +189,10 @@ impl FormatParser<'_> {
     }
 
     /// Parses the number after `T`, `TL` or `TR`, starting at the descriptor's last letter.
-    fn column(&mut self, edit: fn(u32) -> EditDescriptor) -> Option<FormatItem> {
+    fn column(&mut self, constructor: fn(u32) -> EditDescriptor) -> Option<FormatItem> {
         self.position += 1;
-        let edit = edit(self.number()?);
-        Some(FormatItem { repeat: Some(1), edit })
+        let descriptor = constructor(self.number()?);
+        Some(FormatItem { repeat: Some(1), edit: descriptor })
     }
 
     fn text(&mut self, quote: u8) -> Option<FormatItem> {
@@ -229,8 +229,8 @@ impl FormatSpecification {
         self.items.iter().rposition(|item| matches!(item.edit, EditDescriptor::Group(_))).unwrap_or(0)
     }
 
-    /// Returns whether the top-level items from index `from` onward contain a data edit descriptor.
-    pub fn has_data_descriptor(&self, from: usize) -> bool {
+    /// Returns whether the top-level items from index `start` onward contain a data edit descriptor.
+    pub fn has_data_descriptor(&self, start: usize) -> bool {
         fn contains_data_descriptor(items: &[FormatItem]) -> bool {
             items.iter().any(|item| match &item.edit {
                 EditDescriptor::Data(_) => true,
@@ -247,6 +247,6 @@ impl FormatSpecification {
                 | EditDescriptor::Text => false,
             })
         }
-        contains_data_descriptor(self.items.get(from..).unwrap_or_default())
+        contains_data_descriptor(self.items.get(start..).unwrap_or_default())
     }
 }

@@ -20,7 +20,7 @@ pub struct ExpressionForm(u64);
 /// Returns a hash of an expression's syntax, ignoring parentheses around the whole expression.
 pub fn form(expression: &Expression) -> ExpressionForm {
     let mut hasher = FxHasher::default();
-    walk_subexpressions(unparenthesised(expression), &mut |inner| hash_node(inner, &mut hasher));
+    walk_subexpressions(unparenthesised(expression), &mut |node| hash_node(node, &mut hasher));
     ExpressionForm(hasher.finish())
 }
 
@@ -28,7 +28,7 @@ pub fn form(expression: &Expression) -> ExpressionForm {
 pub fn designator_form(reference: &Reference) -> ExpressionForm {
     let mut hasher = FxHasher::default();
     hash_parts(reference, &mut hasher);
-    walk_indices(reference, &mut |inner| hash_node(inner, &mut hasher));
+    walk_indices(reference, &mut |node| hash_node(node, &mut hasher));
     ExpressionForm(hasher.finish())
 }
 
@@ -58,9 +58,9 @@ fn hash_node(expression: &Expression, hasher: &mut FxHasher) {
 fn hash_parts(reference: &Reference, hasher: &mut FxHasher) {
     for part in &reference.parts {
         (part.name.name, part.lists.len(), part.image.is_some()).hash(hasher);
-        for item in part.all_lists().flat_map(|list| &list.items) {
-            (item.keyword.map(|keyword| keyword.name), discriminant(&item.value)).hash(hasher);
-            if let ArgumentValue::Section(section) = &item.value {
+        for argument in part.all_lists().flat_map(|list| &list.items) {
+            (argument.keyword.map(|keyword| keyword.name), discriminant(&argument.value)).hash(hasher);
+            if let ArgumentValue::Section(section) = &argument.value {
                 [&section.lower, &section.upper, &section.stride].map(Option::is_some).hash(hasher);
             }
         }
@@ -69,8 +69,8 @@ fn hash_parts(reference: &Reference, hasher: &mut FxHasher) {
 
 /// Returns an expression without the parentheses around it.
 pub fn unparenthesised(mut expression: &Expression) -> &Expression {
-    while let ExpressionKind::Parenthesised(inner) = &expression.kind {
-        expression = inner;
+    while let ExpressionKind::Parenthesised(operand) = &expression.kind {
+        expression = operand;
     }
     expression
 }
@@ -104,8 +104,8 @@ pub fn last_subscripts(reference: &Reference) -> Option<(usize, &[Argument])> {
 /// itself.
 pub fn terms(expression: &Expression) -> SmallVec<[(bool, &Expression); 4]> {
     fn signed(term: &Expression) -> (bool, &Expression) {
-        if let ExpressionKind::Unary(sign @ (UnaryOperator::Minus | UnaryOperator::Plus), inner) = &term.kind {
-            (*sign == UnaryOperator::Minus, inner)
+        if let ExpressionKind::Unary(sign @ (UnaryOperator::Minus | UnaryOperator::Plus), operand) = &term.kind {
+            (*sign == UnaryOperator::Minus, operand)
         } else {
             (false, term)
         }

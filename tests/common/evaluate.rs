@@ -31,9 +31,9 @@ enum Datum {
 
 impl Environment {
     /// Builds the environment for one valuation of an entry procedure, including namelist defaults.
-    pub fn new(entry: &Value, valuation: &Value) -> Self {
+    pub fn new(procedure: &Value, valuation: &Value) -> Self {
         let mut values = BTreeMap::new();
-        let single: Vec<&str> = entry["arguments"]
+        let real_arguments: Vec<&str> = procedure["arguments"]
             .as_array()
             .into_iter()
             .flatten()
@@ -41,8 +41,8 @@ impl Environment {
             .filter_map(|argument| argument["name"].as_str())
             .collect();
         // cases.json does not give the types of module and namelist variables.
-        let real_names = single.iter().chain(&["dt", "dx", "u", "nu"]).map(|name| (*name).to_owned()).collect();
-        for group in entry["namelists"].as_array().into_iter().flatten() {
+        let real_names = real_arguments.iter().chain(&["dt", "dx", "u", "nu"]).map(|name| (*name).to_owned()).collect();
+        for group in procedure["namelists"].as_array().into_iter().flatten() {
             for variable in group["variables"].as_array().unwrap() {
                 let default = datum(&variable["default"], true);
                 let value = match variable["size"].as_u64() {
@@ -52,9 +52,9 @@ impl Environment {
                 values.insert(variable["name"].as_str().unwrap().to_owned(), value);
             }
         }
-        let section = |part: &str| valuation[part].as_object().cloned().unwrap_or_default();
+        let section = |key: &str| valuation[key].as_object().cloned().unwrap_or_default();
         for (name, value) in section("args").into_iter().chain(section("host")) {
-            let is_single = single.contains(&name.as_str());
+            let is_single = real_arguments.contains(&name.as_str());
             add(&mut values, &name, &value, is_single);
         }
         for (name, value) in
@@ -96,15 +96,15 @@ fn datum(value: &Value, is_single: bool) -> Datum {
         Value::Array(rows) => {
             let rows: Vec<Datum> = rows.iter().map(|row| datum(row, is_single)).collect();
             match rows.first() {
-                Some(Datum::Array(inner, _)) => {
-                    let columns = inner[0];
+                Some(Datum::Array(extents, _)) => {
+                    let column_count = extents[0];
                     let element = |row: &Datum, column: usize| match row {
                         Datum::Array(_, elements) => elements[column].clone(),
                         _ => panic!("rows of an array are arrays"),
                     };
                     let elements =
-                        (0..columns).flat_map(|column| rows.iter().map(move |row| element(row, column))).collect();
-                    Datum::Array(vec![rows.len(), columns], elements)
+                        (0..column_count).flat_map(|column| rows.iter().map(move |row| element(row, column))).collect();
+                    Datum::Array(vec![rows.len(), column_count], elements)
                 }
                 _ => Datum::Array(vec![rows.len()], rows),
             }
@@ -125,8 +125,8 @@ pub fn holds(condition: &Value, environment: &Environment) -> Truth {
 type Counters = Vec<(String, i64)>;
 
 fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) -> Option<Datum> {
-    let mut value_of = |part: &Value| evaluate(part, environment, counters);
-    let parts = |name: &str| node[name].as_array().cloned().unwrap_or_default();
+    let mut value_of = |child: &Value| evaluate(child, environment, counters);
+    let children = |name: &str| node[name].as_array().cloned().unwrap_or_default();
     match node["kind"].as_str().unwrap() {
         "constant" => Some(datum(&node["value"], false)),
         "variable" => environment.values.get(node["text"].as_str().unwrap()).cloned(),
@@ -139,12 +139,12 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
                 .map(|(_, value)| Datum::Number(*value as f64))
         }
         "array" => {
-            let elements: Vec<Datum> = parts("parts").iter().map(value_of).collect::<Option<_>>()?;
+            let elements: Vec<Datum> = children("parts").iter().map(value_of).collect::<Option<_>>()?;
             Some(Datum::Array(vec![elements.len()], elements))
         }
         "element" => {
             let array = value_of(&node["of"])?;
-            let subscripts = parts("subscripts");
+            let subscripts = children("subscripts");
             element(&array, &subscripts, environment, counters)
         }
         "substring" => {
@@ -157,9 +157,10 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
         }
         "call" => call(node, environment, counters),
         "operation" => {
-            let operands: Vec<Datum> = parts("operands").iter().map(value_of).collect::<Option<_>>()?;
+            let operands: Vec<Datum> = children("operands").iter().map(value_of).collect::<Option<_>>()?;
             let operator = node["operator"].as_str().unwrap();
-            let is_quotient = operator == "/" && parts("operands").iter().all(|part| is_integer(part, environment));
+            let is_quotient =
+                operator == "/" && children("operands").iter().all(|operand| is_integer(operand, environment));
             match operands.as_slice() {
                 [left, right] if operator == "//" => Some(Datum::Text(format!("{}{}", text(left), text(right)))),
                 [operand] => each(operand, operand, &|element, _| Datum::Number(-number(element))),
@@ -192,8 +193,8 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
             let deciding_value = node["kind"] == "any";
             let mut is_known = true;
             let mut result: Option<Datum> = None;
-            for part in parts("parts") {
-                match value_of(&part) {
+            for operand in children("parts") {
+                match value_of(&operand) {
                     Some(Datum::Logical(value)) if value == deciding_value => {
                         return Some(Datum::Logical(deciding_value));
                     }
@@ -239,8 +240,7 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
 
 /// Returns whether an expression is known to be an integer.
 fn is_integer(node: &Value, environment: &Environment) -> bool {
-    let are_all_integers =
-        |parts: &str| node[parts].as_array().unwrap().iter().all(|part| is_integer(part, environment));
+    let are_all_integers = |key: &str| node[key].as_array().unwrap().iter().all(|child| is_integer(child, environment));
     match node["kind"].as_str().unwrap() {
         "constant" => node["value"].is_i64(),
         "operation" => are_all_integers("operands"),
@@ -250,7 +250,7 @@ fn is_integer(node: &Value, environment: &Environment) -> bool {
             "abs" | "min" | "max" | "mod" | "minval" | "maxval" => are_all_integers("arguments"),
             _ => true,
         },
-        _ => node["text"].as_str().is_none_or(|name| !environment.reals.iter().any(|real| real == name)),
+        _ => node["text"].as_str().is_none_or(|name| !environment.reals.iter().any(|real_name| real_name == name)),
     }
 }
 
@@ -293,24 +293,24 @@ fn each(left: &Datum, right: &Datum, apply: &dyn Fn(&Datum, &Datum) -> Datum) ->
 }
 
 fn compare(relation: &str, left: &Datum, right: &Datum) -> bool {
-    let order = match (left, right) {
+    let ordering = match (left, right) {
         (Datum::Text(left), Datum::Text(right)) => Some(left.trim_end().cmp(right.trim_end())),
         (left, right) => number(left).partial_cmp(&number(right)),
     };
     match relation {
-        "==" => order == Some(Ordering::Equal),
-        "/=" => order != Some(Ordering::Equal),
-        "<" => order == Some(Ordering::Less),
-        "<=" => matches!(order, Some(Ordering::Less | Ordering::Equal)),
-        ">" => order == Some(Ordering::Greater),
-        ">=" => matches!(order, Some(Ordering::Greater | Ordering::Equal)),
+        "==" => ordering == Some(Ordering::Equal),
+        "/=" => ordering != Some(Ordering::Equal),
+        "<" => ordering == Some(Ordering::Less),
+        "<=" => matches!(ordering, Some(Ordering::Less | Ordering::Equal)),
+        ">" => ordering == Some(Ordering::Greater),
+        ">=" => matches!(ordering, Some(Ordering::Greater | Ordering::Equal)),
         _ => panic!("{relation}"),
     }
 }
 
 /// Evaluates an optional bound.
-fn bound(part: &Value, default: usize, value_of: &mut dyn FnMut(&Value) -> Option<Datum>) -> Option<i64> {
-    if part.is_null() { Some(default as i64) } else { value_of(part).map(|datum| number(&datum) as i64) }
+fn bound(node: &Value, default: usize, value_of: &mut dyn FnMut(&Value) -> Option<Datum>) -> Option<i64> {
+    if node.is_null() { Some(default as i64) } else { value_of(node).map(|datum| number(&datum) as i64) }
 }
 
 /// Returns an element or a section. Subscripts start at 1.
@@ -318,7 +318,7 @@ fn element(array: &Datum, subscripts: &[Value], environment: &Environment, count
     let Datum::Array(extents, elements) = array else { panic!("{array:?} is no array") };
     let mut ranges: Vec<(Vec<usize>, bool)> = Vec::new();
     for (subscript, extent) in subscripts.iter().zip(extents) {
-        let mut value_of = |part: &Value| evaluate(part, environment, counters);
+        let mut value_of = |node: &Value| evaluate(node, environment, counters);
         if subscript["kind"] == "index" {
             ranges.push((vec![bound(&subscript["index"], 0, &mut value_of)? as usize], false));
         } else {

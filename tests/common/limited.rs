@@ -30,8 +30,8 @@ pub fn run_limited(mut command: Command, input: &str) -> Ran {
         }
         std::thread::sleep(Duration::from_millis(2));
     };
-    let [output, notes] = readers.map(|reader| reader.join().unwrap().expect("the output is valid text"));
-    Ran { status: status.code().unwrap_or_else(|| panic!("{status}: {command:?}\n{notes}")), output, notes }
+    let [output, stderr] = readers.map(|reader| reader.join().unwrap().expect("the output is valid text"));
+    Ran { status: status.code().unwrap_or_else(|| panic!("{status}: {command:?}\n{stderr}")), output, notes: stderr }
 }
 
 /// Reads a pipe to its end on a thread of its own, so that the command never blocks on a full pipe.

@@ -128,13 +128,13 @@ pub fn public_package(name: &str) -> Vec<PathBuf> {
 
 /// Applies replacements, which must be in source order.
 pub fn replaced<'e>(bytes: &[u8], edits: impl IntoIterator<Item = (std::ops::Range<usize>, &'e str)>) -> Vec<u8> {
-    let (mut result, mut from) = (Vec::new(), 0);
+    let (mut result, mut position) = (Vec::new(), 0);
     for (range, text) in edits {
-        result.extend_from_slice(&bytes[from..range.start]);
+        result.extend_from_slice(&bytes[position..range.start]);
         result.extend_from_slice(text.as_bytes());
-        from = range.end;
+        position = range.end;
     }
-    result.extend_from_slice(&bytes[from..]);
+    result.extend_from_slice(&bytes[position..]);
     result
 }
 
@@ -143,20 +143,20 @@ pub fn compiled_with_checks(source: &str, directory: &Path) -> Result<PathBuf, S
     let (file, executable) = (directory.join("programs.f90"), directory.join("programs"));
     std::fs::write(&file, source).expect("a file can be written");
     let options = ["-cpp", "-fcheck=all", "-w", "-O0", "-ffree-line-length-none", "-fno-backtrace", "-o"];
-    let compiled = Command::new("gfortran")
+    let output = Command::new("gfortran")
         .args(options)
         .args([&executable, &file])
         .current_dir(directory)
         .output()
         .expect("gfortran can be run");
-    if compiled.status.success() { Ok(executable) } else { Err(String::from_utf8_lossy(&compiled.stderr).into_owned()) }
+    if output.status.success() { Ok(executable) } else { Err(String::from_utf8_lossy(&output.stderr).into_owned()) }
 }
 
 /// Reports that a test is skipped because the operating system lacks a feature. It writes to the stream directly, since
 /// the test runner hides what a passing test prints with `eprintln!`.
 pub fn report_skipped(reason: &str) {
-    let test = std::thread::current();
-    let line = format!("test {} is skipped: {reason}\n", test.name().unwrap_or_default());
+    let thread = std::thread::current();
+    let line = format!("test {} is skipped: {reason}\n", thread.name().unwrap_or_default());
     std::io::stderr().write_all(line.as_bytes()).unwrap();
 }
 
@@ -165,8 +165,8 @@ pub fn report_skipped(reason: &str) {
 pub const IS_LONG_ROUND: bool = cfg!(feature = "long-tests");
 
 /// Returns the number of random cases to try: all of them in a long round, and a tenth in a short one.
-pub const fn round_size(cases: u64) -> u64 {
-    if IS_LONG_ROUND { cases } else { cases.div_ceil(10) }
+pub const fn round_size(count: u64) -> u64 {
+    if IS_LONG_ROUND { count } else { count.div_ceil(10) }
 }
 
 /// Returns the inputs to try: all of them in a long round, and every tenth in a short one.

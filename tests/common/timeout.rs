@@ -11,12 +11,12 @@ pub(crate) const TIME_LIMIT: Duration = Duration::from_secs(120);
 /// does not run a command needs this, because a thread cannot be stopped on its own.
 #[must_use]
 pub(crate) fn time_limit() -> Sender<()> {
-    let (guard, dropped) = channel();
-    let test = std::thread::current();
+    let (guard, receiver) = channel();
+    let thread = std::thread::current();
     std::thread::spawn(move || {
-        if dropped.recv_timeout(TIME_LIMIT) == Err(RecvTimeoutError::Timeout) {
+        if receiver.recv_timeout(TIME_LIMIT) == Err(RecvTimeoutError::Timeout) {
             // The test runner would hide the output of `eprintln!`.
-            let _ = writeln!(std::io::stderr(), "test {} exceeded {TIME_LIMIT:?}", test.name().unwrap_or_default());
+            let _ = writeln!(std::io::stderr(), "test {} exceeded {TIME_LIMIT:?}", thread.name().unwrap_or_default());
             std::process::exit(101);
         }
     });

@@ -78,24 +78,24 @@ type Modules = HashMap<String, Scope>;
 
 /// Looks up a name in a scope and its modules. Also returns whether it may have a declaration that is not visible.
 fn look(scope: &Scope, name: &str, modules: &Modules, depth: usize) -> (Option<Declared>, bool) {
-    if let Some(declared) = scope.names.get(name) {
-        return (Some(*declared), scope.open);
+    if let Some(declaration) = scope.names.get(name) {
+        return (Some(*declaration), scope.open);
     }
-    let mut open = scope.open;
+    let mut is_open = scope.open;
     for use_statement in &scope.uses {
         let Some(remote) = use_statement.remote(name) else { continue };
         match modules.get(&use_statement.module) {
             Some(module) if depth < 20 => {
-                let (declared, module_open) = look(module, remote, modules, depth + 1);
-                if declared.is_some() {
-                    return (declared, open | module_open);
+                let (declaration, module_open) = look(module, remote, modules, depth + 1);
+                if declaration.is_some() {
+                    return (declaration, is_open | module_open);
                 }
-                open |= module_open;
+                is_open |= module_open;
             }
-            _ => open = true,
+            _ => is_open = true,
         }
     }
-    (None, open)
+    (None, is_open)
 }
 
 /// The scopes of a file, and the scope of each line (from 1).
@@ -112,7 +112,7 @@ fn statements(text: &str, form: SourceForm) -> Vec<(usize, String)> {
         if line.starts_with('#') {
             continue;
         }
-        let continued = match form {
+        let is_continuation = match form {
             SourceForm::Fixed => {
                 if line.starts_with(['c', 'C', '*', '!', 'd', 'D']) || line.trim().is_empty() {
                     continue;
@@ -137,10 +137,10 @@ fn statements(text: &str, form: SourceForm) -> Vec<(usize, String)> {
             is_continued = code.ends_with('&');
             code = code.trim_end_matches('&').to_owned();
         }
-        for (position, part) in code.split(';').enumerate() {
+        for (position, fragment) in code.split(';').enumerate() {
             match logical_statements.last_mut() {
-                Some((_, last)) if continued && position == 0 => last.push_str(part),
-                _ => logical_statements.push((number, part.to_owned())),
+                Some((_, last)) if is_continuation && position == 0 => last.push_str(fragment),
+                _ => logical_statements.push((number, fragment.to_owned())),
             }
         }
     }
@@ -153,7 +153,7 @@ fn without_comment_and_constants(line: &str) -> String {
     let mut code = String::new();
     for character in line.chars() {
         match (quote, character) {
-            (Some(open), _) if character == open => quote = None,
+            (Some(delimiter), _) if character == delimiter => quote = None,
             (Some(_), _) => {}
             (None, '\'' | '"') => quote = Some(character),
             (None, '!') => break,
@@ -166,21 +166,21 @@ fn without_comment_and_constants(line: &str) -> String {
 
 /// Splits at the commas outside parentheses.
 fn split(list: &str) -> Vec<&str> {
-    let mut parts = Vec::new();
+    let mut items = Vec::new();
     let (mut depth, mut start) = (0, 0);
     for (offset, character) in list.char_indices() {
         match character {
             '(' | '[' => depth += 1,
             ')' | ']' => depth -= 1,
             ',' if depth == 0 => {
-                parts.push(&list[start..offset]);
+                items.push(&list[start..offset]);
                 start = offset + 1;
             }
             _ => {}
         }
     }
-    parts.push(&list[start..]);
-    parts
+    items.push(&list[start..]);
+    items
 }
 
 fn is_name(text: &str) -> bool {
@@ -208,38 +208,38 @@ const TYPES: [&str; 8] =
 
 /// Returns the text after the leading type specifier.
 fn after_type(statement: &str) -> Option<&str> {
-    let derived = ["type(", "class("].into_iter().find(|begin| statement.starts_with(begin));
-    if let Some(begin) = derived {
-        return Some(after_brackets(&statement[begin.len() - 1..]));
+    let derived_prefix = ["type(", "class("].into_iter().find(|prefix| statement.starts_with(prefix));
+    if let Some(prefix) = derived_prefix {
+        return Some(after_brackets(&statement[prefix.len() - 1..]));
     }
-    let rest = TYPES.into_iter().find_map(|word| statement.strip_prefix(word))?;
+    let rest = TYPES.into_iter().find_map(|keyword| statement.strip_prefix(keyword))?;
     match rest.strip_prefix('*') {
         Some(length) if length.starts_with('(') => Some(after_brackets(length)),
-        Some(length) => Some(length.trim_start_matches(|digit: char| digit.is_ascii_digit())),
+        Some(length) => Some(length.trim_start_matches(|character: char| character.is_ascii_digit())),
         None => Some(after_brackets(rest)),
     }
 }
 
 impl Scope {
-    /// Declares the entities of a list. `shaped` means that all of them are arrays.
-    fn declare(&mut self, list: &str, shaped: bool, default_kind: Declared) {
-        for item in split(list) {
-            let item = item.trim_start_matches('/');
+    /// Declares the entities of a list. `are_arrays` means that all of them are arrays.
+    fn declare(&mut self, entities: &str, are_arrays: bool, default_kind: Declared) {
+        for entity in split(entities) {
+            let entity = entity.trim_start_matches('/');
             let name: String =
-                item.chars().take_while(|character| character.is_ascii_alphanumeric() || *character == '_').collect();
-            let mut rest = &item[name.len()..];
-            rest = rest
-                .strip_prefix('*')
-                .map_or(rest, |length| after_brackets(length).trim_start_matches(|digit: char| digit.is_ascii_digit()));
-            let has_shape = shaped || rest.starts_with('(');
+                entity.chars().take_while(|character| character.is_ascii_alphanumeric() || *character == '_').collect();
+            let mut rest = &entity[name.len()..];
+            rest = rest.strip_prefix('*').map_or(rest, |length| {
+                after_brackets(length).trim_start_matches(|character: char| character.is_ascii_digit())
+            });
+            let has_shape = are_arrays || rest.starts_with('(');
             let previous_kind = self.names.get(&name).copied();
-            let declared = match (has_shape, previous_kind) {
+            let kind = match (has_shape, previous_kind) {
                 (true, _) | (_, Some(Declared::Array)) => Declared::Array,
                 (_, Some(Declared::Procedure)) => Declared::Procedure,
                 _ => default_kind,
             };
             if is_name(&name) {
-                self.names.insert(name, declared);
+                self.names.insert(name, kind);
             }
         }
     }
@@ -250,27 +250,31 @@ impl Scope {
             self.uses.push(use_statement);
         } else if statement.starts_with("include") || statement.starts_with("import") {
             self.open = true;
-        } else if let Some(list) = statement.strip_prefix("external") {
-            self.declare(list.trim_start_matches("::"), false, Declared::Procedure);
-        } else if let Some(list) = statement.strip_prefix("intrinsic") {
-            self.declare(list.trim_start_matches("::"), false, Declared::Procedure);
-        } else if let Some(list) = statement.strip_prefix("common") {
+        } else if let Some(entities) = statement.strip_prefix("external") {
+            self.declare(entities.trim_start_matches("::"), false, Declared::Procedure);
+        } else if let Some(entities) = statement.strip_prefix("intrinsic") {
+            self.declare(entities.trim_start_matches("::"), false, Declared::Procedure);
+        } else if let Some(groups) = statement.strip_prefix("common") {
             // A slash ends either the name of a block or the list before it.
-            let mut parts = list.split('/');
-            self.declare(parts.next().unwrap_or_default(), false, Declared::Scalar);
-            parts.skip(1).step_by(2).for_each(|list| self.declare(list.trim_end_matches(','), false, Declared::Scalar));
-        } else if let Some(list) = ["dimension", "allocatable", "pointer", "target"]
-            .into_iter()
-            .find_map(|word| statement.strip_prefix(word).filter(|list| !list.starts_with(['(', '=', '%'])))
+            let mut segments = groups.split('/');
+            self.declare(segments.next().unwrap_or_default(), false, Declared::Scalar);
+            segments
+                .skip(1)
+                .step_by(2)
+                .for_each(|entities| self.declare(entities.trim_end_matches(','), false, Declared::Scalar));
+        } else if let Some(entities) =
+            ["dimension", "allocatable", "pointer", "target"].into_iter().find_map(|keyword| {
+                statement.strip_prefix(keyword).filter(|entities| !entities.starts_with(['(', '=', '%']))
+            })
         {
-            self.declare(list.trim_start_matches("::"), false, Declared::Scalar);
+            self.declare(entities.trim_start_matches("::"), false, Declared::Scalar);
         } else if let Some(rest) = after_type(statement) {
             match rest.split_once("::") {
-                Some((attributes, list)) => {
-                    let attribute =
+                Some((attributes, entities)) => {
+                    let has_attribute =
                         |name: &str| split(attributes).iter().any(|attribute_text| attribute_text.starts_with(name));
-                    let default_kind = if attribute("external") { Declared::Procedure } else { Declared::Scalar };
-                    self.declare(list, attribute("dimension("), default_kind);
+                    let default_kind = if has_attribute("external") { Declared::Procedure } else { Declared::Scalar };
+                    self.declare(entities, has_attribute("dimension("), default_kind);
                 }
                 None if !rest.starts_with('=') => self.declare(rest, false, Declared::Scalar),
                 None => {}
@@ -284,27 +288,29 @@ fn opens_unit(statement: &str) -> bool {
     let mut rest = statement;
     loop {
         let prefixes = ["recursive", "pure", "elemental", "impure", "module"];
-        let stripped = prefixes.into_iter().find_map(|word| rest.strip_prefix(word));
+        let stripped = prefixes.into_iter().find_map(|prefix| rest.strip_prefix(prefix));
         let is_module_name =
-            |after: &str| rest.starts_with("module") && is_name(after) && !after.starts_with("procedure");
+            |remainder: &str| rest.starts_with("module") && is_name(remainder) && !remainder.starts_with("procedure");
         match stripped.or_else(|| after_type(rest)) {
-            Some(after) if is_module_name(after) && !after.starts_with("subroutine") => return true,
-            Some(after) => rest = after,
+            Some(remainder) if is_module_name(remainder) && !remainder.starts_with("subroutine") => return true,
+            Some(remainder) => rest = remainder,
             None => break,
         }
     }
-    let header = |word: &str| {
-        rest.strip_prefix(word).is_some_and(|after| {
-            let name: String =
-                after.chars().take_while(|character| character.is_ascii_alphanumeric() || *character == '_').collect();
-            let tail = &after[name.len()..];
+    let header = |keyword: &str| {
+        rest.strip_prefix(keyword).is_some_and(|remainder| {
+            let name: String = remainder
+                .chars()
+                .take_while(|character| character.is_ascii_alphanumeric() || *character == '_')
+                .collect();
+            let tail = &remainder[name.len()..];
             let tail = tail
                 .strip_prefix('*')
-                .map_or(tail, |length| length.trim_start_matches(|digit: char| digit.is_ascii_digit()));
-            let bracketed = after_brackets(tail);
+                .map_or(tail, |length| length.trim_start_matches(|character: char| character.is_ascii_digit()));
+            let suffix = after_brackets(tail);
             is_name(&name)
-                && (bracketed.is_empty() || bracketed.starts_with("result(") || bracketed.starts_with("bind("))
-                && (word != "function" || tail.starts_with('('))
+                && (suffix.is_empty() || suffix.starts_with("result(") || suffix.starts_with("bind("))
+                && (keyword != "function" || tail.starts_with('('))
         })
     };
     header("subroutine") || header("function") || header("program") || rest.starts_with("blockdata")
@@ -316,8 +322,8 @@ fn scan(text: &str, form: SourceForm) -> Scan {
     let (mut in_interface, mut in_type) = (false, false);
     let mut last_line = 0;
     for (line, statement) in statements(text, form) {
-        let current = *stack.last().expect("the file's scope stays");
-        scan.of_line[last_line + 1..=line].fill(current);
+        let current_scope = *stack.last().expect("the file's scope stays");
+        scan.of_line[last_line + 1..=line].fill(current_scope);
         last_line = line;
         match statement.as_str() {
             text if text.starts_with("endinterface") => in_interface = false,
@@ -327,35 +333,39 @@ fn scan(text: &str, form: SourceForm) -> Scan {
             // A generic interface names procedures.
             text if text.starts_with("interface") => {
                 in_interface = true;
-                scan.scopes[current].declare(&text["interface".len()..], false, Declared::Procedure);
+                scan.scopes[current_scope].declare(&text["interface".len()..], false, Declared::Procedure);
             }
             text if text.starts_with("type::") || text.starts_with("type,") => in_type = true,
             text if text.strip_prefix("type").is_some_and(is_name) => in_type = true,
             "end" => stack.truncate((stack.len() - 1).max(1)),
             text if ["endsubroutine", "endfunction", "endprogram", "endmodule", "endblockdata"]
                 .iter()
-                .any(|word| text.starts_with(word)) =>
+                .any(|keyword| text.starts_with(keyword)) =>
             {
                 stack.truncate((stack.len() - 1).max(1));
             }
             text if opens_unit(text) => {
                 let module = text.strip_prefix("module").filter(|name| is_name(name)).map(str::to_owned);
-                scan.scopes.push(Scope { parent: (current > 0).then_some(current), module, ..Scope::default() });
+                scan.scopes.push(Scope {
+                    parent: (current_scope > 0).then_some(current_scope),
+                    module,
+                    ..Scope::default()
+                });
                 stack.push(scan.scopes.len() - 1);
                 scan.of_line[line] = scan.scopes.len() - 1;
             }
-            text if current == 0 => {
+            text if current_scope == 0 => {
                 // A main program without PROGRAM.
                 scan.scopes.push(Scope::default());
                 stack.push(scan.scopes.len() - 1);
                 scan.scopes.last_mut().expect("just pushed").take(text);
                 scan.of_line[line] = scan.scopes.len() - 1;
             }
-            text => scan.scopes[current].take(text),
+            text => scan.scopes[current_scope].take(text),
         }
     }
-    let current = *stack.last().expect("the file's scope stays");
-    scan.of_line[last_line + 1..].fill(current);
+    let current_scope = *stack.last().expect("the file's scope stays");
+    scan.of_line[last_line + 1..].fill(current_scope);
     scan
 }
 
@@ -363,16 +373,16 @@ impl Scan {
     /// Looks up a name as seen from a line. Also returns whether it may have a declaration that is not visible.
     fn judge(&self, line: usize, name: &str, modules: &Modules) -> (Option<Declared>, bool) {
         let mut current_scope = self.of_line.get(line).copied();
-        let mut open = false;
+        let mut is_open = false;
         while let Some(scope) = current_scope.map(|index| &self.scopes[index]) {
-            let (declared, scope_open) = look(scope, name, modules, 0);
-            open |= scope_open;
-            if declared.is_some() {
-                return (declared, open);
+            let (declaration, scope_open) = look(scope, name, modules, 0);
+            is_open |= scope_open;
+            if declaration.is_some() {
+                return (declaration, is_open);
             }
             current_scope = scope.parent;
         }
-        (None, open)
+        (None, is_open)
     }
 }
 
@@ -419,25 +429,25 @@ fn judge_file(project: &Project, path: &Path, modules: &Modules) -> Verdicts {
                 return;
             }
             let (_, start, _) = tree.source.texts.locate(first.name.span);
-            let (declared, open) = scan.judge(start.line as usize, tree.names.text(first.name.name), modules);
+            let (declaration, is_open) = scan.judge(start.line as usize, tree.names.text(first.name.name), modules);
             let class = resolved.classify(tree, id, reference)[0];
             let is_array = matches!(class, PartClass::Array { .. });
             let is_call = matches!(class, PartClass::Function | PartClass::Intrinsic | PartClass::StatementFunction);
-            let right = match declared {
+            let right = match declaration {
                 Some(Declared::Array) => is_array,
                 Some(Declared::Procedure) => is_call,
                 // Without a shape it can be a CHARACTER's substring, a pointer's target, or a function.
-                _ if open || is_range => return,
+                _ if is_open || is_range => return,
                 _ => !is_array,
             };
-            match declared {
+            match declaration {
                 Some(Declared::Array) => verdicts.arrays += 1,
                 _ => verdicts.calls += 1,
             }
             if !right {
                 let name = tree.names.text(first.name.name);
                 verdicts.wrong.push(format!(
-                    "{}:{}: {name} is {class:?}, declared {declared:?}",
+                    "{}:{}: {name} is {class:?}, declared {declaration:?}",
                     path.display(),
                     start.line
                 ));

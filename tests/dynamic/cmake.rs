@@ -40,8 +40,8 @@ pub fn each_target_is_analysed_with_its_own_options() {
         ("src/large.F90", PROGRAM),
     ]);
     let arguments = ["-S", ".", "-B", "build", "-G", "Unix Makefiles", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON"];
-    let configured = Command::new("cmake").args(arguments).current_dir(folder.path(".")).output().unwrap();
-    assert!(configured.status.success(), "{}", String::from_utf8_lossy(&configured.stderr));
+    let configuration = Command::new("cmake").args(arguments).current_dir(folder.path(".")).output().unwrap();
+    assert!(configuration.status.success(), "{}", String::from_utf8_lossy(&configuration.stderr));
 
     let outcome = folder.run(&["shapes", "--format", "concise"]);
     let findings: Vec<&str> = outcome.output.lines().map(|line| line.trim_start_matches("./")).collect();

@@ -63,8 +63,8 @@ pub fn insertion_is_neutral_on_lapack() {
 /// Returns gfortran's error messages for a file, or `None` if it compiles.
 fn objections(path: &Path, arguments: &[&str]) -> Option<String> {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let common = ["-fsyntax-only", "-std=legacy", "-ffree-line-length-none"];
-    let output = Command::new("gfortran").args(common).args(arguments).arg(path).current_dir(&folder).output();
+    let options = ["-fsyntax-only", "-std=legacy", "-ffree-line-length-none"];
+    let output = Command::new("gfortran").args(options).args(arguments).arg(path).current_dir(&folder).output();
     let output = output.expect("gfortran was there a moment ago");
     let message = || format!("{}\n{}", path.display(), String::from_utf8_lossy(&output.stderr));
     (!output.status.success()).then(message)
@@ -72,21 +72,21 @@ fn objections(path: &Path, arguments: &[&str]) -> Option<String> {
 
 pub fn corpus_programs_compile() {
     let files = fortran_files(&root().join("corpus/examples"));
-    let failed: Vec<String> = files.par_iter().filter_map(|path| objections(path, &["-Wall", "-Werror"])).collect();
-    assert!(failed.is_empty(), "{}", failed.join("\n"));
+    let failures: Vec<String> = files.par_iter().filter_map(|path| objections(path, &["-Wall", "-Werror"])).collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Checks that the printed tree of each corpus program compiles too.
 pub fn unparsed_corpus_programs_compile() {
     let files = fortran_files(&root().join("corpus/examples"));
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let unparsed = |path: &PathBuf| {
+    let check_unparsed = |path: &PathBuf| {
         let bytes = std::fs::read(path).expect("the file is there");
         let text = unparse(&parse(path, &bytes, &SourceOptions::default()));
         let copy = folder.path().join(path.with_extension("f90").file_name().expect("a file has a name"));
         std::fs::write(&copy, text).expect("the folder is there");
         objections(&copy, &[])
     };
-    let failed: Vec<String> = files.par_iter().filter_map(unparsed).collect();
-    assert!(failed.is_empty(), "{}", failed.join("\n"));
+    let failures: Vec<String> = files.par_iter().filter_map(check_unparsed).collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

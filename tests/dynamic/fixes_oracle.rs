@@ -18,7 +18,7 @@ const OPTIONS: [&str; 4] = ["-cpp", "-fopenmp", "-fopenacc", "-Werror=line-trunc
 type Files = Vec<(String, String)>;
 
 pub fn fixed_code_compiles_and_computes_the_serial_result() {
-    let (mut compiled, mut compared) = (0, 0);
+    let (mut compiled_count, mut compared_count) = (0, 0);
     for path in round_inputs(cases()) {
         let original = read_files(&path);
         let folder = project(&original);
@@ -30,18 +30,18 @@ pub fn fixed_code_compiles_and_computes_the_serial_result() {
         }
         for macros in BTreeSet::from([Vec::new(), macro_options(&original)]) {
             match compile(&fixed, &macros) {
-                Ok(()) => compiled += 1,
+                Ok(()) => compiled_count += 1,
                 Err(errors) => assert!(compile(&original, &macros).is_err(), "{}: {errors}", path.display()),
             }
         }
         if is_racy_program(&original) && !has_race(&folder) {
             assert_eq!(output(&fixed, &OPTIONS), output(&original, &["-cpp"]), "{}", path.display());
-            compared += 1;
+            compared_count += 1;
         }
     }
     // The oracle must not pass because it skips everything.
-    let is_enough = if IS_LONG_ROUND { compiled >= 50 && compared >= 2 } else { compiled > 0 };
-    assert!(is_enough, "{compiled} fixtures were compiled, and {compared} were run");
+    let is_enough = if IS_LONG_ROUND { compiled_count >= 50 && compared_count >= 2 } else { compiled_count > 0 };
+    assert!(is_enough, "{compiled_count} fixtures were compiled, and {compared_count} were run");
 }
 
 /// Changes only a declaration, and lets `guard` update the uses and the specifications.
@@ -59,8 +59,8 @@ pub fn a_repaired_layout_computes_the_same_result() {
         let fixed = folder.text("new/a.f90");
         assert!(outcome.status == 0 && fixed != stale, "{new_text}: {}{}", outcome.output, outcome.notes);
         assert_eq!(folder.run(&["check", "new"]).status, 0, "{fixed}");
-        let [before, after] = [original, fixed].map(|text| output(&vec![(name.to_owned(), text)], &["-fcheck=all"]));
-        assert_eq!(before, after, "{new_text}");
+        let [expected, actual] = [original, fixed].map(|text| output(&vec![(name.to_owned(), text)], &["-fcheck=all"]));
+        assert_eq!(expected, actual, "{new_text}");
     }
 }
 
@@ -72,8 +72,12 @@ fn project(files: &Files) -> Folder {
 
 /// Returns options that define each macro that `#ifdef` or `#ifndef` tests.
 fn macro_options(files: &Files) -> Vec<String> {
-    let test = Regex::new(r"(?m)^# *ifn?def +(\w+)").unwrap();
-    files.iter().flat_map(|(_, text)| test.captures_iter(text)).map(|captures| format!("-D{}", &captures[1])).collect()
+    let pattern = Regex::new(r"(?m)^# *ifn?def +(\w+)").unwrap();
+    files
+        .iter()
+        .flat_map(|(_, text)| pattern.captures_iter(text))
+        .map(|captures| format!("-D{}", &captures[1]))
+        .collect()
 }
 
 /// Compiles the Fortran files of a fixture, and returns the compiler's messages if that fails.
@@ -108,8 +112,8 @@ fn has_race(folder: &Folder) -> bool {
 fn output(files: &Files, options: &[&str]) -> String {
     let folder = project(files);
     let mut gfortran = Command::new("gfortran");
-    let built = gfortran.args(options).arg(&files[0].0).current_dir(folder.path(".")).output().unwrap();
-    assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
+    let compilation = gfortran.args(options).arg(&files[0].0).current_dir(folder.path(".")).output().unwrap();
+    assert!(compilation.status.success(), "{}", String::from_utf8_lossy(&compilation.stderr));
     let outcome = Command::new(folder.path("a.out")).env("OMP_NUM_THREADS", "4").output().unwrap();
     assert!(outcome.status.success(), "{}", String::from_utf8_lossy(&outcome.stderr));
     String::from_utf8(outcome.stdout).unwrap()

@@ -15,8 +15,10 @@ use libtest_mimic::{Failed, Trial};
 pub fn trials() -> Vec<Trial> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut trials = Vec::new();
-    let partial = "tests/fixtures/partial";
-    for folder in ["tests/fixtures/infer", "tests/fixtures/paper", partial, "tests/fixtures/slips", "corpus/examples"] {
+    let partial_folder = "tests/fixtures/partial";
+    for folder in
+        ["tests/fixtures/infer", "tests/fixtures/paper", partial_folder, "tests/fixtures/slips", "corpus/examples"]
+    {
         for path in fortran_files(&root.join(folder)) {
             let name = path.strip_prefix(root).unwrap_or(&path).display().to_string();
             if folder == "corpus/examples" {
@@ -33,14 +35,14 @@ pub fn trials() -> Vec<Trial> {
 /// Returns a test for each Fortran example in a Markdown page.
 fn documented(page: &Path) -> Vec<Trial> {
     let text = std::fs::read_to_string(page).expect("the page is part of the repository");
-    let pieces =
-        text.split("```fortran\n").skip(1).map(|piece| piece.split("```").next().unwrap_or_default().to_owned());
-    let trial = |(number, piece): (usize, String)| {
+    let examples =
+        text.split("```fortran\n").skip(1).map(|block| block.split("```").next().unwrap_or_default().to_owned());
+    let trial = |(number, example): (usize, String)| {
         Trial::test(format!("docs/reference/inference.md {number}"), move || {
-            specified(Path::new("piece.f90"), piece.as_bytes(), InferOptions::default())
+            specified(Path::new("piece.f90"), example.as_bytes(), InferOptions::default())
         })
     };
-    let trials: Vec<Trial> = (1..).zip(pieces).map(trial).collect();
+    let trials: Vec<Trial> = (1..).zip(examples).map(trial).collect();
     assert!(!trials.is_empty(), "the page has no code");
     trials
 }

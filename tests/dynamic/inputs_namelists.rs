@@ -154,7 +154,7 @@ pub fn namelists_are_read_as_by_gfortran() {
 
 fn case(random: &mut Random) -> Case {
     let groups: Vec<usize> = (0..1 + random.below(3)).map(|_| random.below(GROUPS.len())).collect();
-    let comma = random.below(8) == 0;
+    let decimal_comma = random.below(8) == 0;
     let mut text = String::new();
     for &group in &groups {
         if random.below(10) == 0 {
@@ -172,9 +172,9 @@ fn case(random: &mut Random) -> Case {
             0 => {}
             1 => {
                 let other_group = random.below(GROUPS.len());
-                write_group(random, other_group, comma, &mut text);
+                write_group(random, other_group, decimal_comma, &mut text);
             }
-            _ => write_group(random, group, comma, &mut text),
+            _ => write_group(random, group, decimal_comma, &mut text),
         }
     }
     if random.below(4) == 0 {
@@ -183,18 +183,18 @@ fn case(random: &mut Random) -> Case {
     if random.below(10) == 0 {
         text = text.replace('\n', "\r\n");
     }
-    Case { groups, comma, data: text.into_bytes() }
+    Case { groups, comma: decimal_comma, data: text.into_bytes() }
 }
 
-fn write_group(random: &mut Random, group: usize, comma: bool, text: &mut String) {
+fn write_group(random: &mut Random, group: usize, decimal_comma: bool, text: &mut String) {
     let (name, variables) = GROUPS[group];
     let sign = random.pick(&["&", "&", "&", "$", " &", "\t&"]);
     let name = if random.below(4) == 0 { name.to_ascii_uppercase() } else { name.to_owned() };
-    let after = random.pick(&["\n", "\n", " ", "  ", " ! first\n", "\t", ",", "!\n"]);
-    write!(text, "{sign}{name}{after}").unwrap();
+    let separator = random.pick(&["\n", "\n", " ", "  ", " ! first\n", "\t", ",", "!\n"]);
+    write!(text, "{sign}{name}{separator}").unwrap();
     for _ in 0..random.below(5) {
         let variable = variables[random.below(variables.len())];
-        assignment(random, variable, comma, text);
+        assignment(random, variable, decimal_comma, text);
     }
     text.push_str(
         random
@@ -203,22 +203,23 @@ fn write_group(random: &mut Random, group: usize, comma: bool, text: &mut String
 }
 
 /// Generates a name with subscripts, and its values.
-fn assignment(random: &mut Random, variable: Declared, comma: bool, text: &mut String) {
+fn assignment(random: &mut Random, variable: Declared, decimal_comma: bool, text: &mut String) {
     let (name, data_type, bounds, dimensions) = variable;
     let depth = if random.below(6) == 0 { 1 } else { dimensions.len() };
     let mut bounds = bounds.iter();
     let (mut designator, mut count) = (String::new(), 1);
-    for (part, &rank) in name.split('%').zip(dimensions).take(depth) {
+    for (component, &rank) in name.split('%').zip(dimensions).take(depth) {
         if !designator.is_empty() {
             designator.push('%');
         }
-        designator.push_str(part);
+        designator.push_str(component);
         let bounds: Vec<(i64, i64)> = bounds.by_ref().take(rank).copied().collect();
         let (has_subscripts, size) =
             (random.below(3) == 0, bounds.iter().map(|range| range.1 - range.0 + 1).product::<i64>());
         count *= size;
         // The meaning of an array component without subscripts depends on the preceding name.
-        let has_subscripts = has_subscripts || (designator.contains('%') && name.starts_with("g%p") && part == "p");
+        let has_subscripts =
+            has_subscripts || (designator.contains('%') && name.starts_with("g%p") && component == "p");
         if has_subscripts && rank > 0 {
             let subscripts: Vec<String> = bounds.iter().map(|&range| subscript(random, range)).collect();
             write!(designator, "{}({})", random.pick(&["", "", " "]), subscripts.join(random.pick(&[",", ", "])))
@@ -263,13 +264,13 @@ fn assignment(random: &mut Random, variable: Declared, comma: bool, text: &mut S
             if matches!(data_type, DataType::Logical(_)) {
                 value = random.pick(&["T", "f", ".true.", ".FALSE.", ".t", ".fx.", "1", "."]).to_owned();
             }
-            if comma && !value.contains("..") && !value.contains('\'') {
+            if decimal_comma && !value.contains("..") && !value.contains('\'') {
                 value = value.replace(',', ";").replace('.', ",");
             }
             text.push_str(&value);
         }
         let separator = random.pick(if needs_plain_syntax { &separators[..5] } else { &separators });
-        text.push_str(&if comma { separator.replace(',', ";") } else { separator.to_owned() });
+        text.push_str(&if decimal_comma { separator.replace(',', ";") } else { separator.to_owned() });
     }
     text.push_str(random.pick(if needs_plain_syntax { &["\n", " "] } else { &["\n", "\n", " ", ", ", ""] }));
 }
@@ -292,20 +293,20 @@ fn subscript(random: &mut Random, (lower, upper): (i64, i64)) -> String {
 }
 
 /// Replaces a substring of a five-character string.
-fn with_part(text: Option<&Value>, (first, last): (usize, usize), part: Option<&Value>) -> Option<Value> {
+fn with_part(text: Option<&Value>, (first, last): (usize, usize), substring: Option<&Value>) -> Option<Value> {
     let bytes = |value: Option<&Value>| match value {
         Some(Value::Character(bytes)) => bytes.to_vec(),
         _ => b"?".to_vec(),
     };
-    let (mut text, mut part) = (bytes(text), bytes(part));
+    let (mut text, mut substring) = (bytes(text), bytes(substring));
     text.resize(5, b' ');
-    part.resize(last + 1 - first, b' ');
-    text[first - 1..last].copy_from_slice(&part);
+    substring.resize(last + 1 - first, b' ');
+    text[first - 1..last].copy_from_slice(&substring);
     Some(Value::from_text(&text))
 }
 
 /// Reads a case with this crate's reader, and prints the result in the Fortran program's format.
-fn own(number: usize, case: &Case, out: &mut String) {
+fn own(number: usize, case: &Case, output: &mut String) {
     let mut cursor = Cursor::new(case.data.as_slice());
     for (read, &group) in case.groups.iter().enumerate() {
         let (name, variables) = GROUPS[group];
@@ -325,7 +326,7 @@ fn own(number: usize, case: &Case, out: &mut String) {
             NamelistEvent::Value(target, Scanned::Value(field)) => {
                 let cell = &mut cells[target.variable][target.element_index.unwrap()];
                 *cell = match target.substring {
-                    Some(part) => with_part(cell.as_ref(), part, field.value.as_ref()),
+                    Some(range) => with_part(cell.as_ref(), range, field.value.as_ref()),
                     None => field.value,
                 };
             }
@@ -343,13 +344,13 @@ fn own(number: usize, case: &Case, out: &mut String) {
             (Some(IoCondition::EndOfFile), _) | (None, GroupEnd::Missing | GroupEnd::Unclosed) => -1,
             (None, GroupEnd::Complete) => 0,
         };
-        write!(out, "{number} {} {status}", read + 1).unwrap();
+        write!(output, "{number} {} {status}", read + 1).unwrap();
         if status == 0 {
             for (&(_, data_type, ..), cells) in variables.iter().zip(cells) {
-                cells.into_iter().for_each(|value| print_value(data_type, value, out));
+                cells.into_iter().for_each(|value| print_value(data_type, value, output));
             }
         }
-        out.push('\n');
+        output.push('\n');
         if status != 0 {
             break;
         }

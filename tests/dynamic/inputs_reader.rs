@@ -113,7 +113,7 @@ pub fn formatted_records_are_read_as_by_gfortran() {
 
 fn list_case(random: &mut Random) -> Case {
     let recipe = random.below(RECIPES.len());
-    let comma = random.below(4) == 0 && (1..3).contains(&recipe);
+    let decimal_comma = random.below(4) == 0 && (1..3).contains(&recipe);
     let separators = [
         " ", " ", " ", ",", ", ", " , ", "\n", "\n", "\t", ",,", ";", "\r\n", "\n\n", ",\n", " /\n", "/", "  \n ",
         "\n,",
@@ -126,27 +126,27 @@ fn list_case(random: &mut Random) -> Case {
         // Whether gfortran accepts a repeated null value for items of different types depends on earlier input.
         if recipe > 5 || random.below(25) > 0 {
             let mut value = value(random, RECIPES[recipe][index % 3]);
-            if comma && !value.contains("..") {
+            if decimal_comma && !value.contains("..") {
                 value = value.replace(',', ";").replace('.', ",");
             }
             text.push_str(&value);
         }
         let separator = random.pick(&separators);
-        text.push_str(&if comma { separator.replace(',', ";") } else { separator.to_owned() });
+        text.push_str(&if decimal_comma { separator.replace(',', ";") } else { separator.to_owned() });
     }
     match random.below(5) {
         0 => {}
         _ => text.push('\n'),
     }
-    Case { recipe, comma, format: None, data: text.into_bytes() }
+    Case { recipe, comma: decimal_comma, format: None, data: text.into_bytes() }
 }
 
 fn formatted_case(random: &mut Random) -> Case {
     let recipe = random.below(RECIPES.len());
     let mut format = String::from("(");
     let prefixes = ["", "", "", "", "bz,", "bn,", "1x,", "2x,", "tr1,", "/", "2p,", "-1p,", ":,"];
-    let parts = if matches!(RECIPES[recipe][0], DataType::Complex(_)) { 6 } else { 3 };
-    for index in 0..parts {
+    let item_count = if matches!(RECIPES[recipe][0], DataType::Complex(_)) { 6 } else { 3 };
+    for index in 0..item_count {
         let data_type = RECIPES[recipe][index % 3];
         format.push_str(if index == 0 && random.below(6) == 0 {
             random.pick(&["t3,", "dc,"])
@@ -161,7 +161,7 @@ fn formatted_case(random: &mut Random) -> Case {
             DataType::Logical(_) => random.pick(&["l1", "l3", "l7", "g4.0"]),
             DataType::Character(_) => random.pick(&["a", "a3", "a5", "a7", "g6.0"]),
         });
-        if index + 1 < parts {
+        if index + 1 < item_count {
             format.push(',');
         }
     }
@@ -211,26 +211,26 @@ fn compare(cases: &[Case]) {
 }
 
 /// Reads a case with this crate's readers, and prints the result in the Fortran program's format.
-fn own(number: usize, case: &Case, out: &mut String) {
+fn own(number: usize, case: &Case, output: &mut String) {
     let mut cursor = Cursor::new(case.data.as_slice());
     let steps = case.format.as_ref().map(|format| FormatSteps::new(&FormatSpecification::parse(format).unwrap()));
-    let mut list = ListReader::new(case.comma);
-    let mut formatted = FormattedReader::new();
+    let mut list_reader = ListReader::new(case.comma);
+    let mut formatted_reader = FormattedReader::new();
     for read in 1..=READS {
-        list.restart(case.comma);
-        formatted.restart(case.comma, false);
+        list_reader.restart(case.comma);
+        formatted_reader.restart(case.comma, false);
         let mut status = 0;
         let mut values: Vec<Option<Value>> = Vec::new();
         for data_type in RECIPES[case.recipe] {
             // A formatted READ takes the parts of a complex number one by one.
-            let parts = match data_type {
+            let item_types = match data_type {
                 DataType::Complex(kind) if steps.is_some() => vec![DataType::Real(kind); 2],
                 data_type => vec![data_type],
             };
-            for part in parts {
+            for item_type in item_types {
                 let scanned = match &steps {
-                    Some(steps) => formatted.read_item(&mut cursor, steps, part),
-                    None => list.read_item(&mut cursor, part),
+                    Some(steps) => formatted_reader.read_item(&mut cursor, steps, item_type),
+                    None => list_reader.read_item(&mut cursor, item_type),
                 };
                 match scanned {
                     Scanned::Value(field) => values.push(field.value),
@@ -246,39 +246,39 @@ fn own(number: usize, case: &Case, out: &mut String) {
                 break;
             }
         }
-        let ended = match (&steps, status) {
-            (Some(steps), 0) => formatted.finish(&mut cursor, steps),
-            (None, 0) => list.finish(&mut cursor),
+        let is_complete = match (&steps, status) {
+            (Some(steps), 0) => formatted_reader.finish(&mut cursor, steps),
+            (None, 0) => list_reader.finish(&mut cursor),
             (Some(_), _) => {
-                formatted.abandon(&mut cursor);
+                formatted_reader.abandon(&mut cursor);
                 true
             }
             (None, _) => {
-                list.abandon(&mut cursor);
+                list_reader.abandon(&mut cursor);
                 true
             }
         };
-        if !ended {
+        if !is_complete {
             status = -1;
         }
-        write!(out, "{number} {read} {status}").unwrap();
-        print_values(case, &values, out);
-        out.push('\n');
+        write!(output, "{number} {read} {status}").unwrap();
+        print_values(case, &values, output);
+        output.push('\n');
         if status < 0 {
             break;
         }
     }
 }
 
-fn print_values(case: &Case, values: &[Option<Value>], out: &mut String) {
-    let mut parts = values.iter();
+fn print_values(case: &Case, values: &[Option<Value>], output: &mut String) {
+    let mut items = values.iter();
     for data_type in RECIPES[case.recipe] {
         match data_type {
             DataType::Complex(_) if case.format.is_some() => {
-                print_value(DataType::Real(8), parts.next().cloned().flatten(), out);
-                print_value(DataType::Real(8), parts.next().cloned().flatten(), out);
+                print_value(DataType::Real(8), items.next().cloned().flatten(), output);
+                print_value(DataType::Real(8), items.next().cloned().flatten(), output);
             }
-            data_type => print_value(data_type, parts.next().cloned().flatten(), out),
+            data_type => print_value(data_type, items.next().cloned().flatten(), output),
         }
     }
 }

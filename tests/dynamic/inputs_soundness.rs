@@ -19,26 +19,29 @@ const TRIES: usize = 20;
 pub fn what_is_an_error_makes_the_program_fail() {
     let cases: Value = serde_json::from_str(&fs::read_to_string(base().join("cases.json")).unwrap()).unwrap();
     let mut random = Random::new(7);
-    let (mut failing, mut detected_failures, mut false_alarms) = (0, 0, Vec::new());
+    let (mut failing_runs, mut detected_failures, mut false_alarms) = (0, 0, Vec::new());
     for program in round_inputs(cases["inputs"].as_array().unwrap()) {
         let directory = tempfile::tempdir().unwrap();
         compile(program, directory.path());
         for _ in 0..TRIES {
-            let data = program["data"].as_array().unwrap();
-            let case = &data[random.below(data.len())];
+            let data_sets = program["data"].as_array().unwrap();
+            let case = &data_sets[random.below(data_sets.len())];
             let texts = changed(program, case, directory.path(), &mut random);
             let has_failed = fails(case, directory.path());
             let errors = errors(program, case, directory.path());
-            failing += usize::from(has_failed);
+            failing_runs += usize::from(has_failed);
             detected_failures += usize::from(has_failed && !errors.is_empty());
             if !has_failed && !errors.is_empty() {
                 false_alarms.push(format!("{}: {errors:?}\n{}", program["name"], texts.join("\n---\n")));
             }
         }
     }
-    eprintln!("{failing} changed data sets make a program fail; {detected_failures} of them are found");
+    eprintln!("{failing_runs} changed data sets make a program fail; {detected_failures} of them are found");
     assert!(false_alarms.is_empty(), "{} errors that are none\n{}", false_alarms.len(), false_alarms.join("\n\n"));
-    assert!(10 * detected_failures >= 9 * failing, "only {detected_failures} of {failing} failures are found");
+    assert!(
+        10 * detected_failures >= 9 * failing_runs,
+        "only {detected_failures} of {failing_runs} failures are found"
+    );
 }
 
 fn base() -> PathBuf {
@@ -50,13 +53,13 @@ fn sources(program: &Value) -> Vec<PathBuf> {
 }
 
 fn compile(program: &Value, directory: &Path) {
-    let compiled = Command::new("gfortran")
+    let compilation = Command::new("gfortran")
         .args(["-O0", "-w", "-o", "program"])
         .args(sources(program))
         .current_dir(directory)
         .output()
         .unwrap();
-    assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
+    assert!(compilation.status.success(), "{}", String::from_utf8_lossy(&compilation.stderr));
 }
 
 /// Returns the file name under which the program reads a unit.
@@ -80,11 +83,13 @@ fn changed(program: &Value, case: &Value, directory: &Path, random: &mut Random)
 
 /// Changes, duplicates or removes one word or line.
 fn change(text: &str, random: &mut Random) -> String {
-    let words =
+    let replacements =
         ["0", "-1", "1", "7", "60", "1e3", "0.5", "x", "2*3", "T", "'a b'", "/", ",", "99999999999", "", "5.5.5"];
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     let line_index = random.below(lines.len());
-    let Some(line) = lines.get(line_index).cloned() else { return words[random.below(words.len())].to_owned() };
+    let Some(line) = lines.get(line_index).cloned() else {
+        return replacements[random.below(replacements.len())].to_owned();
+    };
     match random.below(8) {
         0 => {
             lines.remove(line_index);
@@ -92,10 +97,10 @@ fn change(text: &str, random: &mut Random) -> String {
         1 => lines.insert(line_index, line),
         2 => lines.truncate(line_index),
         _ => {
-            let mut parts: Vec<&str> = line.split(' ').collect();
-            let part = random.below(parts.len());
-            parts[part] = words[random.below(words.len())];
-            lines[line_index] = parts.join(" ");
+            let mut tokens: Vec<&str> = line.split(' ').collect();
+            let position = random.below(tokens.len());
+            tokens[position] = replacements[random.below(replacements.len())];
+            lines[line_index] = tokens.join(" ");
         }
     }
     lines.join("\n") + "\n"
@@ -108,8 +113,8 @@ fn fails(case: &Value, directory: &Path) -> bool {
         true => Stdio::from(fs::File::open(directory.join("standard-input")).unwrap()),
         false => Stdio::null(),
     };
-    let run = Command::new(directory.join("program")).current_dir(directory).stdin(input).output().unwrap();
-    !run.status.success() || String::from_utf8_lossy(&run.stderr).contains("STOP")
+    let output = Command::new(directory.join("program")).current_dir(directory).stdin(input).output().unwrap();
+    !output.status.success() || String::from_utf8_lossy(&output.stderr).contains("STOP")
 }
 
 /// Returns the errors that `inputs` reports for the data files.

@@ -50,8 +50,8 @@ fn unasserted_reasons() -> Result<(), Failed> {
         let family_marks =
             || combined_case.expectations.iter().filter(|mark| mark.is_required && mark.codes[0].starts_with(letter));
         let names = identifiers.iter().map(|identifier| reason_name(identifier));
-        let missing = names.filter(|name| !family_marks().any(|mark| mark.reason.as_ref() == Some(name)));
-        unasserted.extend(missing.map(|name| format!("no case has the mark '!~ {letter}… SEVERITY {name}'")));
+        let missing_names = names.filter(|name| !family_marks().any(|mark| mark.reason.as_ref() == Some(name)));
+        unasserted.extend(missing_names.map(|name| format!("no case has the mark '!~ {letter}… SEVERITY {name}'")));
     }
     if unasserted.is_empty() { Ok(()) } else { Err(unasserted.join("\n").into()) }
 }
@@ -102,7 +102,7 @@ impl Expectation {
     /// Whether the finding is of the expected kind, and it or a token that it blames touches the lines.
     fn matches(&self, finding: &Value) -> bool {
         let blamed_records = finding["related"].as_array().unwrap().iter().filter(|record| record["toBlame"] == true);
-        let touches = |span: &Value| {
+        let overlaps = |span: &Value| {
             let path = span.get("path").unwrap_or(&finding["path"]).as_str().unwrap();
             let line = |end: &str| span[end]["line"].as_u64().unwrap();
             path.trim_start_matches("./") == self.file
@@ -116,7 +116,7 @@ impl Expectation {
                 .as_ref()
                 .map_or(finding["severity"] != "note", |severity| finding["severity"] == **severity)
             && self.reason.as_ref().is_none_or(|expected| reasons.any(|reason| reason == expected))
-            && blamed_records.chain([finding]).any(|record| touches(&record["span"]))
+            && blamed_records.chain([finding]).any(|record| overlaps(&record["span"]))
     }
 }
 
@@ -137,7 +137,7 @@ impl Case {
                 self.add_directive(key, value.trim());
             } else if let Some(mark) = line.trim().strip_prefix("!~") {
                 let codes = mark.trim_start_matches('?').trim().split(',');
-                let expect = |codes| Expectation::new(name, statement.clone(), codes, !mark.starts_with('?'));
+                let expect = |text| Expectation::new(name, statement.clone(), text, !mark.starts_with('?'));
                 self.expectations.extend(codes.map(expect));
             } else {
                 let sixth_column = line.strip_prefix("     ").and_then(|rest| rest.chars().next());
@@ -232,11 +232,11 @@ fn run_command(case: &Case, folder: &Folder, command: &str) -> Result<(), String
     }
     if !case.values("fix").is_empty() {
         let result = folder.run(&[&arguments[..], &["--diff", "--fix-code"]].concat());
-        let added =
+        let added_lines =
             result.output.lines().filter(|line| !line.starts_with("+++")).filter_map(|line| line.strip_prefix('+'));
-        let added: Vec<&str> = added.map(str::trim).collect();
-        if result.status == 2 || !added.iter().eq(case.values("fix").iter().filter(|line| *line != "none")) {
-            failures.push(format!("--fix-code writes {added:?}: {}", result.notes));
+        let added_lines: Vec<&str> = added_lines.map(str::trim).collect();
+        if result.status == 2 || !added_lines.iter().eq(case.values("fix").iter().filter(|line| *line != "none")) {
+            failures.push(format!("--fix-code writes {added_lines:?}: {}", result.notes));
         }
     }
     if failures.is_empty() { Ok(()) } else { Err(format!("{}\n(with `{command}`)", failures.join("\n"))) }

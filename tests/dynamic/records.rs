@@ -92,14 +92,14 @@ pub fn value(random: &mut Random, data_type: DataType) -> String {
         DataType::Complex(_) => match random.below(6) {
             0 => random.pick(&["(1.0 2)", "(1;2)", "(1,2", "1,2", "( 1 ,\n 2 )", "(1,2)x", "(,1)"]).to_owned(),
             _ => {
-                let blank = ["", " ", "", "\n"];
+                let blanks = ["", " ", "", "\n"];
                 format!(
                     "({}{}{},{}{})",
-                    random.pick(&blank),
+                    random.pick(&blanks),
                     number(random),
-                    random.pick(&blank),
+                    random.pick(&blanks),
                     number(random),
-                    random.pick(&blank)
+                    random.pick(&blanks)
                 )
             }
         },
@@ -136,28 +136,28 @@ impl<C> Reading<'_, C> {
             (self.own)(index + 1, case, &mut actual);
         }
         let (expected_by_case, actual_by_case) = (by_case(&expected, cases.len()), by_case(&actual, cases.len()));
-        let different: Vec<usize> =
+        let mismatches: Vec<usize> =
             (0..cases.len()).filter(|&index| expected_by_case[index] != actual_by_case[index]).collect();
-        let mut shortest = different.clone();
-        shortest.sort_by_key(|&index| (self.data)(&cases[index]).len());
+        let mut examples = mismatches.clone();
+        examples.sort_by_key(|&index| (self.data)(&cases[index]).len());
         let mut report = String::new();
-        for index in shortest.into_iter().take(REPORTED) {
+        for index in examples.into_iter().take(REPORTED) {
             let (line, data) = ((self.line)(&cases[index]), String::from_utf8_lossy((self.data)(&cases[index])));
             let (expected_text, actual_text) = (expected_by_case[index].join("\n"), actual_by_case[index].join("\n"));
             writeln!(report, "{line} {data:?}\n{expected_text}\n---\n{actual_text}").unwrap();
         }
-        assert!(different.is_empty(), "{} of {} differ\n{report}", different.len(), cases.len());
+        assert!(mismatches.is_empty(), "{} of {} differ\n{report}", mismatches.len(), cases.len());
     }
 
     /// Compiles and runs the Fortran program, and returns its output.
     fn gfortran(&self, directory: &Path, cases: &[C]) -> String {
         fs::write(directory.join("reader.f90"), format!("{}{CODES}", self.program)).unwrap();
-        let mut list = format!("{}\n", cases.len());
+        let mut manifest = format!("{}\n", cases.len());
         for (index, case) in cases.iter().enumerate() {
-            writeln!(list, "{}", (self.line)(case)).unwrap();
+            writeln!(manifest, "{}", (self.line)(case)).unwrap();
             fs::write(directory.join(format!("{}.dat", index + 1)), (self.data)(case)).unwrap();
         }
-        fs::write(directory.join("cases.txt"), list).unwrap();
+        fs::write(directory.join("cases.txt"), manifest).unwrap();
         let run = |program: &mut Command| {
             let output = program.current_dir(directory).output().unwrap();
             assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -169,8 +169,8 @@ impl<C> Reading<'_, C> {
 }
 
 /// Groups the output lines by case, and normalises their blanks.
-fn by_case(text: &str, cases: usize) -> Vec<Vec<String>> {
-    let mut lines = vec![Vec::new(); cases];
+fn by_case(text: &str, case_count: usize) -> Vec<Vec<String>> {
+    let mut lines = vec![Vec::new(); case_count];
     for line in text.lines() {
         let words: Vec<&str> = line.split_whitespace().collect();
         let case: usize = words[0].parse().unwrap();
@@ -182,24 +182,24 @@ fn by_case(text: &str, cases: usize) -> Vec<Vec<String>> {
 }
 
 /// Prints a value as the programs do: the bits of a real, the codes of characters.
-pub fn print_value(data_type: DataType, value: Option<Value>, out: &mut String) {
+pub fn print_value(data_type: DataType, value: Option<Value>, output: &mut String) {
     match (data_type, value) {
-        (_, Some(Value::Integer(value))) => write!(out, " {value}"),
-        (DataType::Real(4), Some(Value::Real(value, _))) => write!(out, " {}", bits_4(value)),
-        (_, Some(Value::Real(value, _))) => write!(out, " {}", bits_8(value)),
-        (_, Some(Value::Complex(re, im, _))) => write!(out, " {} {}", bits_8(re), bits_8(im)),
-        (_, Some(Value::Logical(value))) => write!(out, " {}", u8::from(value)),
+        (_, Some(Value::Integer(value))) => write!(output, " {value}"),
+        (DataType::Real(4), Some(Value::Real(value, _))) => write!(output, " {}", bits_4(value)),
+        (_, Some(Value::Real(value, _))) => write!(output, " {}", bits_8(value)),
+        (_, Some(Value::Complex(real, imaginary, _))) => write!(output, " {} {}", bits_8(real), bits_8(imaginary)),
+        (_, Some(Value::Logical(value))) => write!(output, " {}", u8::from(value)),
         (_, Some(Value::Character(text))) => {
             let mut text = text.into_vec();
             text.resize(5, b' ');
-            text.iter().try_for_each(|byte| write!(out, " {byte}"))
+            text.iter().try_for_each(|byte| write!(output, " {byte}"))
         }
-        (DataType::Integer(_), None) => write!(out, " -7"),
-        (DataType::Real(4), None) => write!(out, " {}", bits_4(-7.0)),
-        (DataType::Real(_), None) => write!(out, " {}", bits_8(-7.0)),
-        (DataType::Complex(_), None) => write!(out, " {} {}", bits_8(-7.0), bits_8(-7.0)),
-        (DataType::Logical(_), None) => write!(out, " 0"),
-        (DataType::Character(_), None) => write!(out, " 63 32 32 32 32"),
+        (DataType::Integer(_), None) => write!(output, " -7"),
+        (DataType::Real(4), None) => write!(output, " {}", bits_4(-7.0)),
+        (DataType::Real(_), None) => write!(output, " {}", bits_8(-7.0)),
+        (DataType::Complex(_), None) => write!(output, " {} {}", bits_8(-7.0), bits_8(-7.0)),
+        (DataType::Logical(_), None) => write!(output, " 0"),
+        (DataType::Character(_), None) => write!(output, " 63 32 32 32 32"),
     }
     .unwrap();
 }

@@ -43,11 +43,13 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     let exclusions = settings.exclusions(None)?;
     let discovery = packages::find_packages(&arguments.paths, arguments.packages, &exclusions)?;
     let driver = Driver::new(arguments.jobs)?;
-    let analysis = SurveyOptions { paper: settings.stencils.paper };
+    let survey_options = SurveyOptions { paper: settings.stencils.paper };
     let row_file = create_row_file(&arguments.output)?;
-    let rows = row_writer(&arguments.output, row_file.as_ref(), arguments.partial.is_some())?;
-    let partial = match &arguments.partial {
-        Some(path) => Some(PartialFile::open(path, &PartialHeader::new(options_text(&settings.source, analysis)))?),
+    let writer = row_writer(&arguments.output, row_file.as_ref(), arguments.partial.is_some())?;
+    let partial_file = match &arguments.partial {
+        Some(path) => {
+            Some(PartialFile::open(path, &PartialHeader::new(options_text(&settings.source, survey_options)))?)
+        }
         None => None,
     };
     let mut exit = Exit::Clean;
@@ -61,13 +63,13 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     }
     let mut run = SurveyRun {
         source: settings.source,
-        analysis,
+        analysis: survey_options,
         driver,
         share: arguments.share,
-        rows,
+        rows: writer,
         first_occurrences: FirstOccurrences::default(),
         keeps_computations: arguments.output.format.is_rows() || arguments.output.format == SurveyFormat::Html,
-        results: Mutex::new(Results { partial, ..Results::default() }),
+        results: Mutex::new(Results { partial: partial_file, ..Results::default() }),
         progress: Progress::new(2 * file_count, !arguments.quiet),
         file_count,
     };
@@ -75,8 +77,8 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         run.survey_package(package)?;
     }
     run.progress.finish();
-    if let Some(rows) = &mut run.rows {
-        rows.flush().context("the rows could not be written")?;
+    if let Some(writer) = &mut run.rows {
+        writer.flush().context("the rows could not be written")?;
         run.rows = None;
         row_file.map_or(Ok(()), NewFile::finish).context("the rows could not be written")?;
     }
@@ -109,8 +111,8 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
 /// Creates the output file for the per-computation rows, if the user requested that file.
 fn create_row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
     let path = output.output.as_ref().filter(|_| output.format.is_rows());
-    let begin = |path: &PathBuf| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
-    path.map(begin).transpose()
+    let create = |path: &PathBuf| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
+    path.map(create).transpose()
 }
 
 /// Returns the destination of the per-computation rows, if they are requested.
@@ -132,13 +134,13 @@ fn merge(arguments: &MergeArguments, terminal: &mut Terminal) -> anyhow::Result<
     if arguments.output.format.is_rows() {
         bail!("partial results contain only counts, so they cannot produce rows");
     }
-    let (merged, notes) = partial_file::merge(&arguments.files, arguments.partial.as_deref())?;
+    let (totals, notes) = partial_file::merge(&arguments.files, arguments.partial.as_deref())?;
     notes.iter().for_each(|note| terminal.note(&format!("note: {note}")));
-    if merged.duplicate_count > 0 {
-        let files = counted(merged.duplicate_count as usize, "file");
+    if totals.duplicate_count > 0 {
+        let files = counted(totals.duplicate_count as usize, "file");
         terminal.note(&format!("note: {files} found in several partial results, counted once"));
     }
-    print(&merged.study, &arguments.output, None, terminal)?;
+    print(&totals.study, &arguments.output, None, terminal)?;
     Ok(Exit::Clean)
 }
 
@@ -171,20 +173,20 @@ fn command_text() -> String {
         !text.is_empty()
             && text.chars().all(|character| character.is_alphanumeric() || "-_./:=,+@%".contains(character))
     };
-    let quoted = |text: String| if is_shell_safe(&text) { text } else { format!("'{}'", text.replace('\'', r"'\''")) };
-    let typed = std::env::args_os().skip(1).map(|argument| quoted(argument.to_string_lossy().into_owned()));
-    std::iter::once("camfort-rs".to_owned()).chain(typed).collect::<Vec<_>>().join(" ")
+    let quote = |text: String| if is_shell_safe(&text) { text } else { format!("'{}'", text.replace('\'', r"'\''")) };
+    let arguments = std::env::args_os().skip(1).map(|argument| quote(argument.to_string_lossy().into_owned()));
+    std::iter::once("camfort-rs".to_owned()).chain(arguments).collect::<Vec<_>>().join(" ")
 }
 
 /// Formats the machine-independent options that affect classification. Results with different options must not be
 /// merged.
-fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
+fn options_text(options: &SourceOptions, survey_options: SurveyOptions) -> String {
     let undefines = options.undefines.iter().map(|name| format!(" -U {name}"));
     let defines: Vec<String> = options.defines.iter().map(|define| format!(" -D {define}")).chain(undefines).collect();
     let overrides: Vec<String> = options.per_file.overrides().iter().map(|files| format!(", files {files}")).collect();
     format!(
         "paper {}, form {:?}, fixed line length {:?}, further configurations {}{}{}",
-        analysis.paper,
+        survey_options.paper,
         options.form,
         options.fixed_line_length,
         options.max_configurations,
@@ -242,10 +244,11 @@ impl SurveyRun {
             driver.build_project(&package.files, &package.files, options, OtherFiles::Never, None, &mut advance);
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.count == share.index);
-        let numbered = package.files.iter().enumerate();
-        let files: Vec<_> = numbered.filter(|(number, _)| is_in_share(*number)).map(|(_, path)| path.clone()).collect();
-        let work = |_: &_, view: &FileView<'_>| survey_file(results, &session, package, view, *keeps_computations);
-        let failed = driver.for_each_file(&project, &files, PathBuf::as_path, work, |path, outcome| {
+        let numbered_files = package.files.iter().enumerate();
+        let files: Vec<_> =
+            numbered_files.filter(|(number, _)| is_in_share(*number)).map(|(_, path)| path.clone()).collect();
+        let process = |_: &_, view: &FileView<'_>| survey_file(results, &session, package, view, *keeps_computations);
+        let write_error = driver.for_each_file(&project, &files, PathBuf::as_path, process, |path, outcome| {
             advance();
             let outcome = outcome.unwrap_or_else(|failure| {
                 let mut results = results.lock().unwrap_or_else(PoisonError::into_inner);
@@ -253,8 +256,8 @@ impl SurveyRun {
                 Ok(None)
             });
             let write_result = outcome.and_then(|file_result| match (rows.as_mut(), file_result) {
-                (Some(rows), Some((name, survey))) => {
-                    rows.write(&name, &survey).context("the rows could not be written")
+                (Some(writer), Some((name, survey))) => {
+                    writer.write(&name, &survey).context("the rows could not be written")
                 }
                 (None, Some((name, survey))) => {
                     first_occurrences.add(&name, &survey);
@@ -264,7 +267,7 @@ impl SurveyRun {
             });
             write_result.map_or_else(ControlFlow::Break, ControlFlow::Continue)
         });
-        failed.map_or(Ok(()), Err)
+        write_error.map_or(Ok(()), Err)
     }
 }
 
@@ -285,11 +288,12 @@ fn survey_file(
     view: &FileView<'_>,
     returns_survey: bool,
 ) -> anyhow::Result<Option<(FileName, FileSurvey)>> {
-    let results = || results.lock().unwrap_or_else(PoisonError::into_inner);
+    let lock_results = || results.lock().unwrap_or_else(PoisonError::into_inner);
     let (file, digest) = (package.name_of(view.path()), Digest::new(view.bytes()));
     {
-        let mut results = results();
-        let is_done = results.partial.as_ref().map_or(Ok(false), |partial| partial.has_record(&file, digest))?;
+        let mut results = lock_results();
+        let is_done =
+            results.partial.as_ref().map_or(Ok(false), |partial_file| partial_file.has_record(&file, digest))?;
         if is_done {
             results.skipped += 1;
             return Ok(None);
@@ -297,12 +301,12 @@ fn survey_file(
     }
     let survey = session.analyse(view);
     let (counts, coverage) = (Counts::from_file(&survey), Coverage::new(view));
-    let mut results = results();
+    let mut results = lock_results();
     results.coverage.add(&coverage);
     results.files += 1;
     results.lines += counts.sizes.raw_lines;
     match &mut results.partial {
-        Some(partial) => partial.add(&FileCounts { file: file.clone(), digest, counts })?,
+        Some(partial_file) => partial_file.add(&FileCounts { file: file.clone(), digest, counts })?,
         None => results.study.add(&file.package, &counts),
     }
     Ok(returns_survey.then_some((file, survey)))

@@ -37,8 +37,8 @@ pub(super) fn copy_metadata(old: &Path, metadata: &Metadata, new: &File) -> io::
 #[cfg(unix)]
 fn copy_owner(new: &File, old: &Metadata) -> io::Result<bool> {
     use std::os::unix::fs::{MetadataExt, fchown};
-    let owner = |metadata: &Metadata| (metadata.uid(), metadata.gid());
-    if owner(&new.metadata()?) == owner(old) {
+    let owner_of = |metadata: &Metadata| (metadata.uid(), metadata.gid());
+    if owner_of(&new.metadata()?) == owner_of(old) {
         return Ok(true);
     }
     match fchown(new, Some(old.uid()), Some(old.gid())) {

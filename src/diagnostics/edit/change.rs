@@ -46,8 +46,8 @@ pub fn sorted_without_conflicts<'c>(changes: impl Iterator<Item = &'c LineChange
 
 /// Applies sorted, non-overlapping changes to a text. The part of a change beyond the last line is ignored. Each new
 /// line gets the line end of the line that it replaces, and all other bytes are preserved.
-pub fn apply_changes(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
-    let (mark, text) = split_byte_order_mark(original);
+pub fn apply_changes(original_text: &[u8], changes: &[LineChange]) -> Vec<u8> {
+    let (mark, text) = split_byte_order_mark(original_text);
     let lines = lines(text);
     let mut result = mark.to_vec();
     let mut next = 0;
@@ -65,11 +65,11 @@ pub fn apply_changes(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
     result
 }
 
-/// Returns whether `edited` differs from `original` by exactly these changes. This function is implemented
+/// Returns whether `edited_text` differs from `original_text` by exactly these changes. This function is implemented
 /// independently of [`apply_changes`], so it can verify its result.
-pub fn is_change_of(edited: &[u8], original: &[u8], changes: &[LineChange]) -> bool {
-    let (old_mark, old) = split_byte_order_mark(original);
-    let (new_mark, new) = split_byte_order_mark(edited);
+pub fn is_change_of(edited_text: &[u8], original_text: &[u8], changes: &[LineChange]) -> bool {
+    let (old_mark, old) = split_byte_order_mark(original_text);
+    let (new_mark, new) = split_byte_order_mark(edited_text);
     let line_end = line_end(new);
     let (old, new) = (lines(old), lines(new));
     let (mut old_index, mut new_index) = (0, 0);
@@ -105,9 +105,9 @@ mod tests {
     fn lines_are_replaced_removed_and_added() {
         let text = b"one\r\ntwo\nthree\nfour";
         let changes = [line_change(1, 1, &["1", "1b"]), line_change(2, 0, &["1c"]), line_change(3, 1, &[])];
-        let edited = apply_changes(text, &changes);
-        assert_eq!(edited, b"1\r\n1b\r\n1c\ntwo\nfour");
-        assert!(is_change_of(&edited, text, &changes));
+        let edited_text = apply_changes(text, &changes);
+        assert_eq!(edited_text, b"1\r\n1b\r\n1c\ntwo\nfour");
+        assert!(is_change_of(&edited_text, text, &changes));
         assert!(!is_change_of(b"1\r\n1b\r\n1c\ntwo\nfive", text, &changes));
         assert!(!is_change_of(text, text, &changes));
     }
@@ -116,22 +116,22 @@ mod tests {
         #[test]
         fn every_change_is_recognised(
             text in "(\u{feff})?(([ab]{0,2}\r?\n){0,6}|([ab]{0,2}\r){0,6})[ab]{0,2}",
-            parts in prop::collection::vec((0u32..3, 0u32..3, prop::collection::vec("[xy]{0,2}", 0..3)), 0..3),
+            edits in prop::collection::vec((0u32..3, 0u32..3, prop::collection::vec("[xy]{0,2}", 0..3)), 0..3),
         ) {
             let count = lines(split_byte_order_mark(text.as_bytes()).1).len() as u32;
             let mut next = 1;
             let mut changes = Vec::new();
-            for (skipped, replaced, lines) in parts {
-                let first_line = next + skipped;
+            for (skipped_count, replaced_count, lines) in edits {
+                let first_line = next + skipped_count;
                 // Nothing can be appended after a last line without a line end.
-                if first_line + replaced > count {
+                if first_line + replaced_count > count {
                     break;
                 }
-                changes.push(LineChange { first_line, line_count: replaced, lines: lines.iter().map(|line| line.as_bytes().to_vec()).collect() });
-                next = first_line + replaced;
+                changes.push(LineChange { first_line, line_count: replaced_count, lines: lines.iter().map(|line| line.as_bytes().to_vec()).collect() });
+                next = first_line + replaced_count;
             }
-            let edited = apply_changes(text.as_bytes(), &changes);
-            prop_assert!(is_change_of(&edited, text.as_bytes(), &changes));
+            let edited_text = apply_changes(text.as_bytes(), &changes);
+            prop_assert!(is_change_of(&edited_text, text.as_bytes(), &changes));
         }
     }
 }

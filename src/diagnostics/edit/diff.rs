@@ -22,8 +22,8 @@ pub fn differences<T: Eq + Hash>(algorithm: Algorithm, old: &[T], new: &[T]) -> 
         let next = numbers.len();
         *numbers.entry(item).or_insert(next)
     };
-    let items: Vec<usize> = old.iter().chain(new).map(&mut number).collect();
-    let (old, new) = items.split_at(old.len());
+    let sequence: Vec<usize> = old.iter().chain(new).map(&mut number).collect();
+    let (old, new) = sequence.split_at(old.len());
     capture_diff_slices(algorithm, old, new)
 }
 
@@ -60,14 +60,14 @@ fn header(path: &Path) -> Vec<u8> {
     let path =
         if leads_up { paths::strip_root(&working_directory, &paths::normalised(path)) } else { path.to_path_buf() };
     let name = path.as_os_str().as_encoded_bytes();
-    let relative: &[u8] = &name[name.iter().take_while(|&&byte| byte == b'/').count()..];
-    let relative = relative.strip_prefix(b"./").unwrap_or(relative);
+    let relative_name: &[u8] = &name[name.iter().take_while(|&&byte| byte == b'/').count()..];
+    let relative_name = relative_name.strip_prefix(b"./").unwrap_or(relative_name);
     let mut result = Vec::new();
-    for (sign, side) in [("---", "a/"), ("+++", "b/")] {
+    for (sign, prefix) in [("---", "a/"), ("+++", "b/")] {
         result.extend_from_slice(format!("{sign} ").as_bytes());
-        result.extend(quoted_as_git_does(&[side.as_bytes(), relative].concat()));
+        result.extend(quoted_as_git_does(&[prefix.as_bytes(), relative_name].concat()));
         // Terminate a name that contains a blank with a tab, or patch would cut it at the blank.
-        result.extend_from_slice(if relative.contains(&b' ') { b"\t\n" } else { b"\n" });
+        result.extend_from_slice(if relative_name.contains(&b' ') { b"\t\n" } else { b"\n" });
     }
     result
 }

@@ -25,9 +25,9 @@ pub fn refuse_escaping_links(path: &Path) -> io::Result<()> {
     let is_concealed = |name: &&OsStr| paths::is_hidden(name) && !path.iter().any(|component| component == *name);
     for link in links {
         let Some(tree) = link.parent().and_then(source_tree) else { continue };
-        let fault = match destination.strip_prefix(&tree).map(|below| below.iter().find(is_concealed)) {
+        let fault = match destination.strip_prefix(&tree).map(|relative_path| relative_path.iter().find(is_concealed)) {
             Err(_) => format!("out of '{}'", tree.display()),
-            Ok(Some(hidden)) => format!("to the hidden '{}'", hidden.display()),
+            Ok(Some(hidden_name)) => format!("to the hidden '{}'", hidden_name.display()),
             Ok(None) => continue,
         };
         let (link, destination) = (link.display(), destination.display());
@@ -43,7 +43,7 @@ fn follow_links(path: &Path) -> io::Result<(PathBuf, Vec<PathBuf>)> {
     loop {
         let mut components = rest.components();
         let Some(first) = components.next() else { return Ok((resolved, links)) };
-        let mut after = components.as_path().to_path_buf();
+        let mut remainder = components.as_path().to_path_buf();
         match first {
             Component::CurDir => {}
             Component::ParentDir => drop(resolved.pop()),
@@ -53,11 +53,11 @@ fn follow_links(path: &Path) -> io::Result<(PathBuf, Vec<PathBuf>)> {
             if links.len() == MAX_LINKS {
                 return Err(io::Error::other("too many levels of symbolic links"));
             }
-            after = fs::read_link(&resolved)?.join(after);
+            remainder = fs::read_link(&resolved)?.join(remainder);
             links.push(resolved.clone());
             resolved.pop();
         }
-        rest = after;
+        rest = remainder;
     }
 }
 

@@ -42,11 +42,11 @@ pub struct LineInsertion {
 
 /// Returns the text with the lines inserted. Insertions above the same line keep their order. Each inserted line ends
 /// like the line below it (LF, CRLF or CR). All other bytes are preserved.
-pub fn apply_insertions(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
-    let (_, text) = split_byte_order_mark(original);
+pub fn apply_insertions(original_text: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
+    let (_, text) = split_byte_order_mark(original_text);
     if text.is_empty() {
         // There is no line to insert above.
-        return original.to_vec();
+        return original_text.to_vec();
     }
     let insertions = sorted_insertions(insertions, lines(text).len()).into_iter();
     let to_change = |(index, insertion): (usize, &LineInsertion)| LineChange {
@@ -54,12 +54,12 @@ pub fn apply_insertions(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8
         line_count: 0,
         lines: vec![insertion.text.clone()],
     };
-    apply_changes(original, &insertions.map(to_change).collect::<Vec<_>>())
+    apply_changes(original_text, &insertions.map(to_change).collect::<Vec<_>>())
 }
 
 /// Undoes [`apply_insertions`]. Returns `None` if an inserted line is not at its expected position.
-pub fn without_insertions(edited: &[u8], insertions: &[LineInsertion]) -> Option<Vec<u8>> {
-    let (mark, text) = split_byte_order_mark(edited);
+pub fn without_insertions(edited_text: &[u8], insertions: &[LineInsertion]) -> Option<Vec<u8>> {
+    let (mark, text) = split_byte_order_mark(edited_text);
     let lines = lines(text);
     let mut result = mark.to_vec();
     let mut rest = lines.iter();
@@ -80,17 +80,18 @@ pub fn without_insertions(edited: &[u8], insertions: &[LineInsertion]) -> Option
 /// Stably sorts the insertions by their zero-based line index, which is clamped to the last line.
 fn sorted_insertions(insertions: &[LineInsertion], line_count: usize) -> Vec<(usize, &LineInsertion)> {
     let last = line_count.saturating_sub(1);
-    let mut ordered: Vec<_> =
+    let mut indexed_insertions: Vec<_> =
         insertions.iter().map(|insertion| ((insertion.before_line.max(1) as usize - 1).min(last), insertion)).collect();
-    ordered.sort_by_key(|(number, _)| *number);
-    ordered
+    indexed_insertions.sort_by_key(|(number, _)| *number);
+    indexed_insertions
 }
 
 /// Returns the line terminator for a line that is inserted above the line at `index`. It is copied from that line, or
 /// from the preceding line if the last line has no terminator.
 fn line_end_at<'text>(lines: &[&'text [u8]], index: usize, line_end: u8) -> &'text [u8] {
-    let ends = [Some(index), index.checked_sub(1)];
-    ends.into_iter()
+    let candidates = [Some(index), index.checked_sub(1)];
+    candidates
+        .into_iter()
         .flatten()
         .filter_map(|line_index| lines.get(line_index))
         .map(|line| &line[without_line_end(line, line_end).len()..])

@@ -18,13 +18,13 @@ fn lock_existing_files() -> MutexGuard<'static, BTreeSet<PathBuf>> {
 
 /// Removes all temporary files and prevents the creation of new ones. Call it only just before the process ends.
 pub fn remove_all() {
-    let existing = lock_existing_files();
-    for path in existing.iter() {
+    let existing_files = lock_existing_files();
+    for path in existing_files.iter() {
         // Nothing can be done if the removal fails.
         let _ = std::fs::remove_file(path);
     }
     // Never release the lock, so that a thread that creates a file blocks until the process ends.
-    mem::forget(existing);
+    mem::forget(existing_files);
 }
 
 /// A temporary file that can atomically replace another file.
@@ -42,10 +42,10 @@ impl Temporary {
         if let Some(permissions) = permissions {
             builder.permissions(permissions);
         }
-        let mut existing = lock_existing_files();
+        let mut existing_files = lock_existing_files();
         let file = builder.tempfile_in(directory)?;
         let path = file.path().to_path_buf();
-        existing.insert(path.clone());
+        existing_files.insert(path.clone());
         Ok(Temporary { file, _entry: Registration(path) })
     }
 

@@ -17,19 +17,19 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     }
     // The prefix consists of the indentation, the comment sign, the marker and one blank.
     let indent = text.len() - text.trim_start().len();
-    let head = text[indent..].find(' ').map_or(text.len(), |position| indent + position + 1);
-    let (head, mut rest) = text.split_at(head);
+    let prefix_length = text[indent..].find(' ').map_or(text.len(), |position| indent + position + 1);
+    let (prefix, mut rest) = text.split_at(prefix_length);
     let mut lines = Vec::new();
-    let mut begin = head.to_owned();
-    while begin.chars().count() + rest.chars().count() > columns {
-        let width = columns.saturating_sub(begin.chars().count() + " &".len());
+    let mut line_prefix = prefix.to_owned();
+    while line_prefix.chars().count() + rest.chars().count() > columns {
+        let width = columns.saturating_sub(line_prefix.chars().count() + " &".len());
         let Some(break_position) = wrap_position(rest, width) else { break };
-        let (part, after) = rest.split_at(break_position);
-        lines.push(format!("{begin}{} &", part.trim_end()));
-        begin = format!("{head}& ");
-        rest = after;
+        let (segment, remainder) = rest.split_at(break_position);
+        lines.push(format!("{line_prefix}{} &", segment.trim_end()));
+        line_prefix = format!("{prefix}& ");
+        rest = remainder;
     }
-    lines.push(format!("{begin}{rest}"));
+    lines.push(format!("{line_prefix}{rest}"));
     let line = |text: String| LineInsertion { before_line: insertion.before_line, text: text.into_bytes() };
     lines.into_iter().map(line).collect()
 }

@@ -32,7 +32,7 @@ pub enum WriteError {
     System { path: PathBuf, source: io::Error },
 }
 
-/// Replaces the contents of the file at `path` with `new`, if they still equal `original`.
+/// Replaces the contents of the file at `path` with `new`, if they still equal `old`.
 ///
 /// The new contents are written to a temporary file in the same directory, flushed, and renamed over the old file. An
 /// interruption therefore leaves either the old file or the new one. The owner, permissions, access control lists and
@@ -42,19 +42,19 @@ pub enum WriteError {
 /// # Errors
 ///
 /// If any step fails. The file is then unchanged.
-pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), WriteError> {
-    let system = |source| WriteError::System { path: path.to_path_buf(), source };
-    refuse_escaping_links(path).map_err(system)?;
-    let real = fs::canonicalize(path).map_err(system)?;
-    let metadata = fs::metadata(&real).map_err(system)?;
+pub fn write_atomically(path: &Path, old: &[u8], new: &[u8]) -> Result<(), WriteError> {
+    let system_error = |source| WriteError::System { path: path.to_path_buf(), source };
+    refuse_escaping_links(path).map_err(system_error)?;
+    let real_path = fs::canonicalize(path).map_err(system_error)?;
+    let metadata = fs::metadata(&real_path).map_err(system_error)?;
     if !metadata.is_file() {
         return Err(WriteError::NotARegularFile(path.to_path_buf()));
     }
-    refuse_read_only(path, &real, &metadata)?;
-    let folder = real.parent().unwrap_or(Path::new("."));
-    let mut temporary = Temporary::new_in(folder, None).map_err(system)?;
-    temporary.write_all(new).map_err(system)?;
-    match copy_metadata(&real, &metadata, temporary.as_file()).map_err(system)? {
+    refuse_read_only(path, &real_path, &metadata)?;
+    let folder = real_path.parent().unwrap_or(Path::new("."));
+    let mut temporary = Temporary::new_in(folder, None).map_err(system_error)?;
+    temporary.write_all(new).map_err(system_error)?;
+    match copy_metadata(&real_path, &metadata, temporary.as_file()).map_err(system_error)? {
         None => {}
         Some(LostMetadata::Owner) => return Err(WriteError::OwnerLost(path.to_path_buf())),
         Some(LostMetadata::Attribute(attribute)) => {
@@ -62,10 +62,10 @@ pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), 
         }
     }
     // Compare as late as possible, to minimise the window in which another program can write.
-    if fs::read(&real).map_err(system)? != original {
+    if fs::read(&real_path).map_err(system_error)? != old {
         return Err(WriteError::ChangedMeanwhile(path.to_path_buf()));
     }
-    temporary.persist(&real).map_err(system)?;
+    temporary.persist(&real_path).map_err(system_error)?;
     // Flush the directory to make the rename durable. Some systems cannot, which costs only durability.
     let _ = File::open(folder).and_then(|folder| folder.sync_all());
     Ok(())
@@ -182,12 +182,12 @@ fn default_permissions() -> Option<fs::Permissions> {
 
 /// Checks that the file is writable, because a rename would bypass its permissions. The permission bits are tested
 /// first, so that a read-only file is protected even from the superuser.
-fn refuse_read_only(path: &Path, real: &Path, metadata: &Metadata) -> Result<(), WriteError> {
+fn refuse_read_only(path: &Path, real_path: &Path, metadata: &Metadata) -> Result<(), WriteError> {
     let read_only = || WriteError::ReadOnly(path.to_path_buf());
     if metadata.permissions().readonly() {
         return Err(read_only());
     }
-    match OpenOptions::new().write(true).open(real) {
+    match OpenOptions::new().write(true).open(real_path) {
         Ok(_) => Ok(()),
         Err(error) if matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem) => {
             Err(read_only())

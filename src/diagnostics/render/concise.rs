@@ -4,10 +4,10 @@ use super::piece::Piece;
 use super::quotation::position_text;
 use crate::{Entry, Finding, Location, Report};
 
-/// Renders the entries of one file and the findings with the `selected` indices, sorted by location.
-pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece> {
+/// Renders the entries of one file and the findings with the `selection` indices, sorted by location.
+pub fn render<E: Entry>(report: &Report<'_, E>, selection: &[usize]) -> Vec<Piece> {
     let mut lines: Vec<(Location, Piece)> = Vec::new();
-    for &number in selected {
+    for &number in selection {
         let finding = &report.findings[number];
         lines.push((finding.location.clone(), Piece::for_finding(number, render_finding(finding))));
     }

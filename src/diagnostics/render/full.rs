@@ -24,7 +24,7 @@ const MAX_LINE_LENGTH: usize = 400;
 /// with the code substituted for `{code}`.
 pub fn render<E: Entry>(
     report: &Report<'_, E>,
-    selected: &[usize],
+    selection: &[usize],
     palette: &Palette,
     rule_url: Option<&str>,
 ) -> Vec<Piece> {
@@ -32,7 +32,7 @@ pub fn render<E: Entry>(
         let text = render_finding(&report.findings[number], report.texts, palette, rule_url);
         Piece::for_finding(number, text + "\n")
     };
-    let mut pieces: Vec<Piece> = selected.iter().map(to_piece).collect();
+    let mut pieces: Vec<Piece> = selection.iter().map(to_piece).collect();
     if let (Some(texts), Some((_, entries))) = (report.texts, &report.listing) {
         pieces.push(Piece::for_listing(entries.iter().map(|entry| render_entry(texts, entry, palette)).collect()));
     }
@@ -123,8 +123,9 @@ fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
     let is_shown = finding.marks.iter().any(is_at_finding);
     let marks: Vec<&Mark> = finding.marks.iter().chain((is_primary || !is_shown).then_some(&own_mark)).collect();
     // A file that is included twice has two texts.
-    let mut seen = HashSet::new();
-    let mut texts: Vec<&SourceText> = texts.all().iter().filter(|text| seen.insert(text.path.as_path())).collect();
+    let mut seen_paths = HashSet::new();
+    let mut texts: Vec<&SourceText> =
+        texts.all().iter().filter(|text| seen_paths.insert(text.path.as_path())).collect();
     texts.sort_by_key(|text| text.path != *path);
     let to_excerpt = |text: &SourceText| {
         let file_marks: Vec<&Mark> = marks.iter().copied().filter(|mark| mark.location.path == text.path).collect();
@@ -148,19 +149,19 @@ fn excerpt(source: &SourceText, source_marks: &[&Mark]) -> Option<Excerpt> {
         let first = mark.location.start.line.saturating_sub(CONTEXT_LINES).max(first_line);
         first..=last_of(mark).saturating_add(CONTEXT_LINES).min(last_line)
     };
-    let copied: BTreeSet<u32> = source_marks.iter().flat_map(context_lines).collect();
+    let shown_lines: BTreeSet<u32> = source_marks.iter().flat_map(context_lines).collect();
     let mut text = String::new();
-    let mut starts: BTreeMap<u32, usize> = BTreeMap::new();
+    let mut line_starts: BTreeMap<u32, usize> = BTreeMap::new();
     let mut next = first_line;
-    for number in copied {
+    for number in shown_lines {
         text.extend((next..number).map(|_| '\n'));
-        starts.insert(number, text.len());
+        line_starts.insert(number, text.len());
         text.push_str(&shortened_line(source.line(number)));
         text.push('\n');
         next = number + 1;
     }
     let byte_of = |line: u32, column: Option<u32>| {
-        let start = starts.get(&line.min(last_line)).copied().unwrap_or(0);
+        let start = line_starts.get(&line.min(last_line)).copied().unwrap_or(0);
         let line = text[start..].split('\n').next().unwrap_or_default();
         start + column.map_or(line.len(), |column| byte_of_column(line, column))
     };

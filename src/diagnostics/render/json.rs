@@ -43,19 +43,19 @@ impl JsonDocument {
         format!("{{\"version\":{VERSION},\n\"{first}\":")
     }
 
-    /// Adds the records of a file, skipping the findings that `passes` rejects. Returns the text that can be printed
+    /// Adds the records of a file, skipping the findings that `accepts` rejects. Returns the text that can be printed
     /// now.
     ///
     /// # Errors
     ///
     /// If the buffered records cannot be written to a temporary file.
-    pub fn add(&mut self, records: Records, passes: impl Fn(&Piece) -> bool) -> io::Result<String> {
+    pub fn add(&mut self, records: Records, accepts: impl Fn(&Piece) -> bool) -> io::Result<String> {
         let mut text = String::new();
         if self.contents != Contents::Findings {
             records.file.iter().try_for_each(|file| self.files.add(file, &mut text))?;
             records.entries.iter().try_for_each(|entry| self.entries.add(entry, &mut text))?;
         }
-        let mut accepted_findings = records.findings.iter().filter(|piece| passes(piece));
+        let mut accepted_findings = records.findings.iter().filter(|piece| accepts(piece));
         accepted_findings.try_for_each(|piece| self.findings.add(&piece.text, &mut text))?;
         Ok(text)
     }
@@ -92,14 +92,14 @@ impl JsonList {
 
     /// Appends a record to `text` if it can be printed now, or else to the buffer.
     fn add(&mut self, record: &str, text: &mut String) -> io::Result<()> {
-        let before = if std::mem::replace(&mut self.has_elements, true) { ",\n" } else { "[\n" };
+        let separator = if std::mem::replace(&mut self.has_elements, true) { ",\n" } else { "[\n" };
         match &mut self.spool {
             None => {
-                *text += before;
+                *text += separator;
                 *text += record;
                 Ok(())
             }
-            Some(spool) => spool.push(before).and_then(|()| spool.push(record)),
+            Some(spool) => spool.push(separator).and_then(|()| spool.push(record)),
         }
     }
 
@@ -225,8 +225,8 @@ pub struct FileRecord {
 
 impl FileRecord {
     fn new(path: &Path, texts: &SourceTexts, summary: &FileSummary<'_>) -> Self {
-        let unparsed = summary.unparsed_statements.iter();
-        let unparsed = unparsed
+        let unparsed_statements = summary.unparsed_statements.iter();
+        let records = unparsed_statements
             .map(|(span, reason)| NotUnderstoodRecord { span: SpanRecord::new(texts, *span), reason: reason.clone() });
         FileRecord {
             path: path_text(path),
@@ -235,7 +235,7 @@ impl FileRecord {
                 SourceForm::Free => "free",
             },
             statements: summary.statement_count,
-            not_understood: unparsed.collect(),
+            not_understood: records.collect(),
         }
     }
 }
@@ -290,9 +290,9 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
         let file = &location.path;
         let witness = records.iter().find(|record| record.name == DataRecord::WITNESS);
         let repeats = finding.repeats.iter().map(|location| RelatedRecord::for_repeat(location, file));
-        let mut related: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
+        let mut related_records: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
         let primary_count = marks.iter().take_while(|mark| mark.is_primary).count();
-        related.splice(primary_count..primary_count, repeats);
+        related_records.splice(primary_count..primary_count, repeats);
         FindingRecord {
             code: rule.code,
             name: rule.name,
@@ -304,7 +304,7 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
             notes: finding.remarks().collect(),
             help: finding.help.as_deref(),
             witness: witness.map(|record| record.json.as_ref()),
-            related,
+            related: related_records,
             inferred: finding.inferred_specifications().collect(),
             repairs: suggestions.iter().map(|suggestion| RepairRecord::new(suggestion, file)).collect(),
             fix: fix.as_ref().and_then(FixRecord::new),

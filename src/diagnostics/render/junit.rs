@@ -17,10 +17,10 @@ pub(super) fn suite_name(root: &Path, path: &Path) -> String {
 pub(super) fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
     let mut suite = TestSuite::new(name);
     if cases.is_empty() {
-        let mut clean = TestCase::new("camfort-rs", TestCaseStatus::success());
-        clean.set_classname(name);
-        clean.extra.insert("file".into(), name.into());
-        suite.add_test_case(clean);
+        let mut passing_case = TestCase::new("camfort-rs", TestCaseStatus::success());
+        passing_case.set_classname(name);
+        passing_case.extra.insert("file".into(), name.into());
+        suite.add_test_case(passing_case);
     }
     suite.add_test_cases(cases);
     suite

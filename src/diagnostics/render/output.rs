@@ -95,19 +95,19 @@ type Cause = (&'static Rule, String);
 pub struct Causes(Arc<Mutex<BTreeMap<Cause, (usize, String)>>>);
 
 impl Causes {
-    fn with_lock<T>(&self, act: impl FnOnce(&mut BTreeMap<Cause, (usize, String)>) -> T) -> T {
-        act(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
+    fn with_lock<T>(&self, action: impl FnOnce(&mut BTreeMap<Cause, (usize, String)>) -> T) -> T {
+        action(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Returns whether the cause of a finding was already reported for another file.
     fn was_reported(&self, finding: &Finding) -> bool {
-        cause(finding).is_some_and(|cause| self.with_lock(|reported| reported.contains_key(&cause)))
+        cause(finding).is_some_and(|cause| self.with_lock(|occurrences| occurrences.contains_key(&cause)))
     }
 
     /// Counts a finding with the given external cause, and returns whether it is the first finding with that cause.
     fn record_occurrence(&self, cause: Cause, message: String) -> bool {
-        self.with_lock(|reported| {
-            let (count, _) = reported.entry(cause).or_insert((0, message));
+        self.with_lock(|occurrences| {
+            let (count, _) = occurrences.entry(cause).or_insert((0, message));
             *count += 1;
             *count == 1
         })
@@ -115,19 +115,19 @@ impl Causes {
 
     /// Lists the external causes, such as missing modules, that occurred more than once, most frequent first.
     fn render(&self) -> String {
-        let mut repeated: Vec<(usize, String)> =
-            self.with_lock(|reported| reported.values().filter(|(count, _)| *count > 1).cloned().collect());
-        repeated.sort_by(|(left, _), (right, _)| right.cmp(left));
+        let mut repeated_causes: Vec<(usize, String)> =
+            self.with_lock(|occurrences| occurrences.values().filter(|(count, _)| *count > 1).cloned().collect());
+        repeated_causes.sort_by(|(left, _), (right, _)| right.cmp(left));
         let mut text = String::new();
-        if !repeated.is_empty() {
+        if !repeated_causes.is_empty() {
             text.push_str("Shown once, but found in more places (--format json lists them all):\n");
         }
-        for (count, message) in repeated.iter().take(MAX_CAUSES) {
+        for (count, message) in repeated_causes.iter().take(MAX_CAUSES) {
             let _ = writeln!(text, "{count:8}  {}", printable(message));
         }
-        if let Some(omitted @ [_, ..]) = repeated.get(MAX_CAUSES..) {
-            let occurrences: usize = omitted.iter().map(|(count, _)| count).sum();
-            let _ = writeln!(text, "{occurrences:8}  {} more such messages", omitted.len());
+        if let Some(omitted_causes @ [_, ..]) = repeated_causes.get(MAX_CAUSES..) {
+            let occurrences: usize = omitted_causes.iter().map(|(count, _)| count).sum();
+            let _ = writeln!(text, "{occurrences:8}  {} more such messages", omitted_causes.len());
         }
         text
     }
@@ -173,8 +173,8 @@ impl ReportedFinding {
         let path = paths::strip_root(&output.root, &location.path);
         let key = json::to_json(&(rule.code, location.start, location.end, finding.identity()));
         // NUL is an unambiguous separator, because neither JSON nor a path can contain it.
-        let parts = [key.as_bytes(), path.as_os_str().as_encoded_bytes()];
-        let identity = fnv1a(&parts.join(&0));
+        let fields = [key.as_bytes(), path.as_os_str().as_encoded_bytes()];
+        let identity = fnv1a(&fields.join(&0));
         ReportedFinding { severity: finding.severity, rule, harmless: Harmless::for_finding(finding), identity }
     }
 }
@@ -201,26 +201,26 @@ impl Output {
         self.levels.apply(&mut report.findings);
         self.gaps.apply(&self.levels, &mut report.findings);
         let findings = &report.findings;
-        let mut selected: Vec<usize> =
+        let mut selection: Vec<usize> =
             (0..findings.len()).filter(|&number| findings[number].severity >= self.lowest_severity).collect();
         let is_shown_once = |finding: &Finding| {
             self.format == Format::Full || finding.severity == Severity::Note && !self.format.includes_all_findings()
         };
-        let with_cause = selected.iter().filter(|&&number| is_shown_once(&findings[number])).filter_map(|&number| {
+        let with_cause = selection.iter().filter(|&&number| is_shown_once(&findings[number])).filter_map(|&number| {
             cause(&findings[number]).map(|cause| (number, cause, findings[number].message.clone()))
         });
         let causes = with_cause.collect();
-        selected.retain(|&number| !(is_shown_once(&findings[number]) && self.causes.was_reported(&findings[number])));
+        selection.retain(|&number| !(is_shown_once(&findings[number]) && self.causes.was_reported(&findings[number])));
         let render_each = |render: &mut dyn FnMut(&Finding) -> String| {
             let piece = |&number: &usize| Piece::for_finding(number, render(&findings[number]));
-            DocumentContent::Pieces(selected.iter().map(piece).collect())
+            DocumentContent::Pieces(selection.iter().map(piece).collect())
         };
         let mut fingerprints = Fingerprints::new(&self.root, report.texts);
         let content = match self.format {
             Format::Full => {
-                DocumentContent::Pieces(full::render(&report, &selected, &self.palette, self.rule_url.as_deref()))
+                DocumentContent::Pieces(full::render(&report, &selection, &self.palette, self.rule_url.as_deref()))
             }
-            Format::Concise => DocumentContent::Pieces(concise::render(&report, &selected)),
+            Format::Concise => DocumentContent::Pieces(concise::render(&report, &selection)),
             Format::Json => DocumentContent::Records(Records::new(&report, Tags::None)),
             Format::Jsonl => DocumentContent::Pieces(jsonl::render(&report)),
             Format::Sarif => render_each(&mut |finding| {
@@ -232,10 +232,10 @@ impl Output {
                 render_each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.next_fingerprint(finding)))
             }
             Format::Html => {
-                DocumentContent::Pieces(html::render_findings(&self.root, report.texts, findings, &selected))
+                DocumentContent::Pieces(html::render_findings(&self.root, report.texts, findings, &selection))
             }
             Format::Junit => {
-                let cases = selected.iter().map(|&number| (number, junit::test_case(&self.root, &findings[number])));
+                let cases = selection.iter().map(|&number| (number, junit::test_case(&self.root, &findings[number])));
                 DocumentContent::Suite(junit::suite_name(&self.root, report.path), cases.collect())
             }
         };
@@ -308,8 +308,8 @@ impl Document {
     /// # Errors
     ///
     /// If buffered output cannot be written to a temporary file.
-    pub fn add(&mut self, rendered: RenderedFile) -> io::Result<EmittedFile> {
-        let RenderedFile { findings, causes, content } = rendered;
+    pub fn add(&mut self, file: RenderedFile) -> io::Result<EmittedFile> {
+        let RenderedFile { findings, causes, content } = file;
         let mut is_new: Vec<bool> = findings.iter().map(|finding| self.emitted.insert(finding.identity)).collect();
         self.rules.extend(findings.iter().map(|finding| finding.rule));
         let mut is_shown = is_new.clone();
@@ -317,19 +317,19 @@ impl Document {
             is_shown[number] = is_new[number] && self.causes.record_occurrence(cause, message);
             is_new[number] &= is_shown[number] || findings[number].severity > Severity::Note;
         }
-        let passes = |piece: &Piece| piece.finding.is_none_or(|number| is_shown[number]);
+        let accepts = |piece: &Piece| piece.finding.is_none_or(|number| is_shown[number]);
         let separator = if matches!(self.format, Format::Sarif | Format::Gitlab) { ",\n" } else { "" };
         let mut text = String::new();
         match content {
             DocumentContent::Pieces(pieces) => {
-                for piece in pieces.into_iter().filter(passes) {
+                for piece in pieces.into_iter().filter(accepts) {
                     if std::mem::replace(&mut self.has_pieces, true) {
                         text.push_str(separator);
                     }
                     text.push_str(&piece.text);
                 }
             }
-            DocumentContent::Records(records) => text = self.records.add(records, passes)?,
+            DocumentContent::Records(records) => text = self.records.add(records, accepts)?,
             DocumentContent::Suite(name, cases) => {
                 let cases = cases.into_iter().filter(|(number, _)| is_shown[*number]).map(|(_, case)| case);
                 self.suites.push(junit::suite(&name, cases.collect()));

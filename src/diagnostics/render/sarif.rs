@@ -158,15 +158,15 @@ pub(super) fn head(registry: Registry) -> String {
 }
 
 fn descriptor(rule: &Rule) -> ReportingDescriptor {
-    let mut words = rule.name.replace('-', " ");
-    if let Some(first) = words.get_mut(..1) {
+    let mut title = rule.name.replace('-', " ");
+    if let Some(first) = title.get_mut(..1) {
         first.make_ascii_uppercase();
     }
     let help = explanation::rule_page(rule);
     ReportingDescriptor {
         id: rule.code,
         name: rule.name,
-        short_description: message(words),
+        short_description: message(title),
         full_description: message(rule.explanation.to_owned()),
         help: Message { text: help.clone(), markdown: Some(help) },
         default_configuration: ReportingConfiguration { level: level(rule.default_level()) },
@@ -246,8 +246,8 @@ fn code_fix(root: &Path, suggestion: &Suggestion) -> SarifFix {
 
 fn replacement(text: Option<&SourceText>, change: &LineChange) -> Option<ReplacementRecord> {
     let LineChange { first_line, line_count, .. } = change;
-    let replaced = text.map_or(&b""[..], |text| &text.bytes[..text.line_start(first_line + 1) as usize]);
-    let line_end = match replaced {
+    let leading_text = text.map_or(&b""[..], |text| &text.bytes[..text.line_start(first_line + 1) as usize]);
+    let line_end = match leading_text {
         [.., b'\r', b'\n'] => "\r\n",
         [.., b'\r'] => "\r",
         _ => "\n",

@@ -83,8 +83,8 @@ mod tests {
             spool.push("end")?;
             assert_eq!(spool.file.is_some(), count == 300);
             let mut text = String::new();
-            spool.replay(|part| {
-                text.push_str(part);
+            spool.replay(|chunk| {
+                text.push_str(chunk);
                 io::Result::Ok(())
             })?;
             assert!(text == line.repeat(count) + "end");

@@ -19,8 +19,8 @@ impl Palette {
     /// Creates a palette of ANSI colours, or one for plain text.
     pub fn new(has_colours: bool) -> Self {
         if has_colours {
-            let good = AnsiColor::Green.on_default();
-            Palette { strong: Style::new().bold(), faint: Style::new().dimmed(), good, has_colours }
+            let success_style = AnsiColor::Green.on_default();
+            Palette { strong: Style::new().bold(), faint: Style::new().dimmed(), good: success_style, has_colours }
         } else {
             Palette::default()
         }

@@ -35,7 +35,7 @@ impl Designator {
             names.push(file.text(symbol.map_or(part.name.name, |symbol| file.resolved.symbol(symbol).name)));
             match (class, part.lists.first()) {
                 (PartClass::Array { .. } | PartClass::Unknown, Some(list)) => {
-                    subscripts.extend(list.items.iter().map(|item| values.evaluate_subscript(position, item)));
+                    subscripts.extend(list.items.iter().map(|argument| values.evaluate_subscript(position, argument)));
                 }
                 (PartClass::Array { rank }, None) => subscripts.extend((0..rank).map(|_| full_section.clone())),
                 (PartClass::Scalar | PartClass::Substring | PartClass::Constant | PartClass::Unknown, _) => {}
@@ -155,9 +155,9 @@ impl<'t> Visitor<'t> for ReadCollector<'_, 't> {
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
-        let outer = self.is_elementwise;
+        let was_elementwise = self.is_elementwise;
         self.is_elementwise &= !matches!(expression.kind, ExpressionKind::ArrayConstructor { .. });
         walk_expression(self, expression, access);
-        self.is_elementwise = outer;
+        self.is_elementwise = was_elementwise;
     }
 }

@@ -24,8 +24,14 @@ pub struct FootprintChange {
 }
 
 impl FootprintChange {
-    fn new(rule: &'static Rule, site: &Provenance, message: String, remark: String, difference: Vec<String>) -> Self {
-        let mut finding = Finding::new(rule, site.location(), message);
+    fn new(
+        rule: &'static Rule,
+        provenance: &Provenance,
+        message: String,
+        remark: String,
+        difference: Vec<String>,
+    ) -> Self {
+        let mut finding = Finding::new(rule, provenance.location(), message);
         finding.add_remark(remark);
         FootprintChange { finding, difference }
     }
@@ -66,51 +72,57 @@ fn displayed_indices(statement: &Footprint, array: &str, indices: &[SymbolicSubs
 fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
     let [old, new] =
         [&old_texts, &new_texts].map(|texts| texts.iter().flat_map(|text| names_in(text)).collect::<BTreeSet<_>>());
-    let renamed = |text: &str, from: &str, to: &str| replace_names(text, &|name| (name == from).then(|| to.to_owned()));
-    if let (Some(&from), Some(&to)) = (old.difference(&new).next(), new.difference(&old).next())
-        && to.starts_with(char::is_alphabetic)
-        && old_texts.iter().map(|text| renamed(text, from, to)).eq(new_texts.iter().cloned())
+    let rename = |text: &str, old_name: &str, new_name: &str| {
+        replace_names(text, &|name| (name == old_name).then(|| new_name.to_owned()))
+    };
+    if let (Some(&old_name), Some(&new_name)) = (old.difference(&new).next(), new.difference(&old).next())
+        && new_name.starts_with(char::is_alphabetic)
+        && old_texts.iter().map(|text| rename(text, old_name, new_name)).eq(new_texts.iter().cloned())
     {
-        return vec![from.to_owned(), to.to_owned()];
+        return vec![old_name.to_owned(), new_name.to_owned()];
     }
     [old_texts, vec![String::new()], new_texts].concat()
 }
 
-/// Compares two paired footprints, together with the `unpaired` ones that are parts or copies of them.
-pub(super) fn compare_pair(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Vec<FootprintChange> {
-    let ((old_footprint, merged), (new_footprint, peeled)) =
-        (with_peeled_iterations(old, new, &unpaired.old), with_peeled_iterations(new, old, &unpaired.new));
-    let parts = merged.into_iter().map(|part| (part, new)).chain(peeled.into_iter().map(|part| (old, part)));
-    let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), compare_reads(old, new, unpaired)];
-    changes.extend(parts.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
+/// Compares two paired footprints, together with the `leftovers` ones that are parts or copies of them.
+pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Vec<FootprintChange> {
+    let ((old_footprint, merged_iterations), (new_footprint, peeled_iterations)) =
+        (with_peeled_iterations(old, new, &leftovers.old), with_peeled_iterations(new, old, &leftovers.new));
+    let pairs = merged_iterations
+        .into_iter()
+        .map(|iteration| (iteration, new))
+        .chain(peeled_iterations.into_iter().map(|iteration| (old, iteration)));
+    let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), compare_reads(old, new, leftovers)];
+    changes.extend(pairs.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
     // A statement that moved into a branch may have been copied into the other branches too.
     let is_copy = |copy: &&Footprint| {
         let is_moved = old.region_hash != new.region_hash && copy.region_hash != new.region_hash;
         is_moved && copy.range.len() == old.range.len() && !old.reads.is_empty() && copy.reads == old.reads
     };
-    changes.extend(unpaired.new.iter().filter(is_copy).map(|copy| compare_ranges(old, copy)));
+    changes.extend(leftovers.new.iter().filter(is_copy).map(|copy| compare_ranges(old, copy)));
     changes.into_iter().flatten().collect()
 }
 
-/// Extends the range of `main` towards that of `counterpart` by the iterations that were peeled off, and also returns
-/// these.
+/// Extends the range of `main_footprint` towards that of `counterpart` by the iterations that were peeled off, and also
+/// returns these.
 fn with_peeled_iterations<'f>(
-    main: &Footprint,
+    main_footprint: &Footprint,
     counterpart: &Footprint,
-    unpaired: &'f [Footprint],
+    leftovers: &'f [Footprint],
 ) -> (Footprint, Vec<&'f Footprint>) {
-    let (mut extended, mut parts) = (main.clone(), Vec::new());
-    let has_same_arrays =
-        |part: &&Footprint| [main, counterpart].iter().any(|footprint| footprint.read_arrays() == part.read_arrays());
-    while let Some((part, dimension, union)) = unpaired.iter().filter(has_same_arrays).find_map(|part| {
-        let (dimension, union) = adjacent_union(part, &extended)?;
-        (extended.range[dimension] != counterpart.range[dimension]).then_some((part, dimension, union))
-    }) && parts.len() < unpaired.len()
+    let (mut result, mut iterations) = (main_footprint.clone(), Vec::new());
+    let has_same_arrays = |candidate: &&Footprint| {
+        [main_footprint, counterpart].iter().any(|footprint| footprint.read_arrays() == candidate.read_arrays())
+    };
+    while let Some((iteration, dimension, union)) = leftovers.iter().filter(has_same_arrays).find_map(|candidate| {
+        let (dimension, union) = adjacent_union(candidate, &result)?;
+        (result.range[dimension] != counterpart.range[dimension]).then_some((candidate, dimension, union))
+    }) && iterations.len() < leftovers.len()
     {
-        extended.range[dimension] = union;
-        parts.push(part);
+        result.range[dimension] = union;
+        iterations.push(iteration);
     }
-    (extended, parts)
+    (result, iterations)
 }
 
 /// Compares the ranges that two assignments write, or two sets of bounds.
@@ -120,10 +132,10 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
         Some(_) => old == new || range_ends(old).is_some_and(|ends| Some(ends) == range_ends(new)),
         None => old.lower() == new.lower(),
     };
-    let changed: Vec<usize> = (0..new.range.len())
+    let changed_dimensions: Vec<usize> = (0..new.range.len())
         .filter(|&dimension| !is_same_range(&old.range[dimension], &new.range[dimension]))
         .collect();
-    if changed.is_empty() {
+    if changed_dimensions.is_empty() {
         return None;
     }
     let [old_range, new_range] =
@@ -133,30 +145,34 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     let remark =
         format!("was {}, now {}{conditions}", subscripts_text(Some(&old_range)), subscripts_text(Some(&new_range)));
     let [old_texts, new_texts] = [old_range, new_range]
-        .map(|range| changed.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
+        .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
     let difference = [merging_key(old_texts, new_texts), vec![verb.to_owned()]].concat();
     let change =
         FootprintChange::new(&RANGE_CHANGED, &new.location, format!("'{}' {verb}", new.target), remark, difference);
-    let loops = changed.iter().filter_map(|&dimension| new.loops[dimension].as_ref());
+    let loops = changed_dimensions.iter().filter_map(|&dimension| new.loops[dimension].as_ref());
     Some(change.with_citations(loops, "the range comes from this loop"))
 }
 
-/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the `unpaired`
+/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the `leftovers`
 /// assignments, as when a sum is split into two statements.
 fn unmatched_reads(
     footprint: &Footprint,
     counterpart: &Footprint,
-    unpaired: &[Footprint],
+    leftovers: &[Footprint],
 ) -> BTreeMap<ElementRead, Provenance> {
     let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region_hash).collect::<FxHashSet<_>>();
     let has_same_regions = regions(footprint) == regions(counterpart);
     let key = |read: ElementRead| if has_same_regions { read } else { ElementRead { region_hash: 0, ..read } };
-    let parts =
-        unpaired.iter().filter(|part| part.region_hash == counterpart.region_hash && part.range == counterpart.range);
-    let matched: FxHashSet<_> =
-        parts.chain([counterpart]).flat_map(|part| part.reads_for_comparison(footprint).into_keys()).map(key).collect();
+    let fragments = leftovers
+        .iter()
+        .filter(|fragment| fragment.region_hash == counterpart.region_hash && fragment.range == counterpart.range);
+    let matched_reads: FxHashSet<_> = fragments
+        .chain([counterpart])
+        .flat_map(|fragment| fragment.reads_for_comparison(footprint).into_keys())
+        .map(key)
+        .collect();
     let reads = footprint.reads_for_comparison(counterpart);
-    reads.into_iter().filter(|(read, _)| !matched.contains(&key(read.clone()))).collect()
+    reads.into_iter().filter(|(read, _)| !matched_reads.contains(&key(read.clone()))).collect()
 }
 
 /// Returns whether the reads are equal, or only follow a fixed index of the target: `a(2) = b(2)` became `a(3) = b(3)`.
@@ -170,45 +186,50 @@ fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
 }
 
 /// Compares the reads of two assignments. An array that was only added, or only removed, is not reported.
-fn compare_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Option<FootprintChange> {
-    let (mut lost, mut gained) = (unmatched_reads(old, new, &unpaired.new), unmatched_reads(new, old, &unpaired.old));
-    let shared = &old.read_arrays() & &new.read_arrays();
-    let is_shared = |read: &ElementRead| shared.contains(read.name.as_str());
-    if lost.is_empty() || gained.is_empty() {
-        lost.retain(|read, _| is_shared(read));
+fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Option<FootprintChange> {
+    let (mut lost_reads, mut gained) =
+        (unmatched_reads(old, new, &leftovers.new), unmatched_reads(new, old, &leftovers.old));
+    let shared_arrays = &old.read_arrays() & &new.read_arrays();
+    let is_shared = |read: &ElementRead| shared_arrays.contains(read.name.as_str());
+    if lost_reads.is_empty() || gained.is_empty() {
+        lost_reads.retain(|read, _| is_shared(read));
         gained.retain(|read, _| is_shared(read));
     }
-    if lost.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
+    if lost_reads.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
         return None;
     }
     let [old_arrays, new_arrays] =
-        [&lost, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
-    let (dropped, added) = (&old_arrays - &new_arrays, &new_arrays - &old_arrays);
+        [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
+    let (dropped_arrays, added_arrays) = (&old_arrays - &new_arrays, &new_arrays - &old_arrays);
     let names = |names: &FxHashSet<&str>| quoted_list(names.iter().map(ToString::to_string));
-    let has_same_indices = lost.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
-    let is_replaced = has_same_indices || !dropped.is_subset(&shared) || !added.is_subset(&shared);
-    let message = if is_replaced && !dropped.is_empty() && !added.is_empty() {
-        format!("'{}' reads {} in place of {}", new.target, names(&added), names(&dropped))
+    let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
+    let is_replaced =
+        has_same_indices || !dropped_arrays.is_subset(&shared_arrays) || !added_arrays.is_subset(&shared_arrays);
+    let message = if is_replaced && !dropped_arrays.is_empty() && !added_arrays.is_empty() {
+        format!("'{}' reads {} in place of {}", new.target, names(&added_arrays), names(&dropped_arrays))
     } else {
         let manner =
             if has_same_indices && old_arrays == new_arrays { "in other branches" } else { "at other offsets" };
-        format!("'{}' reads {} {manner}", new.target, names(&(&(&old_arrays | &new_arrays) & &shared)))
+        format!("'{}' reads {} {manner}", new.target, names(&(&(&old_arrays | &new_arrays) & &shared_arrays)))
     };
     let text = |read: &ElementRead| {
         format!("{}{}", read.name, subscripts_text(Some(&displayed_indices(new, &read.name, &read.indices))))
     };
-    let sides = [("no longer", &lost), (if lost.is_empty() { "now also" } else { "now" }, &gained)];
+    let sides = [("no longer", &lost_reads), (if lost_reads.is_empty() { "now also" } else { "now" }, &gained)];
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
-    let remark: Vec<_> =
-        sides.map(|(words, reads)| format!("{words} {}", quoted_list(reads.keys().map(text)))).collect();
-    let difference = merging_key(lost.keys().map(text).collect(), gained.keys().map(text).collect());
+    let clauses: Vec<_> =
+        sides.map(|(prefix, reads)| format!("{prefix} {}", quoted_list(reads.keys().map(text)))).collect();
+    let difference = merging_key(lost_reads.keys().map(text).collect(), gained.keys().map(text).collect());
     // An array that only lost offsets has no new read to point at.
-    let remaining =
-        new.reads.iter().find(|(read, _)| dropped.contains(read.name.as_str())).map(|(_, provenance)| provenance);
+    let remaining_read = new
+        .reads
+        .iter()
+        .find(|(read, _)| dropped_arrays.contains(read.name.as_str()))
+        .map(|(_, provenance)| provenance);
     let provenance =
-        gained.values().min_by_key(|provenance| provenance.location()).or(remaining).unwrap_or(&new.location);
-    let change = FootprintChange::new(&READS_CHANGED, provenance, message, remark.join("; "), difference);
-    Some(change.with_citations(remaining.into_iter(), "this array is read at fewer offsets"))
+        gained.values().min_by_key(|provenance| provenance.location()).or(remaining_read).unwrap_or(&new.location);
+    let change = FootprintChange::new(&READS_CHANGED, provenance, message, clauses.join("; "), difference);
+    Some(change.with_citations(remaining_read.into_iter(), "this array is read at fewer offsets"))
 }
 
 /// Compares the arguments of two calls for the dummy arguments that are `bounds` in the callee.
@@ -235,8 +256,9 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
         for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region_hash == 0) {
             let read_range = read.map(|index| swept_over_origins(index, &reader.range)).indices;
             let excess = |writer: &Footprint, dimension: usize, is_below: bool| {
-                let (written, read) = (range_ends(writer.range.get(dimension)?)?, range_ends(&read_range[dimension])?);
-                if is_below { written.0.distance_from(read.0) } else { read.1.distance_from(written.1) }
+                let (written_ends, read) =
+                    (range_ends(writer.range.get(dimension)?)?, range_ends(&read_range[dimension])?);
+                if is_below { written_ends.0.distance_from(read.0) } else { read.1.distance_from(written_ends.1) }
             };
             let exceeds =
                 |dimension, is_below| writers.iter().all(|writer| excess(writer, dimension, is_below) > Some(0));
@@ -244,9 +266,9 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
             let Some(dimension) = (0..read_range.len()).find(is_exceeded) else { continue };
             let message =
                 format!("The new array '{array}' is written for a smaller range than '{}' reads", reader.target);
-            let written = subscripts_text(Some(&displayed_indices(first, array, &first.range)));
+            let written_range = subscripts_text(Some(&displayed_indices(first, array, &first.range)));
             let read = subscripts_text(Some(&displayed_indices(reader, array, &read_range)));
-            let remark = format!("written for {written}, read for {read}");
+            let remark = format!("written for {written_range}, read for {read}");
             let change = FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
             let change = change.with_citations(first.loops[dimension].iter(), "the range comes from this loop");
             return Some(change.with_citations([provenance].into_iter(), "read here"));

@@ -80,12 +80,12 @@ impl Footprint {
     /// replaced by that value, so that a peeled iteration has the same reads as its loop.
     pub(super) fn reads_for_comparison(&self, other: &Footprint) -> BTreeMap<ElementRead, Provenance> {
         let value = |(dimension, (own_range, other_range)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
-            let single = [own_range, other_range].into_iter().find(|range| is_single_index(range));
-            single.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))))
+            let single_index = [own_range, other_range].into_iter().find(|range| is_single_index(range));
+            single_index.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))))
         };
         let values: Vec<_> = self.range.iter().zip(&other.range).enumerate().map(value).collect();
-        let swept = |read: &ElementRead| read.map(|index| swept_over_origins(index, &values));
-        self.reads.iter().map(|(read, provenance)| (swept(read), provenance.clone())).collect()
+        let sweep = |read: &ElementRead| read.map(|index| swept_over_origins(index, &values));
+        self.reads.iter().map(|(read, provenance)| (sweep(read), provenance.clone())).collect()
     }
 
     /// Returns the names of the arrays that are read.
@@ -106,8 +106,8 @@ pub(super) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> Str
 
 /// Returns `sum + factor * addend`, which is one atom if a number overflows.
 pub(super) fn plus_scaled(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
-    let opaque = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
-    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque)
+    let opaque_sum = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
+    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque_sum)
 }
 
 /// Returns the text of a sum, in parentheses unless it is a number or an atom.
@@ -178,7 +178,7 @@ pub(super) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &Sy
     let evaluate_at = |sum: &TextualSum, value| {
         plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &TextualSum::atom(atom.to_owned())))
     };
-    let linear = match subscript {
+    let result = match subscript {
         SymbolicSubscript::Index(index) if factor(index) != 0 => {
             let step =
                 plus_scaled(&TextualSum::default(), factor(index), step.as_ref().unwrap_or(&TextualSum::constant(1)));
@@ -191,7 +191,7 @@ pub(super) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &Sy
         ),
         _ => subscript.clone(),
     };
-    substituted_subscript(&linear, &|name| (name == atom).then(|| TextualSum::atom(format!("[{values}]"))))
+    substituted_subscript(&result, &|name| (name == atom).then(|| TextualSum::atom(format!("[{values}]"))))
 }
 
 /// Returns the indices that a subscript takes while each origin runs through its values.

@@ -30,11 +30,11 @@ impl TargetFootprints {
             join_adjacent(&mut self.new);
             pairs.extend(self.take_unchanged());
         }
-        let reach = if is_large { 1 } else { MAX_CANDIDATES };
+        let window = if is_large { 1 } else { MAX_CANDIDATES };
         let mut candidates = Vec::new();
         for (old_index, old) in self.old.iter().enumerate() {
             for (new_index, new) in
-                self.new.iter().enumerate().take(old_index + reach + 1).skip(old_index.saturating_sub(reach))
+                self.new.iter().enumerate().take(old_index + window + 1).skip(old_index.saturating_sub(window))
             {
                 candidates.extend(similarity(old, new).map(|score| (Reverse(score), old_index, new_index)));
             }
@@ -61,8 +61,8 @@ impl TargetFootprints {
         let regions = |footprints: &[Footprint]| {
             footprints.iter().map(|footprint| footprint.region_hash).collect::<FxHashSet<_>>()
         };
-        let shared = &regions(&self.old) & &regions(&self.new);
-        self.take_equal(&|region| (shared.len() > 1 && shared.contains(&region)).then_some(region))
+        let shared_regions = &regions(&self.old) & &regions(&self.new);
+        self.take_equal(&|region| (shared_regions.len() > 1 && shared_regions.contains(&region)).then_some(region))
     }
 
     fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>) -> Vec<(Footprint, Footprint)> {
@@ -70,20 +70,20 @@ impl TargetFootprints {
             let reads = Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys());
             (region(footprint.region_hash), footprint.range.clone(), reads)
         };
-        let mut unmatched: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
+        let mut candidates: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
         for (position, old) in self.old.drain(..).enumerate() {
-            unmatched.entry(key(&old)).or_default().push_back((position, old));
+            candidates.entry(key(&old)).or_default().push_back((position, old));
         }
         let mut pairs = Vec::new();
         for new in std::mem::take(&mut self.new) {
-            match unmatched.get_mut(&key(&new)).and_then(VecDeque::pop_front) {
+            match candidates.get_mut(&key(&new)).and_then(VecDeque::pop_front) {
                 Some((_, old)) => pairs.push((old, new)),
                 None => self.new.push(new),
             }
         }
-        let mut remaining: Vec<_> = unmatched.into_values().flatten().collect();
-        remaining.sort_unstable_by_key(|&(position, _)| position);
-        self.old.extend(remaining.into_iter().map(|(_, footprint)| footprint));
+        let mut leftovers: Vec<_> = candidates.into_values().flatten().collect();
+        leftovers.sort_unstable_by_key(|&(position, _)| position);
+        self.old.extend(leftovers.into_iter().map(|(_, footprint)| footprint));
         pairs
     }
 }
@@ -123,10 +123,10 @@ fn join_adjacent(footprints: &mut Vec<Footprint>) {
 
 fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
     let (dimension, union) = adjacent_union(first, second)?;
-    let is_section = |part: &&Footprint| matches!(part.range[dimension], SymbolicSubscript::Section(..));
-    let mut joined = [first, second].into_iter().find(is_section)?.clone();
-    joined.range[dimension] = union;
-    (first.reads_for_comparison(second) == second.reads_for_comparison(first)).then_some(joined)
+    let is_section = |footprint: &&Footprint| matches!(footprint.range[dimension], SymbolicSubscript::Section(..));
+    let mut result = [first, second].into_iter().find(is_section)?.clone();
+    result.range[dimension] = union;
+    (first.reads_for_comparison(second) == second.reads_for_comparison(first)).then_some(result)
 }
 
 /// Returns the only dimension in which two assignments of one region differ, and the union of their ranges there, if
@@ -135,7 +135,9 @@ pub(super) fn adjacent_union(first: &Footprint, second: &Footprint) -> Option<(u
     let is_comparable = first.kind == FootprintKind::Assignment
         && first.region_hash == second.region_hash
         && first.range.len() == second.range.len();
-    let mut differing = first.range.iter().zip(&second.range).enumerate().filter(|(_, (left, right))| left != right);
-    let (dimension, (left, right)) = differing.next().filter(|_| is_comparable && differing.next().is_none())?;
+    let mut differing_dimensions =
+        first.range.iter().zip(&second.range).enumerate().filter(|(_, (left, right))| left != right);
+    let (dimension, (left, right)) =
+        differing_dimensions.next().filter(|_| is_comparable && differing_dimensions.next().is_none())?;
     Some((dimension, contiguous_union(left, right)?))
 }

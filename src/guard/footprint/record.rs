@@ -51,13 +51,13 @@ pub(crate) fn record_footprints(view: &FileView<'_>, units: &mut [UnitSnapshot])
 
 /// Returns the scalar dummy arguments that occur in the bounds of a unit's arrays, loops or sections.
 pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
-    let declared = unit.arrays.iter().flat_map(|array| array.bounds.iter());
+    let declared_bounds = unit.arrays.iter().flat_map(|array| array.bounds.iter());
     let loops =
         unit.statements.iter().flat_map(|statement| &statement.loops).map(|enclosing_loop| &*enclosing_loop.bounds);
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     let subscripts = uses.flat_map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
     let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
-    let texts: FxHashSet<String> = declared.chain(loops).chain(sections).map(ToString::to_string).collect();
+    let texts: FxHashSet<String> = declared_bounds.chain(loops).chain(sections).map(ToString::to_string).collect();
     let names: FxHashSet<&str> = texts.iter().flat_map(|text| names_in(text)).collect();
     let is_array = |dummy: &str| unit.arrays.iter().any(|array| unqualified_name(&array.array) == dummy);
     unit.dummies.iter().filter(|dummy| names.contains(dummy.as_str()) && !is_array(dummy)).cloned().collect()
@@ -154,10 +154,11 @@ impl UnitRecorder<'_, '_> {
             return;
         };
         let mut arguments = Vec::new();
-        for (number, item) in (1..).zip(reference.arguments()) {
-            let name = item.keyword.map_or_else(|| format!("{number}"), |keyword| file.text(keyword.name).to_owned());
-            let indices = vec![values.evaluate_subscript(position, item)];
-            arguments.push((ElementRead { name, indices, region_hash: 0 }, file.provenance(item.span)));
+        for (number, argument) in (1..).zip(reference.arguments()) {
+            let name =
+                argument.keyword.map_or_else(|| format!("{number}"), |keyword| file.text(keyword.name).to_owned());
+            let indices = vec![values.evaluate_subscript(position, argument)];
+            arguments.push((ElementRead { name, indices, region_hash: 0 }, file.provenance(argument.span)));
         }
         let region = GuardedRegion::new(values, position);
         let footprint =
@@ -196,7 +197,7 @@ impl UnitRecorder<'_, '_> {
         let loops = &self.values.flow.loops;
         let step = loops.innermost(root).and_then(|id| loops.loops[id].variables.first()?.change_over(-1));
         let counter = self.values.active_counters(root).next().map(counter_atom).zip(step);
-        let previous = |atom: &str| {
+        let previous_value = |atom: &str| {
             let (counter, offset) = counter.as_ref().filter(|(counter, _)| counter == atom)?;
             Some(shifted(&TextualSum::atom(counter.clone()), *offset))
         };
@@ -211,8 +212,11 @@ impl UnitRecorder<'_, '_> {
             let hash = source.region.conditions_hash;
             let region_hash = if hash == assignments[&root].region.conditions_hash { 0 } else { hash };
             for (read, provenance) in &source.reads {
-                let read =
-                    if is_carried { read.map(|index| substituted_subscript(index, &previous)) } else { read.clone() };
+                let read = if is_carried {
+                    read.map(|index| substituted_subscript(index, &previous_value))
+                } else {
+                    read.clone()
+                };
                 reads.push((ElementRead { region_hash, ..read }, provenance.clone()));
             }
             let carries = |next: FlowPosition| next > root && loops.innermost(next) == loops.innermost(root);
@@ -235,10 +239,10 @@ impl UnitRecorder<'_, '_> {
         let counter = |atom: &str| values.counters.get(as_counter(atom)?);
         let counter_name = |atom: &str| Some(TextualSum::atom(file.text(counter(atom)?.name).to_owned()));
         let without_counters = |index: &SymbolicSubscript, own_dimension: Option<usize>| {
-            let solved = |atom: &str| {
+            let solution = |atom: &str| {
                 origins.get(atom).filter(|(dimension, _)| Some(*dimension) != own_dimension).map(|(_, sum)| sum.clone())
             };
-            let mut index = substituted_subscript(index, &solved);
+            let mut index = substituted_subscript(index, &solution);
             // The range of a counter depends only on earlier counters, so the last counter goes first.
             let mut counter_limit = values.counters.len();
             while let text = index.to_string()
@@ -248,7 +252,7 @@ impl UnitRecorder<'_, '_> {
             {
                 let atom = counter_atom(last);
                 index =
-                    swept_range(&index, &atom, solved(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
+                    swept_range(&index, &atom, solution(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
                 counter_limit = last;
             }
             substituted_subscript(&index, &counter_name)
@@ -277,15 +281,15 @@ impl UnitRecorder<'_, '_> {
 /// Solves `origin = index` for the atom that varies fastest in each index, which is a counter or an element of an index
 /// list. Returns the dimension and the solution for each such atom.
 fn solved_for_origins(indices: &[SymbolicSubscript]) -> FxHashMap<String, (usize, TextualSum)> {
-    let mut solved = FxHashMap::default();
+    let mut solutions = FxHashMap::default();
     for (dimension, index) in indices.iter().enumerate() {
         let SymbolicSubscript::Index(index) = index else { continue };
-        let varying = index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));
-        if let Some((_, atom, sign @ (1 | -1))) = varying.max() {
+        let varying_terms = index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));
+        if let Some((_, atom, sign @ (1 | -1))) = varying_terms.max() {
             let excess = plus_scaled(&TextualSum::atom(origin_atom(dimension)), -1, index);
             let solution = plus_scaled(&TextualSum::atom(atom.clone()), sign, &excess);
-            solved.entry(atom.clone()).or_insert((dimension, solution));
+            solutions.entry(atom.clone()).or_insert((dimension, solution));
         }
     }
-    solved
+    solutions
 }

@@ -28,8 +28,9 @@ pub(super) struct GuardedRegion {
 impl GuardedRegion {
     pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Self {
         let (tree, id) = (values.file.tree, values.flow.statements[position]);
-        let (mut region, mut tests) = (GuardedRegion::default(), Vec::new());
-        let enclosing_constructs = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
+        let (mut region, mut conjuncts) = (GuardedRegion::default(), Vec::new());
+        let enclosing_constructs =
+            std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
         for construct in enclosing_constructs.take(MAX_CONTEXT).collect::<Vec<_>>().into_iter().rev() {
             let headers = &tree.constructs[construct].headers;
             let preceding_headers = &headers[..headers.partition_point(|&header| header < id)];
@@ -37,25 +38,27 @@ impl GuardedRegion {
                 let (statement, is_taken) = (&tree.statements[*header], preceding_headers.last() == Some(header));
                 let Some(header_position) = values.flow.position(*header) else { continue };
                 if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
-                    add_conjuncts(&mut tests, header_position, condition, is_taken);
+                    add_conjuncts(&mut conjuncts, header_position, condition, is_taken);
                 } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
                     region.add_condition(&values.context(header_position).text(statement.span), false);
                 }
             }
         }
         if let StatementKind::If { condition, .. } = &tree.statements[id].kind {
-            add_conjuncts(&mut tests, position, condition, true);
+            add_conjuncts(&mut conjuncts, position, condition, true);
         }
         // A test such as `k /= n-1` narrows the range only after `k /= n` has done so.
         for pass in 1..=MAX_PASSES {
-            tests.retain(|&(test_position, condition, is_true)| {
-                let restricted = region.restricted_range(values, test_position, condition, is_true);
-                let is_postponed = restricted.is_none() && pass < MAX_PASSES;
+            conjuncts.retain(|&(test_position, condition, is_true)| {
+                let narrowed_range = region.restricted_range(values, test_position, condition, is_true);
+                let is_postponed = narrowed_range.is_none() && pass < MAX_PASSES;
                 if !is_postponed {
-                    region
-                        .add_condition(&format!("{is_true} {}", text_of(condition, &tree.names)), restricted.is_some());
+                    region.add_condition(
+                        &format!("{is_true} {}", text_of(condition, &tree.names)),
+                        narrowed_range.is_some(),
+                    );
                 }
-                region.narrowed_ranges.extend(restricted);
+                region.narrowed_ranges.extend(narrowed_range);
                 is_postponed
             });
         }
@@ -85,10 +88,11 @@ impl GuardedRegion {
         use BinaryOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
         let ExpressionKind::Binary(operations) = &unparenthesised(comparison).kind else { return None };
         if is_true && operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Or) {
-            let mut parts = operations.operands().map(|operand| self.restricted_range(values, position, operand, true));
-            let (counter, first) = parts.next()??;
-            let union = parts.try_fold(first, |union, part| {
-                contiguous_union(&union, &part.filter(|restriction| restriction.0 == counter)?.1)
+            let mut alternatives =
+                operations.operands().map(|operand| self.restricted_range(values, position, operand, true));
+            let (counter, first) = alternatives.next()??;
+            let union = alternatives.try_fold(first, |union, alternative| {
+                contiguous_union(&union, &alternative.filter(|restriction| restriction.0 == counter)?.1)
             });
             return Some((counter, union?));
         }
@@ -103,15 +107,16 @@ impl GuardedRegion {
         let allows_less = matches!(operator, Less | LessEqual | NotEqual) == is_true;
         let allows_greater = matches!(operator, Greater | GreaterEqual | NotEqual) == is_true;
         let gap = i64::from(matches!(operator, Equal | LessEqual | GreaterEqual) != is_true);
-        let (below, above) = if sign > 0 { (allows_less, allows_greater) } else { (allows_greater, allows_less) };
-        let (cut_below, cut_above) = if !below && !above {
+        let (allows_below, allows_above) =
+            if sign > 0 { (allows_less, allows_greater) } else { (allows_greater, allows_less) };
+        let (cut_below, cut_above) = if !allows_below && !allows_above {
             return Some((counter, SymbolicSubscript::Index(limit)));
-        } else if below && above && lower == upper {
+        } else if allows_below && allows_above && lower == upper {
             // The failed tests for other boundary rows say nothing more about this row.
             return Some((counter, range.clone()));
-        } else if above && (!below || limit == *lower) {
+        } else if allows_above && (!allows_below || limit == *lower) {
             (shifted(&limit, gap).distance_from(lower)?.max(0), 0)
-        } else if !above || limit == *upper {
+        } else if !allows_above || limit == *upper {
             (0, upper.distance_from(&shifted(&limit, -gap))?.max(0))
         } else {
             return None;
@@ -122,20 +127,20 @@ impl GuardedRegion {
 
 /// Splits a condition into the tests that it implies, each with its position and its truth value.
 fn add_conjuncts<'t>(
-    tests: &mut Vec<(FlowPosition, &'t Expression, bool)>,
+    conjuncts: &mut Vec<(FlowPosition, &'t Expression, bool)>,
     position: FlowPosition,
     condition: &'t Expression,
     is_true: bool,
 ) {
-    let (condition, conjunction) =
+    let (condition, connective) =
         (unparenthesised(condition), if is_true { BinaryOperator::And } else { BinaryOperator::Or });
-    if let ExpressionKind::Unary(UnaryOperator::Not, inner) = &condition.kind {
-        add_conjuncts(tests, position, inner, !is_true);
+    if let ExpressionKind::Unary(UnaryOperator::Not, operand) = &condition.kind {
+        add_conjuncts(conjuncts, position, operand, !is_true);
     } else if let ExpressionKind::Binary(operations) = &condition.kind
-        && operations.rest.iter().all(|(operator, _)| *operator == conjunction)
+        && operations.rest.iter().all(|(operator, _)| *operator == connective)
     {
-        operations.operands().for_each(|operand| add_conjuncts(tests, position, operand, is_true));
+        operations.operands().for_each(|operand| add_conjuncts(conjuncts, position, operand, is_true));
     } else {
-        tests.push((position, condition, is_true));
+        conjuncts.push((position, condition, is_true));
     }
 }

@@ -99,7 +99,7 @@ impl<'t> UnitValues<'t> {
 
     fn open_loops(&mut self, header: FlowPosition) {
         let kind = &self.statement(header).kind;
-        let mut open = |name, first, last, step: Option<&Expression>| {
+        let mut add_counter = |name, first, last, step: Option<&Expression>| {
             let evaluate = |expression: &Expression| self.evaluate(header, expression);
             let range = triplet(evaluate(first), evaluate(last), step.map(evaluate));
             self.counters.push(Counter { name, header, range });
@@ -107,13 +107,13 @@ impl<'t> UnitValues<'t> {
         if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind
             && let Some(variable) = variable.as_name()
         {
-            open(variable.name, lower, upper, step.as_deref());
-        } else if let StatementKind::Do { control: DoControl::Concurrent(concurrent), .. }
-        | StatementKind::Forall { header: concurrent, .. }
-        | StatementKind::ForallConstruct(concurrent) = kind
+            add_counter(variable.name, lower, upper, step.as_deref());
+        } else if let StatementKind::Do { control: DoControl::Concurrent(concurrent_header), .. }
+        | StatementKind::Forall { header: concurrent_header, .. }
+        | StatementKind::ForallConstruct(concurrent_header) = kind
         {
-            for ConcurrentControl { variable, lower, upper, step } in &concurrent.controls {
-                open(variable.name, lower, upper, step.as_ref());
+            for ConcurrentControl { variable, lower, upper, step } in &concurrent_header.controls {
+                add_counter(variable.name, lower, upper, step.as_ref());
             }
         }
     }
@@ -121,9 +121,10 @@ impl<'t> UnitValues<'t> {
     /// Returns the counters of the loops around a position, innermost loop first.
     pub(super) fn active_counters(&self, position: FlowPosition) -> impl Iterator<Item = usize> {
         let loops = &self.flow.loops;
-        let before = |position: FlowPosition| self.counters.partition_point(|counter| counter.header < position);
+        let counters_before =
+            |position: FlowPosition| self.counters.partition_point(|counter| counter.header < position);
         let headers = loops.self_and_ancestors(loops.innermost(position)).map(|id| loops.loops[id].first_position);
-        headers.flat_map(move |header| before(header)..before(header + 1))
+        headers.flat_map(move |header| counters_before(header)..counters_before(header + 1))
     }
 
     /// Returns the value that a statement assigns to an integer scalar, unless the name describes the value better.
@@ -147,11 +148,14 @@ impl<'t> UnitValues<'t> {
 
     /// Returns the definitions that reach a use.
     pub(super) fn definitions(&self, use_index: usize) -> impl Iterator<Item = Definition> {
-        let reaching = self.flow.reaching_at_most(use_index, MAX_DEFINITIONS);
-        if reaching.is_none() {
+        let definitions = self.flow.reaching_at_most(use_index, MAX_DEFINITIONS);
+        if definitions.is_none() {
             limits::report!(MAX_DEFINITIONS);
         }
-        reaching.into_iter().flatten().map(|reached| self.flow.effects.definitions[reached.definition])
+        definitions
+            .into_iter()
+            .flatten()
+            .map(|reaching_definition| self.flow.effects.definitions[reaching_definition.definition])
     }
 
     /// Returns whether a variable has no value on entry to the unit.
@@ -175,15 +179,16 @@ impl<'t> UnitValues<'t> {
         })
     }
 
-    pub(super) fn evaluate_subscript(&self, position: FlowPosition, item: &Argument) -> SymbolicSubscript {
-        SymbolicSubscript::from_argument(item, &|expression| self.evaluate(position, expression))
+    pub(super) fn evaluate_subscript(&self, position: FlowPosition, argument: &Argument) -> SymbolicSubscript {
+        SymbolicSubscript::from_argument(argument, &|expression| self.evaluate(position, expression))
     }
 
     fn reference_text(&self, position: FlowPosition, reference: &Reference) -> String {
         let part_text = |part: &Part| {
-            let items = part.lists.iter().flat_map(|list| &list.items);
-            let items: Vec<_> = items.map(|item| self.evaluate_subscript(position, item)).collect();
-            self.file.text(part.name.name).to_owned() + &subscripts_text(part.lists.first().map(|_| items.as_slice()))
+            let arguments = part.lists.iter().flat_map(|list| &list.items);
+            let subscripts: Vec<_> = arguments.map(|argument| self.evaluate_subscript(position, argument)).collect();
+            self.file.text(part.name.name).to_owned()
+                + &subscripts_text(part.lists.first().map(|_| subscripts.as_slice()))
         };
         reference.parts.iter().map(part_text).collect::<Vec<_>>().join("%")
     }

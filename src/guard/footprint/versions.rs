@@ -28,27 +28,27 @@ pub struct FootprintComparison {
 
 /// Compares the footprints of the units that changed.
 pub(crate) fn compare(
-    aligned: &AlignedVersions<'_>,
+    versions: &AlignedVersions<'_>,
     arrays: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
 ) -> FootprintComparison {
     let mut result = FootprintComparison::default();
-    for units in aligned.units.iter().map(|&(old, new)| [&aligned.old.units[old], &aligned.new.units[new]]) {
+    for units in versions.units.iter().map(|&(old, new)| [&versions.old.units[old], &versions.new.units[new]]) {
         let [Some(old), Some(new)] = units.map(|unit| unit.footprints.as_deref()) else { continue };
         if old.text_hashes == new.text_hashes {
             continue;
         }
         let mut names = renamed_dummies(units);
         for (name, array) in arrays_of(units[0]) {
-            let current = arrays.renamings.current_name(array);
-            if name == unqualified_name(array) && name != unqualified_name(&current) {
-                names.entry(name.to_owned()).or_insert_with(|| unqualified_name(&current).to_owned());
+            let current_name = arrays.renamings.current_name(array);
+            if name == unqualified_name(array) && name != unqualified_name(&current_name) {
+                names.entry(name.to_owned()).or_insert_with(|| unqualified_name(&current_name).to_owned());
             }
         }
-        let mut assumed: Vec<String> = names.iter().map(|(old, new)| format!("'{old}' is now '{new}'")).collect();
-        if !assumed.is_empty() {
-            assumed.sort_unstable();
-            result.renamings.push(format!("assumed in '{}': {}", units[1].name, assumed.join(", ")));
+        let mut assumptions: Vec<String> = names.iter().map(|(old, new)| format!("'{old}' is now '{new}'")).collect();
+        if !assumptions.is_empty() {
+            assumptions.sort_unstable();
+            result.renamings.push(format!("assumed in '{}': {}", units[1].name, assumptions.join(", ")));
         }
         let reshaped_arrays =
             arrays_of(units[1]).filter(|(_, array)| arrays.is_changed(array)).map(|(name, _)| name).collect();
@@ -62,7 +62,10 @@ pub(crate) fn compare(
 fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     let used_arrays = uses.map(|array_use| (&*array_use.name, &*array_use.array));
-    unit.arrays.iter().map(|declared| (unqualified_name(&declared.array), declared.array.as_str())).chain(used_arrays)
+    unit.arrays
+        .iter()
+        .map(|declaration| (unqualified_name(&declaration.array), declaration.array.as_str()))
+        .chain(used_arrays)
 }
 
 /// Maps each dummy argument that disappeared to the new dummy argument in its position.
@@ -118,8 +121,9 @@ impl UnitVersions<'_, '_> {
         let inquiries = self.inquiry_values();
         let old = self.comparable_footprints(self.old, self.new, &inquiries);
         let new = self.comparable_footprints(self.new, self.old, &inquiries);
-        let added = self.new.temporaries.iter().filter(|array| !self.old.bounds.contains_key(*array));
-        let mut changes: Vec<_> = added.filter_map(|array| difference::check_temporary(array, &new)).collect();
+        let new_temporaries = self.new.temporaries.iter().filter(|array| !self.old.bounds.contains_key(*array));
+        let mut changes: Vec<_> =
+            new_temporaries.filter_map(|array| difference::check_temporary(array, &new)).collect();
         let mut targets: BTreeMap<_, TargetFootprints> = BTreeMap::new();
         for footprint in old {
             targets.entry((footprint.kind, footprint.target.clone())).or_default().old.push(footprint);
@@ -179,7 +183,7 @@ impl UnitVersions<'_, '_> {
         other_version: &UnitFootprints,
         inquiries: &FxHashMap<String, TextualSum>,
     ) -> Vec<Footprint> {
-        let changed = |name: &str| {
+        let changed_value = |name: &str| {
             let value = version.constants.get(name)?;
             (value != other_version.constants.get(name)?).then(|| TextualSum::constant(*value))
         };
@@ -191,7 +195,7 @@ impl UnitVersions<'_, '_> {
         for footprint in &mut footprints {
             footprint.reads.retain(|read, _| avoids_reshaped(&read.text()));
             footprint.substitute(&|atom| inquiries.get(atom).cloned());
-            footprint.substitute(&changed);
+            footprint.substitute(&changed_value);
         }
         footprints
     }
@@ -200,7 +204,7 @@ impl UnitVersions<'_, '_> {
     /// constants stay distinct even if their values are equal, as `nx` and `ny` are on a square grid.
     fn pair_footprints(&self, target: &mut TargetFootprints) -> Vec<(Footprint, Footprint)> {
         let value = |name: &str| self.new.constants.get(name).or_else(|| self.old.constants.get(name)).copied();
-        let constants = |footprint: &Footprint| {
+        let count_constants = |footprint: &Footprint| {
             let mut counts: FxHashMap<String, usize> = FxHashMap::default();
             for text in footprint.reads.keys().map(ElementRead::text).chain([subscripts_text(Some(&footprint.range))]) {
                 let names = names_in(&text).filter(|name| value(name).is_some());
@@ -210,7 +214,7 @@ impl UnitVersions<'_, '_> {
         };
         let mut pairs = target.take_pairs();
         for (old, new) in &mut pairs {
-            let (old_counts, new_counts) = (constants(old), constants(new));
+            let (old_counts, new_counts) = (count_constants(old), count_constants(new));
             if old_counts.keys().all(|name| old_counts.get(name) <= new_counts.get(name))
                 || new_counts.keys().all(|name| new_counts.get(name) <= old_counts.get(name))
             {

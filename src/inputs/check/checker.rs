@@ -97,10 +97,10 @@ const MAX_IDLE_ROUNDS: usize = 1000;
 pub(super) const MAX_FAULTS: usize = 1000;
 
 /// Checks data files against a program's reading plan.
-pub fn check_data_files(plan: &Plan, data: &[DataPath]) -> CheckedData {
-    let mut checked = CheckedData::default();
+pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
+    let mut result = CheckedData::default();
     let mut files: Vec<Option<(usize, OpenDataFile<'_>)>> = plan.files.iter().map(|_| None).collect();
-    for (index, data_file) in data.iter().enumerate() {
+    for (index, data_file) in data_files.iter().enumerate() {
         let Some(file) = plan.files.get(data_file.file) else { continue };
         match open_cursor(data_file) {
             Ok(mut cursor) => {
@@ -125,7 +125,7 @@ pub fn check_data_files(plan: &Plan, data: &[DataPath]) -> CheckedData {
                 };
                 files[data_file.file] = Some((index, open_file));
             }
-            Err(error) => checked.unreadable.push((data_file.path.clone(), error.to_string())),
+            Err(error) => result.unreadable.push((data_file.path.clone(), error.to_string())),
         }
     }
     let mut checker = Checker {
@@ -146,22 +146,22 @@ pub fn check_data_files(plan: &Plan, data: &[DataPath]) -> CheckedData {
     }
     for (_, file) in checker.files.iter_mut().flatten() {
         if file.is_position_unknown && (!file.was_ever_read || file.cursor.peek().is_some()) {
-            checked.unchecked.push((file.data.path.clone(), file.cursor.position().line));
+            result.unchecked.push((file.data.path.clone(), file.cursor.position().line));
         }
         if let Some(failure) = file.cursor.take_failure() {
-            checked.unreadable.push((file.data.path.clone(), failure.to_string()));
+            result.unreadable.push((file.data.path.clone(), failure.to_string()));
         }
     }
-    checked.faults = checker.faults;
-    checked.faults.sort_by_key(|fault| (fault.data_file, fault.position));
-    checked
+    result.faults = checker.faults;
+    result.faults.sort_by_key(|fault| (fault.data_file, fault.position));
+    result
 }
 
-fn open_cursor(data: &DataPath) -> std::io::Result<Cursor<'static>> {
-    if let Some(text) = &data.text {
+fn open_cursor(data_file: &DataPath) -> std::io::Result<Cursor<'static>> {
+    if let Some(text) = &data_file.text {
         return Ok(Cursor::new(std::io::Cursor::new(text.to_string())));
     }
-    let file = File::open(&data.path)?;
+    let file = File::open(&data_file.path)?;
     if file.metadata()?.is_dir() {
         return Err(std::io::Error::other("it is a directory"));
     }
@@ -219,7 +219,7 @@ impl<'p> Checker<'p, '_> {
                 Continuation::Next => {}
                 // Whatever the step does, the next one follows. Inside a repetition, continuing might never terminate.
                 Continuation::AbortSequence if self.loop_depth == 0 && !may_leave(step, 0) => self.forget_effects(step),
-                control => return control,
+                continuation => return continuation,
             }
         }
         Continuation::Next
@@ -239,18 +239,18 @@ impl<'p> Checker<'p, '_> {
             }
             Step::Repeat(repeat) => {
                 self.loop_depth += 1;
-                let outer = self.loop_limits.len();
+                let outer_count = self.loop_limits.len();
                 self.loop_limits.extend(repeat.count.as_ref().map(|count| (count.variable, &count.upper)));
-                let control = self.execute_loop(repeat);
-                self.loop_limits.truncate(outer);
+                let continuation = self.execute_loop(repeat);
+                self.loop_limits.truncate(outer_count);
                 self.loop_depth -= 1;
-                return control;
+                return continuation;
             }
             Step::Block(steps) => match self.execute_steps(steps) {
                 Continuation::Exit(1) => {}
                 Continuation::Exit(level) => return Continuation::Exit(level - 1),
                 Continuation::Cycle(level) => return Continuation::Cycle(level.saturating_sub(1)),
-                control => return control,
+                continuation => return continuation,
             },
             Step::Exit(condition, level) | Step::Cycle(condition, level) => {
                 match self.evaluator(true).evaluate_condition(condition) {
@@ -342,44 +342,44 @@ impl<'p> Checker<'p, '_> {
     }
 
     fn execute_loop(&mut self, repeat: &'p Repeat) -> Continuation {
-        let rounds = match &repeat.count {
+        let iteration_space = match &repeat.count {
             None => None,
             Some(count) => {
                 let evaluator = self.evaluator(false);
                 let range = evaluator.evaluate_integer(&count.lower).zip(evaluator.evaluate_integer(&count.upper));
-                let Some((lower, rounds)) =
+                let Some((lower, iterations)) =
                     range.and_then(|(lower, upper)| Some((lower, trip_count(lower, upper, count.step.into())?)))
                 else {
                     return Continuation::AbortSequence;
                 };
-                Some((count, lower, rounds))
+                Some((count, lower, iterations))
             }
         };
-        let mut round = 0;
+        let mut iteration = 0;
         let (mut most_lines, mut idle_rounds) = (0, 0);
         loop {
-            if let Some((count, lower, rounds)) = rounds {
-                let value = Some(Value::Integer(lower + round * i128::from(count.step)));
+            if let Some((count, lower, iterations)) = iteration_space {
+                let value = Some(Value::Integer(lower + iteration * i128::from(count.step)));
                 self.store.set(count.variable, Some(0), Cell { value, ..Cell::default() });
-                if round >= rounds {
+                if iteration >= iterations {
                     return Continuation::Next;
                 }
             }
-            round += 1;
-            let before = self.sequence_number;
+            iteration += 1;
+            let previous_number = self.sequence_number;
             match self.execute_steps(&repeat.of) {
                 Continuation::Next | Continuation::Cycle(1) => {}
                 Continuation::Exit(1) => return Continuation::Next,
                 Continuation::Exit(level) => return Continuation::Exit(level - 1),
                 Continuation::Cycle(level) => return Continuation::Cycle(level - 1),
-                control => return control,
+                continuation => return continuation,
             }
             // An uncounted repetition never ends if it reads nothing new.
-            if rounds.is_none() {
+            if iteration_space.is_none() {
                 let lines: u64 =
                     self.files.iter().flatten().map(|(_, file)| u64::from(file.cursor.position().line)).sum();
                 (most_lines, idle_rounds) = if lines > most_lines { (lines, 0) } else { (most_lines, idle_rounds + 1) };
-                if self.sequence_number == before || limits::exceeds!(idle_rounds, MAX_IDLE_ROUNDS) {
+                if self.sequence_number == previous_number || limits::exceeds!(idle_rounds, MAX_IDLE_ROUNDS) {
                     return Continuation::AbortSequence;
                 }
             }
@@ -447,16 +447,16 @@ impl<'p> Checker<'p, '_> {
     }
 
     fn assign(&mut self, target: &DataExpression, value: &DataExpression) {
-        let data = self.evaluator(false).evaluate(value);
+        let result = self.evaluator(false).evaluate(value);
         let Some(variable) = base_variable(target) else { return };
         let declaration = &self.plan.variables[variable.index()];
-        let numbers = match target {
+        let indices = match target {
             DataExpression::Variable(_) if declaration.bounds.is_empty() => Some(vec![0]),
             _ => self.evaluator(false).element_indices(target),
         };
-        let Some(numbers) = numbers.filter(|_| !declaration.is_opaque) else { return self.store.forget(variable) };
-        for (index, number) in numbers.into_iter().enumerate() {
-            let value = match &data {
+        let Some(indices) = indices.filter(|_| !declaration.is_opaque) else { return self.store.forget(variable) };
+        for (index, number) in indices.into_iter().enumerate() {
+            let value = match &result {
                 Data::Scalar(value) => value.as_ref(),
                 Data::Array(values) => values.get(index).and_then(Option::as_ref),
             };
@@ -467,7 +467,7 @@ impl<'p> Checker<'p, '_> {
 
     /// Reports unread data at the end of the files.
     fn report_unread_data(&mut self) {
-        for (data, file) in self.files.iter_mut().flatten() {
+        for (file_index, file) in self.files.iter_mut().flatten() {
             if file.is_position_unknown || file.has_reached_end {
                 continue;
             }
@@ -480,7 +480,13 @@ impl<'p> Checker<'p, '_> {
                     file.cursor.advance();
                 } else {
                     let read = PlanSite { source: 0, line: 0 };
-                    self.faults.push(DataFault::new(read, *data, start, String::new(), DataFaultKind::UnreadData));
+                    self.faults.push(DataFault::new(
+                        read,
+                        *file_index,
+                        start,
+                        String::new(),
+                        DataFaultKind::UnreadData,
+                    ));
                     break;
                 }
             }

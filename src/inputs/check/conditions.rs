@@ -57,14 +57,15 @@ impl<'p> Checker<'p, '_> {
     ) -> Option<(DataPosition, String, Option<DataFaultKind>)> {
         let DataExpression::FromText(read) = condition else {
             let mut item = None;
-            condition.for_each_operand(&mut |part| item = item.take().or_else(|| self.item_in_string(part, origin)));
+            condition
+                .for_each_operand(&mut |operand| item = item.take().or_else(|| self.item_in_string(operand, origin)));
             return item;
         };
         let evaluator = self.evaluator(false);
         let Value::Character(text) = evaluator.evaluate_scalar(&read.text)? else { return None };
-        let (index, scanned) = scan_text(read, &text)?;
+        let (index, outcome) = scan_text(read, &text)?;
         let (name, data_type) = read.items[index].clone();
-        let (field_position, value_text, fault) = match scanned {
+        let (field_position, value_text, fault) = match outcome {
             Scanned::Value(field) if !read.is_status => (field.position, field.value?.to_string(), None),
             Scanned::Invalid(fault) => {
                 (fault.position, fault.text.clone(), Some(DataFaultKind::from_value_fault(&fault, name, data_type)))
@@ -72,7 +73,7 @@ impl<'p> Checker<'p, '_> {
             Scanned::Value(_) | Scanned::Null | Scanned::EndOfFile => return None,
         };
         let first = match &read.text {
-            DataExpression::Substring(_, from, _) => u32::try_from(evaluator.evaluate_integer(from)?).ok()?,
+            DataExpression::Substring(_, start, _) => u32::try_from(evaluator.evaluate_integer(start)?).ok()?,
             _ => 1,
         };
         let column =
@@ -94,15 +95,15 @@ impl<'p> Checker<'p, '_> {
             _ => return,
         };
         let (plan, evaluator) = (self.plan, self.evaluator(false));
-        let is_empty = || evaluator.element_indices(reference).is_some_and(|numbers| numbers.is_empty());
-        let exceeded =
+        let is_empty = || evaluator.element_indices(reference).is_some_and(|indices| indices.is_empty());
+        let violation =
             subscripts.into_iter().zip(&plan.variables[array.index()].bounds).find_map(|(subscript, bounds)| {
                 // Old programs declare dummy arrays with one element.
                 let (subscript, upper) = (subscript?, bounds[1].filter(|&upper| Some(upper) > bounds[0])?);
                 (evaluator.evaluate_integer(subscript)? > i128::from(upper) && !is_empty())
                     .then_some((subscript, upper))
             });
-        let Some((subscript, upper)) = exceeded else { return };
+        let Some((subscript, upper)) = violation else { return };
         let limit =
             self.loop_limits.iter().rev().find(|(variable, _)| *subscript == DataExpression::Variable(*variable));
         let cause = limit.map_or(subscript, |(_, limit)| limit);

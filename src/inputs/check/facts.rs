@@ -37,9 +37,15 @@ pub struct DataFault {
 
 impl DataFault {
     /// Creates a certain fault that causes no failure.
-    pub(super) fn new(read: PlanSite, data: usize, position: DataPosition, text: String, kind: DataFaultKind) -> Self {
+    pub(super) fn new(
+        read: PlanSite,
+        data_file: usize,
+        position: DataPosition,
+        text: String,
+        kind: DataFaultKind,
+    ) -> Self {
         DataFault {
-            data_file: data,
+            data_file,
             position,
             text,
             kind,
@@ -149,8 +155,8 @@ impl DataFaultKind {
                 let mut names = variables
                     .iter()
                     .flat_map(|variable| [variable.name.as_str(), variable.name.split('%').next().unwrap_or_default()]);
-                let nearest = nearest_name(text, &mut names).map(str::to_owned);
-                (position, text, DataFaultKind::UnknownName(group.to_owned(), nearest))
+                let suggestion = nearest_name(text, &mut names).map(str::to_owned);
+                (position, text, DataFaultKind::UnknownName(group.to_owned(), suggestion))
             }
             NamelistEvent::Subscript(index, position, text) => {
                 (position, text, DataFaultKind::Subscript(name(*index), false))
@@ -166,11 +172,11 @@ impl DataFaultKind {
     }
 }
 
-/// Returns the name in `names` that is most similar to `unknown`, ignoring case. Returns `None` if no name is similar
-/// enough to be the intended name.
-pub(crate) fn nearest_name<'n>(unknown: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
-    let unknown = unknown.to_ascii_lowercase();
+/// Returns the name in `names` that is most similar to `unknown_name`, ignoring case. Returns `None` if no name is
+/// similar enough to be the intended name.
+pub(crate) fn nearest_name<'n>(unknown_name: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
+    let unknown_name = unknown_name.to_ascii_lowercase();
     let (distance, name) =
-        names.map(|name| (strsim::damerau_levenshtein(&unknown, &name.to_ascii_lowercase()), name)).min()?;
-    (distance <= unknown.len().max(name.len()).div_ceil(3)).then_some(name)
+        names.map(|name| (strsim::damerau_levenshtein(&unknown_name, &name.to_ascii_lowercase()), name)).min()?;
+    (distance <= unknown_name.len().max(name.len()).div_ceil(3)).then_some(name)
 }

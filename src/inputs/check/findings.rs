@@ -10,8 +10,8 @@ use crate::reasons::InputReason;
 use crate::rules;
 
 /// Converts the faults in data files to findings.
-pub fn findings(plan: &Plan, data: &[DataPath], faults: &[DataFault]) -> Vec<Finding> {
-    faults.iter().filter_map(|fault| Some(finding(plan, data.get(fault.data_file)?, fault))).collect()
+pub fn findings(plan: &Plan, data_files: &[DataPath], faults: &[DataFault]) -> Vec<Finding> {
+    faults.iter().filter_map(|fault| Some(finding(plan, data_files.get(fault.data_file)?, fault))).collect()
 }
 
 /// Returns the rule and the message for a fault. `text` is the text at the fault.
@@ -59,16 +59,16 @@ pub(crate) fn fault_message(kind: &DataFaultKind, text: &str) -> (&'static Rule,
     }
 }
 
-fn finding(plan: &Plan, data: &DataPath, fault: &DataFault) -> Finding {
+fn finding(plan: &Plan, data_file: &DataPath, fault: &DataFault) -> Finding {
     let text = &fault.text;
     let (rule, message) = fault_message(&fault.kind, text);
     let start = LineColumn { line: fault.position.line, column: fault.position.column };
     let length = u32::try_from(text.len()).unwrap_or(u32::MAX);
     let end = LineColumn { line: start.line, column: start.column.saturating_add(length) };
-    let mut finding = Finding::new(rule, Location { path: data.path.clone(), start, end }, message);
+    let mut finding = Finding::new(rule, Location { path: data_file.path.clone(), start, end }, message);
     fault.kind.subject().into_iter().for_each(|name| finding.add_subject(name));
-    if let DataFaultKind::UnknownName(_, Some(nearest)) = &fault.kind {
-        finding.add_remark(format!("Did you mean '{nearest}'?"));
+    if let DataFaultKind::UnknownName(_, Some(suggestion)) = &fault.kind {
+        finding.add_remark(format!("Did you mean '{suggestion}'?"));
     }
     if let Some(failure) = &fault.failure {
         finding.add_remark(failure_text(plan, failure, fault.read_site));

@@ -17,10 +17,10 @@ pub fn named_files(plan: &Plan) -> Vec<NamedFile<'_>> {
 
 /// Splits a command-line argument `NAME=FILE` into the unit or file name that the program uses, and a path. The name is
 /// `None` for a plain `FILE`.
-pub fn split_argument(typed: &str) -> (Option<&str>, &str) {
-    match typed.split_once('=').filter(|(name, _)| !name.contains('/')) {
+pub fn split_argument(argument: &str) -> (Option<&str>, &str) {
+    match argument.split_once('=').filter(|(name, _)| !name.contains('/')) {
         Some((name, path)) => (Some(name), path),
-        None => (None, typed),
+        None => (None, argument),
     }
 }
 

@@ -60,27 +60,32 @@ impl<'p> Checker<'p, '_> {
 
     fn handle_end_of_file(&mut self, read: &'p ReadStep, first_line: u32) -> Continuation {
         let expected_item = self.describe_expected(read);
-        let Some((data, file)) = &mut self.files[read.file] else { return Continuation::AbortSequence };
-        let (data, position) = (*data, file.cursor.position());
+        let Some((file_index, file)) = &mut self.files[read.file] else { return Continuation::AbortSequence };
+        let (file_index, position) = (*file_index, file.cursor.position());
         if let Some(Caught::Steps(steps) | Caught::Perhaps(steps)) = &read.end {
             file.has_reached_end = true;
             return self.execute_steps(steps);
         }
         file.is_position_unknown = true;
-        let fault =
-            DataFault::new(read.at, data, position, String::new(), DataFaultKind::EndsEarly(expected_item, first_line));
+        let fault = DataFault::new(
+            read.at,
+            file_index,
+            position,
+            String::new(),
+            DataFaultKind::EndsEarly(expected_item, first_line),
+        );
         self.add_fault(fault.handled_by(read.end.as_ref()));
         Continuation::AbortSequence
     }
 
     /// Describes the first thing that a READ expects, for a message: `'nx'`, `the namelist group 'grid'` or `a record`.
     fn describe_expected(&self, read: &ReadStep) -> String {
-        let quoted = |reference| format!("'{}'", expression_text(reference, &self.plan.variables, true));
+        let quote = |reference| format!("'{}'", expression_text(reference, &self.plan.variables, true));
         match (&read.form, read.items.first()) {
             (PlannedForm::Namelist(group, _), _) => format!("the namelist group '{group}'"),
-            (_, Some(PlanItem::Value(reference, _))) => quoted(reference),
+            (_, Some(PlanItem::Value(reference, _))) => quote(reference),
             (_, Some(PlanItem::Loop(.., items))) => match items.first() {
-                Some(PlanItem::Value(reference, _)) => quoted(reference),
+                Some(PlanItem::Value(reference, _)) => quote(reference),
                 _ => "a value".to_owned(),
             },
             _ => "a record".to_owned(),
@@ -90,16 +95,18 @@ impl<'p> Checker<'p, '_> {
     fn read_items(&mut self, read: &'p ReadStep) -> ReadOutcome {
         if let PlannedForm::Format(format) = &read.form {
             if !self.formats.contains_key(format.as_str()) {
-                let Some(parsed) = FormatSpecification::parse(format) else { return ReadOutcome::Unknown };
-                self.formats.insert(format, Rc::new(FormatSteps::new(&parsed)));
+                let Some(specification) = FormatSpecification::parse(format) else { return ReadOutcome::Unknown };
+                self.formats.insert(format, Rc::new(FormatSteps::new(&specification)));
             }
             self.format = self.formats.get(format.as_str()).cloned();
         }
         let Some((_, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
-        let comma = read.decimal_comma.unwrap_or(file.decimal_comma);
+        let decimal_comma = read.decimal_comma.unwrap_or(file.decimal_comma);
         match &read.form {
-            PlannedForm::Format(_) => file.formatted_reader.restart(comma, file.blank_zero),
-            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => file.list_reader.restart(comma),
+            PlannedForm::Format(_) => file.formatted_reader.restart(decimal_comma, file.blank_zero),
+            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => {
+                file.list_reader.restart(decimal_comma)
+            }
         }
         for item in &read.items {
             match self.read_item(read, item) {
@@ -121,9 +128,9 @@ impl<'p> Checker<'p, '_> {
             PlanItem::Value(reference, data_type) => {
                 self.check_capacity(read, reference);
                 let variable = base_variable(reference);
-                let declared = variable.map(|variable| &self.plan.variables[variable.index()]);
-                let is_opaque = declared.is_none_or(|declaration| declaration.is_opaque);
-                let is_scalar = declared.is_some_and(|declaration| declaration.bounds.is_empty());
+                let declaration = variable.map(|variable| &self.plan.variables[variable.index()]);
+                let is_opaque = declaration.is_none_or(|declaration| declaration.is_opaque);
+                let is_scalar = declaration.is_some_and(|declaration| declaration.bounds.is_empty());
                 let target = |number| (variable.filter(|_| !is_opaque), number, *data_type);
                 match reference {
                     DataExpression::Variable(_) if is_scalar => {
@@ -139,10 +146,10 @@ impl<'p> Checker<'p, '_> {
                     }
                     _ => {}
                 }
-                let Some(numbers) = self.evaluator(false).element_indices(reference) else {
+                let Some(indices) = self.evaluator(false).element_indices(reference) else {
                     return ReadOutcome::Unknown;
                 };
-                for number in numbers {
+                for number in indices {
                     match self.read_value(read, target(Some(number)), reference) {
                         ReadOutcome::Completed => {}
                         outcome => return outcome,
@@ -155,9 +162,9 @@ impl<'p> Checker<'p, '_> {
                 let bounds = [lower, limit, step].map(|bound| evaluator.evaluate_integer(bound));
                 let [Some(lower), Some(upper), Some(step)] = bounds else { return ReadOutcome::Unknown };
                 let Some(count) = trip_count(lower, upper, step) else { return ReadOutcome::Unknown };
-                for round in 0..count {
+                for iteration in 0..count {
                     if let Some(cell) = self.store.cell_mut(*variable, 0) {
-                        cell.value = Some(Value::Integer(lower + round * step));
+                        cell.value = Some(Value::Integer(lower + iteration * step));
                         cell.violated_condition = false;
                     }
                     for item in items {
@@ -181,44 +188,46 @@ impl<'p> Checker<'p, '_> {
     fn read_value(&mut self, read: &'p ReadStep, target: ReadTarget, reference: &DataExpression) -> ReadOutcome {
         let (.., data_type) = target;
         // A format treats the two parts of a complex number as separate items.
-        let (part, count) = match (&read.form, data_type) {
+        let (part_type, count) = match (&read.form, data_type) {
             (PlannedForm::Format(_), DataType::Complex(kind)) => (DataType::Real(kind), 2),
             _ => (data_type, 1),
         };
         for _ in 0..count {
-            let Some((data, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
-            let data = *data;
-            let scanned = match (&read.form, &self.format) {
-                (PlannedForm::Format(_), Some(steps)) => file.formatted_reader.read_item(&mut file.cursor, steps, part),
+            let Some((file_index, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
+            let file_index = *file_index;
+            let input = match (&read.form, &self.format) {
+                (PlannedForm::Format(_), Some(steps)) => {
+                    file.formatted_reader.read_item(&mut file.cursor, steps, part_type)
+                }
                 (PlannedForm::Format(_), None) => return ReadOutcome::Unknown,
-                _ => file.list_reader.read_item(&mut file.cursor, part),
+                _ => file.list_reader.read_item(&mut file.cursor, part_type),
             };
-            match scanned {
+            match input {
                 Scanned::EndOfFile => return ReadOutcome::EndOfFile,
                 Scanned::Invalid(fault) => {
-                    if self.report_invalid_value(read, data, fault, target, reference) {
+                    if self.report_invalid_value(read, file_index, fault, target, reference) {
                         return ReadOutcome::Failed;
                     }
                 }
-                scanned if count == 1 => self.store_value(read, data, target, scanned),
-                _ => self.store_value(read, data, target, Scanned::Value(unknown_field())),
+                input if count == 1 => self.store_value(read, file_index, target, input),
+                _ => self.store_value(read, file_index, target, Scanned::Value(unknown_field())),
             }
         }
         ReadOutcome::Completed
     }
 
     /// Stores an input value in the variable or array element that the READ names.
-    fn store_value(&mut self, read: &ReadStep, data: usize, target: ReadTarget, scanned: Scanned) {
+    fn store_value(&mut self, read: &ReadStep, file_index: usize, target: ReadTarget, input: Scanned) {
         let (variable, number, data_type) = target;
-        let Scanned::Value(Field { value, position, loss }) = scanned else { return };
+        let Scanned::Value(Field { value, position, loss }) = input else { return };
         self.sequence_number += 1;
         if loss.is_some() {
             let name = variable.map_or(String::new(), |variable| self.plan.variables[variable.index()].name.clone());
             let kind = DataFaultKind::Overflows(name, Some(data_type), false);
             let value_text = value.as_ref().map_or(String::new(), ToString::to_string);
-            self.add_fault(DataFault::new(read.at, data, position, value_text, kind));
+            self.add_fault(DataFault::new(read.at, file_index, position, value_text, kind));
         }
-        let origin = ReadOrigin { sequence_number: self.sequence_number, file: data as u32, position };
+        let origin = ReadOrigin { sequence_number: self.sequence_number, file: file_index as u32, position };
         if let Some(variable) = variable {
             self.store.set(variable, number, Cell { value, origin: Some(origin), violated_condition: false });
         }
@@ -228,7 +237,7 @@ impl<'p> Checker<'p, '_> {
     fn report_invalid_value(
         &mut self,
         read: &'p ReadStep,
-        data: usize,
+        file_index: usize,
         fault: ValueFault,
         target: ReadTarget,
         reference: &DataExpression,
@@ -238,7 +247,9 @@ impl<'p> Checker<'p, '_> {
         let is_caught = ErrorReaction::new(read.error.as_ref()) != ErrorReaction::Fails;
         let kind = DataFaultKind::from_value_fault(&fault, name, data_type);
         self.sequence_number += 1;
-        self.add_fault(DataFault::new(read.at, data, fault.position, fault.text, kind).handled_by(read.error.as_ref()));
+        self.add_fault(
+            DataFault::new(read.at, file_index, fault.position, fault.text, kind).handled_by(read.error.as_ref()),
+        );
         if let Some(variable) = variable {
             self.store.set(variable, number, Cell::default());
         }
@@ -256,38 +267,39 @@ impl<'p> Checker<'p, '_> {
         let descriptions: Option<Vec<NamelistVariable>> =
             variables.iter().map(|member| self.namelist_variable(member)).collect();
         let Some(descriptions) = descriptions else { return ReadOutcome::Unknown };
-        let Some((data, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
-        let data = *data;
-        let comma = read.decimal_comma.unwrap_or(file.decimal_comma);
+        let Some((file_index, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
+        let file_index = *file_index;
+        let decimal_comma = read.decimal_comma.unwrap_or(file.decimal_comma);
         let mut events = Vec::new();
         let on_event = &mut |event| events.push(event);
-        let GroupRead { end, io_condition } = read_group(&mut file.cursor, group, &descriptions, comma, on_event);
+        let GroupRead { end, io_condition } =
+            read_group(&mut file.cursor, group, &descriptions, decimal_comma, on_event);
         let handler = if io_condition == Some(IoCondition::EndOfFile) { &read.end } else { &read.error };
         let is_caught = matches!(handler, Some(Caught::Steps(_) | Caught::Perhaps(_)));
-        let base = self.sequence_number;
+        let base_number = self.sequence_number;
         for event in events {
             if let Some((position, text, kind)) = DataFaultKind::from_event(&event, group, &descriptions) {
-                self.add_fault(DataFault::new(read.at, data, position, text, kind).handled_by(handler.as_ref()));
+                self.add_fault(DataFault::new(read.at, file_index, position, text, kind).handled_by(handler.as_ref()));
             }
-            let NamelistEvent::Value(element, mut scanned) = event else { continue };
+            let NamelistEvent::Value(element, mut input) = event else { continue };
             let NamelistElement { variable: index, element_index: number, substring } = element;
             let variable = variables[index].variable;
-            if let Scanned::Invalid(_) = scanned {
+            if let Scanned::Invalid(_) = input {
                 self.store.set(variable, number, Cell::default());
                 continue;
             }
             let is_opaque = self.plan.variables[variable.index()].is_opaque;
             let variable = Some(variable).filter(|_| !is_opaque);
             // Values of a group count as read in the order in which the group declares its variables.
-            self.sequence_number = base + ((index as u64) << GROUP_BITS) + number.unwrap_or(0) as u64;
-            if let (Some(part), Scanned::Value(field)) = (substring, &mut scanned) {
+            self.sequence_number = base_number + ((index as u64) << GROUP_BITS) + number.unwrap_or(0) as u64;
+            if let (Some(range), Scanned::Value(field)) = (substring, &mut input) {
                 let old = variable.zip(number).and_then(|(variable, number)| self.store.element(variable, number));
                 let old = old.and_then(|cell| cell.value.as_ref());
-                field.value = with_substring(old, descriptions[index].data_type, part, field.value.as_ref());
+                field.value = with_substring(old, descriptions[index].data_type, range, field.value.as_ref());
             }
-            self.store_value(read, data, (variable, number, descriptions[index].data_type), scanned);
+            self.store_value(read, file_index, (variable, number, descriptions[index].data_type), input);
         }
-        self.sequence_number = base + ((variables.len() as u64 + 1) << GROUP_BITS);
+        self.sequence_number = base_number + ((variables.len() as u64 + 1) << GROUP_BITS);
         match end {
             _ if io_condition == Some(IoCondition::EndOfFile) && is_caught => ReadOutcome::EndOfFile,
             _ if io_condition == Some(IoCondition::Error) && is_caught => ReadOutcome::Failed,
@@ -320,22 +332,22 @@ fn unknown_field() -> Field {
     Field { value: None, position: DataPosition { line: 1, column: 1 }, loss: None }
 }
 
-/// Replaces the characters `first` to `last` of a string with `part`. Returns `None` unless both the string and `part`
-/// are known.
+/// Replaces the characters `first` to `last` of a string with `replacement`. Returns `None` unless both the string and
+/// `replacement` are known.
 fn with_substring(
     old: Option<&Value>,
     data_type: DataType,
     (first, last): (usize, usize),
-    part: Option<&Value>,
+    replacement: Option<&Value>,
 ) -> Option<Value> {
-    let (DataType::Character(Some(length)), Some(Value::Character(old)), Some(Value::Character(part))) =
-        (data_type, old, part)
+    let (DataType::Character(Some(length)), Some(Value::Character(old)), Some(Value::Character(replacement))) =
+        (data_type, old, replacement)
     else {
         return None;
     };
-    let (mut text, mut part) = (old.to_vec(), part.to_vec());
+    let (mut text, mut replacement) = (old.to_vec(), replacement.to_vec());
     text.resize(length as usize, b' ');
-    part.resize((last + 1).checked_sub(first)?, b' ');
-    text.get_mut(first.checked_sub(1)?..last)?.copy_from_slice(&part);
+    replacement.resize((last + 1).checked_sub(first)?, b' ');
+    text.get_mut(first.checked_sub(1)?..last)?.copy_from_slice(&replacement);
     Some(Value::from_text(&text))
 }

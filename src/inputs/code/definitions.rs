@@ -32,7 +32,7 @@ pub(crate) fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
         NodeKind::Allocate(variable, ..) => vec![*variable],
         NodeKind::Do(do_loop) => vec![do_loop.variable],
         NodeKind::Read(read) => defined_variables(read),
-        NodeKind::Open(open) => open.new_unit.into_iter().collect(),
+        NodeKind::Open(statement) => statement.new_unit.into_iter().collect(),
         _ => Vec::new(),
     }
 }

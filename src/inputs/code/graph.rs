@@ -436,7 +436,7 @@ pub(crate) fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
         NodeKind::Branch(_, then_node, else_node) => smallvec![*then_node, *else_node],
         NodeKind::Do(do_loop) => smallvec![do_loop.body, do_loop.after],
         NodeKind::Read(read) => [Some(read.next), read.on_end_of_file, read.on_error].into_iter().flatten().collect(),
-        NodeKind::Open(open) => smallvec![open.next],
+        NodeKind::Open(statement) => smallvec![statement.next],
         NodeKind::Call(call) => smallvec![call.next],
         NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Unmodelled => SmallVec::new(),
     }

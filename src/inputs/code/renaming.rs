@@ -19,36 +19,41 @@ pub(crate) fn has_same_layout(left: &DataVariable, right: &DataVariable) -> bool
 }
 
 /// Rewrites an expression of a procedure in terms of the variables of the inlined program.
-pub(crate) fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) -> DataExpression {
-    renamed_by(expression, &|variable| mapped.get(variable.index()).copied().unwrap_or(variable))
+pub(crate) fn renamed(expression: &DataExpression, mapping: &[DataVariableId]) -> DataExpression {
+    renamed_by(expression, &|variable| mapping.get(variable.index()).copied().unwrap_or(variable))
 }
 
 pub(crate) fn renamed_by(
     expression: &DataExpression,
     variable: &dyn Fn(DataVariableId) -> DataVariableId,
 ) -> DataExpression {
-    let rename_all = |parts: &[DataExpression]| parts.iter().map(|part| renamed_by(part, variable)).collect();
-    expression.replaced(&|part| match part {
+    let rename_all = |expressions: &[DataExpression]| {
+        expressions.iter().map(|expression| renamed_by(expression, variable)).collect()
+    };
+    expression.replaced(&|subexpression| match subexpression {
         DataExpression::Variable(original) => Some(DataExpression::Variable(variable(*original))),
-        DataExpression::Element(array, parts) => Some(DataExpression::Element(variable(*array), rename_all(parts))),
+        DataExpression::Element(array, subscripts) => {
+            Some(DataExpression::Element(variable(*array), rename_all(subscripts)))
+        }
         DataExpression::Section(array, subscripts) => {
-            let subscripts =
-                subscripts.iter().map(|subscript| subscript.replaced(&|part| Some(renamed_by(part, variable))));
+            let subscripts = subscripts
+                .iter()
+                .map(|subscript| subscript.replaced(&|subexpression| Some(renamed_by(subexpression, variable))));
             Some(DataExpression::Section(variable(*array), subscripts.collect()))
         }
         _ => None,
     })
 }
 
-pub(crate) fn renamed_item(item: &InputItem, mapped: &[DataVariableId]) -> InputItem {
+pub(crate) fn renamed_item(item: &InputItem, mapping: &[DataVariableId]) -> InputItem {
     match item {
-        InputItem::Reference(reference, data_type) => InputItem::Reference(renamed(reference, mapped), *data_type),
+        InputItem::Reference(reference, data_type) => InputItem::Reference(renamed(reference, mapping), *data_type),
         InputItem::Loop { variable, lower, upper, step, items } => InputItem::Loop {
-            variable: mapped.get(variable.index()).copied().unwrap_or(*variable),
-            lower: renamed(lower, mapped),
-            upper: renamed(upper, mapped),
-            step: renamed(step, mapped),
-            items: items.iter().map(|item| renamed_item(item, mapped)).collect(),
+            variable: mapping.get(variable.index()).copied().unwrap_or(*variable),
+            lower: renamed(lower, mapping),
+            upper: renamed(upper, mapping),
+            step: renamed(step, mapping),
+            items: items.iter().map(|item| renamed_item(item, mapping)).collect(),
         },
         InputItem::Unknown(text) => InputItem::Unknown(text.clone()),
     }

@@ -110,14 +110,14 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Consumes bytes while they satisfy a predicate, and passes them to `take` in chunks. The predicate must reject
-    /// line ends.
+    /// Consumes bytes while they satisfy a predicate, and passes them to `consumer` in chunks. The predicate must
+    /// reject line ends.
     #[inline]
-    pub fn consume_while(&mut self, predicate: impl Fn(u8) -> bool, mut take: impl FnMut(&[u8])) {
+    pub fn consume_while(&mut self, predicate: impl Fn(u8) -> bool, mut consumer: impl FnMut(&[u8])) {
         while self.peek().is_some_and(&predicate) {
             let rest = &self.window[self.offset..];
             let count = rest.iter().position(|&byte| !predicate(byte)).unwrap_or(rest.len());
-            take(&rest[..count]);
+            consumer(&rest[..count]);
             self.offset += count;
         }
     }
@@ -163,15 +163,15 @@ impl<'r> Cursor<'r> {
         self.consume_line(&mut |bytes| line.extend_from_slice(bytes))
     }
 
-    fn consume_line(&mut self, take: &mut dyn FnMut(&[u8])) -> bool {
+    fn consume_line(&mut self, consumer: &mut dyn FnMut(&[u8])) -> bool {
         loop {
             if let Some(length) = memchr::memchr(b'\n', &self.window[self.offset..]) {
-                take(&self.window[self.offset..self.offset + length]);
+                consumer(&self.window[self.offset..self.offset + length]);
                 self.offset += length + 1;
                 self.begin_line();
                 return true;
             }
-            take(&self.window[self.offset..]);
+            consumer(&self.window[self.offset..]);
             self.offset = self.window.len();
             if !self.fill() {
                 return false;
@@ -187,11 +187,11 @@ impl<'r> Cursor<'r> {
         }
         let start =
             if self.keeps_lines { self.previous_line_start.unwrap_or(self.line_start) } else { self.offset as isize };
-        let dropped = usize::try_from(start).unwrap_or(self.offset);
-        self.window.drain(..dropped);
-        self.line_start -= dropped as isize;
-        self.previous_line_start = self.previous_line_start.map(|start| start - dropped as isize);
-        self.offset -= dropped;
+        let dropped_count = usize::try_from(start).unwrap_or(self.offset);
+        self.window.drain(..dropped_count);
+        self.line_start -= dropped_count as isize;
+        self.previous_line_start = self.previous_line_start.map(|start| start - dropped_count as isize);
+        self.offset -= dropped_count;
         let old_length = self.window.len();
         self.window.resize(old_length + CHUNK_BYTES, 0);
         let count = loop {

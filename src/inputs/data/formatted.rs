@@ -42,17 +42,17 @@ impl FormatSteps {
 }
 
 fn push_item(steps: &mut Vec<FormatAction>, item: &FormatItem) {
-    let times = item.repeat.unwrap_or(u32::MAX);
-    let open = steps.len();
-    if times != 1 {
-        steps.push(FormatAction::Open(times));
+    let repeat_count = item.repeat.unwrap_or(u32::MAX);
+    let group_start = steps.len();
+    if repeat_count != 1 {
+        steps.push(FormatAction::Open(repeat_count));
     }
     match &item.edit {
         EditDescriptor::Group(items) => items.iter().for_each(|item| push_item(steps, item)),
-        edit => steps.push(FormatAction::Edit(edit.clone())),
+        descriptor => steps.push(FormatAction::Edit(descriptor.clone())),
     }
-    if times != 1 {
-        steps.push(FormatAction::Close(open));
+    if repeat_count != 1 {
+        steps.push(FormatAction::Close(group_start));
     }
 }
 
@@ -103,13 +103,13 @@ impl FormattedReader {
         self.scale = 0;
     }
 
-    pub fn read_item(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, item: DataType) -> Scanned {
+    pub fn read_item(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, data_type: DataType) -> Scanned {
         // Except for the first item, the runtime reads the decimal mode before it executes the preceding control
         // descriptors.
         let mode_before = self.decimal_comma;
-        let edit = self.next_edit(cursor, format);
+        let descriptor = self.next_edit(cursor, format);
         let decimal_comma = if std::mem::replace(&mut self.has_begun, true) { mode_before } else { self.decimal_comma };
-        let Some(edit) = edit else {
+        let Some(descriptor) = descriptor else {
             // The format has no descriptor left, or the file has no record left.
             let Some(position) = self.start else { return Scanned::EndOfFile };
             return Scanned::Value(Field { value: None, position, loss: None });
@@ -117,11 +117,12 @@ impl FormattedReader {
         if !self.load_record(cursor) {
             return Scanned::EndOfFile;
         }
-        let width = edit.width.map_or(default_width(edit, item), |width| width as usize);
-        let is_text = edit.letter == b'a' || (edit.letter == b'g' && matches!(item, DataType::Character(_)));
+        let width = descriptor.width.map_or(default_width(descriptor, data_type), |width| width as usize);
+        let is_text =
+            descriptor.letter == b'a' || (descriptor.letter == b'g' && matches!(data_type, DataType::Character(_)));
         self.is_used = true;
         let (start, end) = self.next_field(width, !is_text && !decimal_comma);
-        self.scan_field(start..end, edit, item)
+        self.scan_field(start..end, descriptor, data_type)
     }
 
     /// Ends the READ: executes the control descriptors before the next item, and skips the rest of the record. Returns
@@ -176,8 +177,8 @@ impl FormattedReader {
                 continue;
             };
             self.step += 1;
-            if let FormatAction::Edit(EditDescriptor::Data(edit)) = step {
-                return Some(*edit);
+            if let FormatAction::Edit(EditDescriptor::Data(descriptor)) = step {
+                return Some(*descriptor);
             } else if !self.execute_control(cursor, format, step) {
                 return None;
             }
@@ -186,16 +187,16 @@ impl FormattedReader {
 
     /// Skips the parenthesised format group that has just been entered.
     fn skip_group(&mut self, format: &FormatSteps) {
-        let open = self.step - 1;
-        let is_end = |step: &FormatAction| *step == FormatAction::Close(open);
-        self.step = format.steps.iter().position(is_end).map_or(format.steps.len(), |close| close + 1);
+        let group_start = self.step - 1;
+        let is_end = |step: &FormatAction| *step == FormatAction::Close(group_start);
+        self.step = format.steps.iter().position(is_end).map_or(format.steps.len(), |group_end| group_end + 1);
     }
 
-    fn close_group(&mut self, open: usize) {
+    fn close_group(&mut self, group_start: usize) {
         match self.remaining_repeats.last_mut() {
             Some(left) if *left > 1 => {
                 *left -= 1;
-                self.step = open + 1;
+                self.step = group_start + 1;
             }
             _ => {
                 self.remaining_repeats.pop();
@@ -221,9 +222,9 @@ impl FormattedReader {
     fn execute_control(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, step: &FormatAction) -> bool {
         match step {
             FormatAction::Open(0) => self.skip_group(format),
-            FormatAction::Open(times) => self.remaining_repeats.push(*times),
-            FormatAction::Close(open) => self.close_group(*open),
-            FormatAction::Edit(edit) => match *edit {
+            FormatAction::Open(repeat_count) => self.remaining_repeats.push(*repeat_count),
+            FormatAction::Close(group_start) => self.close_group(*group_start),
+            FormatAction::Edit(descriptor) => match *descriptor {
                 EditDescriptor::NextRecord => return self.skip_record(cursor),
                 // The guard loads the record, which the next three arms need.
                 EditDescriptor::Right(_) | EditDescriptor::Left(_) | EditDescriptor::Tab(_)
@@ -266,36 +267,39 @@ impl FormattedReader {
         DataPosition { line: start.line, column: start.column + column as u32 }
     }
 
-    fn scan_field(&self, field: std::ops::Range<usize>, edit: DataEdit, item: DataType) -> Scanned {
+    fn scan_field(&self, field: std::ops::Range<usize>, descriptor: DataEdit, data_type: DataType) -> Scanned {
         let start = field.start;
         let text = &self.record[field];
-        let leading = text.iter().take_while(|&&byte| byte == b' ').count();
-        let first = if leading == text.len() { 0 } else { leading };
+        let leading_blanks = text.iter().take_while(|&&byte| byte == b' ').count();
+        let first = if leading_blanks == text.len() { 0 } else { leading_blanks };
         let position = self.position(start + first);
         let value = |value: Option<Value>| Scanned::Value(Field { value, position, loss: None });
-        let bad = |fault: NumberFault| {
+        let invalid_value = |fault: NumberFault| {
             let kind = match fault {
                 NumberFault::Malformed => ValueFaultKind::Malformed,
                 NumberFault::Overflow => ValueFaultKind::Overflow,
             };
             Scanned::Invalid(ValueFault { position, text: text_for_message(trimmed(&text[first..])), kind })
         };
-        match (edit.letter, item) {
+        match (descriptor.letter, data_type) {
             (b'i' | b'g' | b'b' | b'o' | b'z', DataType::Integer(kind)) => {
-                let radix = match edit.letter {
+                let radix = match descriptor.letter {
                     b'b' => 2,
                     b'o' => 8,
                     b'z' => 16,
                     _ => 10,
                 };
-                self.scan_integer(text, radix, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
+                self.scan_integer(text, radix, kind)
+                    .map_or_else(invalid_value, |integer| value(Some(Value::Integer(integer))))
             }
-            (b'f' | b'e' | b'd' | b'g', DataType::Real(kind)) => match self.scan_real(text, edit.digits, kind) {
+            (b'f' | b'e' | b'd' | b'g', DataType::Real(kind)) => match self.scan_real(text, descriptor.digits, kind) {
                 Ok((number, loss)) => Scanned::Value(Field { value: number::real_value(number, kind), position, loss }),
-                Err(fault) => bad(fault),
+                Err(fault) => invalid_value(fault),
             },
-            (b'l' | b'g', DataType::Logical(_)) => parse_logical(text)
-                .map_or_else(|| bad(NumberFault::Malformed), |truth_value| value(Some(Value::Logical(truth_value)))),
+            (b'l' | b'g', DataType::Logical(_)) => parse_logical(text).map_or_else(
+                || invalid_value(NumberFault::Malformed),
+                |truth_value| value(Some(Value::Logical(truth_value))),
+            ),
             (b'a' | b'g', DataType::Character(length)) => self.scan_string(text, start, length),
             _ => value(None),
         }
@@ -303,9 +307,9 @@ impl FormattedReader {
 
     /// Reads a string. If the field is wider than the variable, the last characters of the field are used.
     fn scan_string(&self, text: &[u8], start: usize, length: Option<u32>) -> Scanned {
-        let skipped = length.map_or(0, |length| text.len().saturating_sub(length as usize));
-        let (cut, retained_text) = text.split_at(skipped);
-        let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated);
+        let skipped_length = length.map_or(0, |length| text.len().saturating_sub(length as usize));
+        let (dropped_text, retained_text) = text.split_at(skipped_length);
+        let loss = dropped_text.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated);
         let first = text.iter().position(|&byte| byte != b' ').unwrap_or(0);
         let value = truncated_string(retained_text, length).0;
         Scanned::Value(Field { value, position: self.position(start + first), loss })
@@ -322,15 +326,19 @@ impl FormattedReader {
         if rest.is_empty() {
             return Err(NumberFault::Malformed);
         }
-        let largest = DataType::largest_integer(kind);
+        let largest_value = DataType::largest_integer(kind);
         // Fast path: a short decimal number needs no wide arithmetic.
         if radix == 10 && rest.len() <= 9 && rest.iter().all(u8::is_ascii_digit) {
             let value = rest.iter().fold(0i64, |value, byte| 10 * value + i64::from(byte - b'0'));
             let value = i128::from(if is_negative { -value } else { value });
-            return if value > largest || value < -largest - 1 { Err(NumberFault::Overflow) } else { Ok(value) };
+            return if value > largest_value || value < -largest_value - 1 {
+                Err(NumberFault::Overflow)
+            } else {
+                Ok(value)
+            };
         }
         // Binary, octal and hexadecimal input may use the sign bit.
-        let maximum = if radix == 10 { largest } else { largest.saturating_mul(2).saturating_add(1) };
+        let maximum = if radix == 10 { largest_value } else { largest_value.saturating_mul(2).saturating_add(1) };
         let mut value: i128 = 0;
         for &byte in rest {
             let byte = match byte {
@@ -345,7 +353,7 @@ impl FormattedReader {
                 return Err(NumberFault::Overflow);
             }
         }
-        if value > largest && radix != 10 {
+        if value > largest_value && radix != 10 {
             value -= maximum + 1;
         }
         Ok(if is_negative { -value } else { value })
@@ -470,8 +478,8 @@ struct Mantissa<'t> {
 }
 
 /// Returns the field width for an edit descriptor that specifies no width, such as `A`.
-fn default_width(edit: DataEdit, item: DataType) -> usize {
-    match (edit.letter, item) {
+fn default_width(descriptor: DataEdit, data_type: DataType) -> usize {
+    match (descriptor.letter, data_type) {
         (b'a' | b'g', DataType::Character(Some(length))) => length as usize,
         (b'a', DataType::Integer(kind) | DataType::Real(kind) | DataType::Logical(kind)) => usize::from(kind),
         (b'l', _) => 1,

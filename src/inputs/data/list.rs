@@ -115,7 +115,7 @@ impl ListReader {
         self.repeated_value = None;
     }
 
-    pub fn read_item(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
+    pub fn read_item(&mut self, cursor: &mut Cursor<'_>, data_type: DataType) -> Scanned {
         if self.is_first {
             self.is_first = false;
             self.skip_blanks(cursor);
@@ -135,7 +135,7 @@ impl ListReader {
             }
         } else {
             if self.pending_repeats > 0 {
-                return self.repeat_last_value(item);
+                return self.repeat_last_value(data_type);
             }
             if self.is_complete {
                 return Scanned::Null;
@@ -147,11 +147,11 @@ impl ListReader {
                 return Scanned::EndOfFile;
             }
         }
-        self.read_new_value(cursor, item)
+        self.read_new_value(cursor, data_type)
     }
 
     /// Reads a value that begins at the next character.
-    pub fn read_new_value(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
+    pub fn read_new_value(&mut self, cursor: &mut Cursor<'_>, data_type: DataType) -> Scanned {
         self.token.clear();
         self.repeated_value = None;
         self.pending_repeats = 1;
@@ -162,7 +162,7 @@ impl ListReader {
         if cursor.peek().is_none() {
             return Scanned::EndOfFile;
         }
-        let read = match item {
+        let read = match data_type {
             DataType::Integer(kind) => self.read_integer(cursor, kind),
             DataType::Real(kind) => self.read_real(cursor, kind),
             DataType::Complex(kind) => self.read_complex(cursor, kind),
@@ -175,8 +175,8 @@ impl ListReader {
                 Scanned::Value(field)
             }
             Ok(field) => {
-                self.repeated_value = Some((item, field));
-                self.repeat_last_value(item)
+                self.repeated_value = Some((data_type, field));
+                self.repeat_last_value(data_type)
             }
             Err(ReadEnd::Null) => {
                 self.pending_repeats -= 1;
@@ -191,10 +191,10 @@ impl ListReader {
     }
 
     /// Returns the last value again for the next item, as a repeat count such as `3*1.0` requires.
-    fn repeat_last_value(&mut self, item: DataType) -> Scanned {
+    fn repeat_last_value(&mut self, data_type: DataType) -> Scanned {
         self.pending_repeats -= 1;
         let Some((saved_type, field)) = &self.repeated_value else { return Scanned::Null };
-        if let (DataType::Character(saved_length), DataType::Character(length)) = (*saved_type, item)
+        if let (DataType::Character(saved_length), DataType::Character(length)) = (*saved_type, data_type)
             && saved_length != length
         {
             // A string that was truncated for a shorter variable is unknown for a longer one.
@@ -208,7 +208,7 @@ impl ListReader {
             }
             return Scanned::Value(field);
         }
-        if *saved_type != item {
+        if *saved_type != data_type {
             let kind = ValueFaultKind::RepeatedTypeMismatch(*saved_type);
             return Scanned::Invalid(ValueFault {
                 position: field.position,
@@ -354,8 +354,8 @@ impl ListReader {
             let is_open = self.token.first() == Some(&b'(');
             for offset in 0..MAX_INVALID_BYTES {
                 let byte = cursor.peek_at(offset);
-                let ends = if is_open { matches!(byte, None | Some(b'\n' | b'\r')) } else { is_separator(byte) };
-                if ends {
+                let is_end = if is_open { matches!(byte, None | Some(b'\n' | b'\r')) } else { is_separator(byte) };
+                if is_end {
                     break;
                 }
                 self.token.extend(byte);
@@ -397,9 +397,9 @@ impl ListReader {
     /// Consumes digits and appends them to the text of the current value.
     #[inline]
     pub(super) fn take_digits(&mut self, cursor: &mut Cursor<'_>) -> usize {
-        let before = self.token.len();
+        let old_length = self.token.len();
         cursor.consume_while(|byte| byte.is_ascii_digit(), |digits| self.token.extend_from_slice(digits));
-        self.token.len() - before
+        self.token.len() - old_length
     }
 
     /// Returns whether a byte ends a value of any type other than real.
@@ -415,6 +415,7 @@ impl ListReader {
 
 /// Truncates a string to the length of its variable, and reports whether characters were lost.
 pub(super) fn truncated_string(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
-    let (retained, cut) = text.split_at(length.map_or(text.len(), |length| text.len().min(length as usize)));
-    (Some(Value::from_text(retained)), cut.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated))
+    let (retained_text, dropped_text) =
+        text.split_at(length.map_or(text.len(), |length| text.len().min(length as usize)));
+    (Some(Value::from_text(retained_text)), dropped_text.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated))
 }

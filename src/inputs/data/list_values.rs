@@ -28,19 +28,19 @@ impl ListReader {
     }
 
     pub(super) fn read_integer(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
-        let mut from = 0;
+        let mut start = 0;
         match cursor.peek() {
             Some(b'+' | b'-') => {}
             Some(b'0'..=b'9') => {
                 self.take_digits(cursor);
                 match cursor.peek() {
                     Some(b'*') => {
-                        from = self.take_repeat(cursor)?;
+                        start = self.take_repeat(cursor)?;
                         if self.ends_non_real(cursor.peek()) {
                             return self.null(cursor);
                         }
                     }
-                    byte if self.ends_non_real(byte) => return self.convert_integer(cursor, from, kind),
+                    byte if self.ends_non_real(byte) => return self.convert_integer(cursor, start, kind),
                     _ => return self.malformed(cursor),
                 }
             }
@@ -51,11 +51,11 @@ impl ListReader {
         if self.take_digits(cursor) == 0 || !self.ends_non_real(cursor.peek()) {
             return self.malformed(cursor);
         }
-        self.convert_integer(cursor, from, kind)
+        self.convert_integer(cursor, start, kind)
     }
 
-    fn convert_integer(&mut self, cursor: &mut Cursor<'_>, from: usize, kind: u8) -> PartResult<Field> {
-        let text = &self.token[from..];
+    fn convert_integer(&mut self, cursor: &mut Cursor<'_>, start: usize, kind: u8) -> PartResult<Field> {
+        let text = &self.token[start..];
         let is_negative = text.first() == Some(&b'-');
         let digits = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(text);
         let value = number::parse_integer(digits, is_negative, kind);
@@ -65,27 +65,27 @@ impl ListReader {
     }
 
     pub(super) fn read_real(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
-        let mut from = 0;
+        let mut start = 0;
         match cursor.peek() {
             Some(b'0'..=b'9') => {
                 self.take_digits(cursor);
                 if cursor.peek() == Some(b'*') {
-                    from = self.take_repeat(cursor)?;
+                    start = self.take_repeat(cursor)?;
                     if self.ends_non_real(cursor.peek()) {
                         return self.null(cursor);
                     }
-                    self.read_real_text(cursor, from)?;
+                    self.read_real_text(cursor, start)?;
                 } else {
                     self.read_mantissa(cursor, true)?;
                 }
             }
             byte if self.ends_real(byte) => return self.null(cursor),
-            _ => self.read_real_text(cursor, from)?,
+            _ => self.read_real_text(cursor, start)?,
         }
         if !self.ends_real(cursor.peek()) {
             return self.malformed(cursor);
         }
-        let real = self.convert_real(from, kind);
+        let real = self.convert_real(start, kind);
         self.skip_separator(cursor);
         let Some((value, loss)) = real else {
             self.cannot_be_name = true;
@@ -95,7 +95,7 @@ impl ListReader {
     }
 
     /// Reads an optional sign, followed by a number, an infinity or a NaN.
-    fn read_real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
+    fn read_real_text(&mut self, cursor: &mut Cursor<'_>, start: usize) -> PartResult<()> {
         self.take_sign(cursor);
         match cursor.peek() {
             Some(b'0'..=b'9') => {
@@ -104,15 +104,15 @@ impl ListReader {
             }
             Some(b'.') => self.read_mantissa(cursor, false),
             Some(b',') if self.decimal_comma => self.read_mantissa(cursor, false),
-            Some(b'i' | b'I' | b'n' | b'N') => self.read_infinity_or_nan(cursor, from),
+            Some(b'i' | b'I' | b'n' | b'N') => self.read_infinity_or_nan(cursor, start),
             _ => self.malformed(cursor),
         }
     }
 
     /// Reads the rest of a number after its integer digits.
     fn read_mantissa(&mut self, cursor: &mut Cursor<'_>, mut has_digits: bool) -> PartResult<()> {
-        let point = cursor.peek();
-        if point == Some(b'.') || (point == Some(b',') && self.decimal_comma) {
+        let next_byte = cursor.peek();
+        if next_byte == Some(b'.') || (next_byte == Some(b',') && self.decimal_comma) {
             cursor.advance();
             self.token.push(b'.');
             has_digits |= self.take_digits(cursor) > 0;
@@ -135,11 +135,11 @@ impl ListReader {
     }
 
     /// Reads INF, INFINITY, NAN or NAN(…).
-    fn read_infinity_or_nan(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
+    fn read_infinity_or_nan(&mut self, cursor: &mut Cursor<'_>, start: usize) -> PartResult<()> {
         while matches!(cursor.peek(), Some(byte) if byte.is_ascii_alphabetic()) {
             self.take_byte(cursor);
         }
-        let text = self.token[from..].to_ascii_lowercase();
+        let text = self.token[start..].to_ascii_lowercase();
         let text = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(&text).to_vec();
         match text.as_slice() {
             b"inf" | b"infinity" => Ok(()),
@@ -163,8 +163,8 @@ impl ListReader {
     }
 
     /// Converts the characters that were read to a real number, starting at an offset.
-    fn convert_real(&self, from: usize, kind: u8) -> Option<(Option<f64>, Option<Loss>)> {
-        let text = &self.token[from..];
+    fn convert_real(&self, start: usize, kind: u8) -> Option<(Option<f64>, Option<Loss>)> {
+        let text = &self.token[start..];
         let value = number::parse_real(text, kind).ok()?;
         Some((value, value.filter(|value| number::is_overflow(*value, text)).map(|_| Loss::Infinite)))
     }
@@ -236,15 +236,15 @@ impl ListReader {
     pub(super) fn read_complex(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         self.read_repeat_count(cursor)?;
         self.expect_byte(cursor, b'(')?;
-        let (re, first) = self.read_complex_part(cursor, kind)?;
+        let (real, first) = self.read_complex_part(cursor, kind)?;
         self.expect_byte(cursor, if self.decimal_comma { b';' } else { b',' })?;
-        let (im, second) = self.read_complex_part(cursor, kind)?;
+        let (imaginary, second) = self.read_complex_part(cursor, kind)?;
         self.expect_byte(cursor, b')')?;
         if !is_separator(cursor.peek()) {
             return self.malformed(cursor);
         }
         self.skip_separator(cursor);
-        let value = re.zip(im).map(|(re, im)| Value::Complex(re, im, kind));
+        let value = real.zip(imaginary).map(|(real, imaginary)| Value::Complex(real, imaginary, kind));
         Ok(Field { value, position: self.start, loss: first.or(second) })
     }
 
@@ -259,13 +259,13 @@ impl ListReader {
     /// Reads the real or imaginary part of a complex value, with the blanks and line ends around it.
     fn read_complex_part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, Option<Loss>)> {
         self.skip_blanks_and_lines(cursor);
-        let from = self.token.len();
-        self.read_real_text(cursor, from)?;
+        let start = self.token.len();
+        self.read_real_text(cursor, start)?;
         let next = cursor.peek();
         if !is_separator(next) && next != Some(b')') {
             return self.malformed(cursor);
         }
-        let Some(part) = self.convert_real(from, kind) else { return self.malformed(cursor) };
+        let Some(part) = self.convert_real(start, kind) else { return self.malformed(cursor) };
         self.skip_blanks_and_lines(cursor);
         Ok(part)
     }
@@ -278,14 +278,14 @@ impl ListReader {
     }
 
     pub(super) fn read_character(&mut self, cursor: &mut Cursor<'_>, length: Option<u32>) -> PartResult<Field> {
-        let mut from = 0;
+        let mut start = 0;
         if self.take_digits(cursor) > 0 && cursor.peek() == Some(b'*') {
-            from = self.take_repeat(cursor)?;
+            start = self.take_repeat(cursor)?;
         }
         // Digits that are not a repeat count begin an unquoted string.
-        if self.token.len() == from {
+        if self.token.len() == start {
             match cursor.peek() {
-                Some(quote @ (b'\'' | b'"')) => return self.read_quoted_string(cursor, from, quote, length),
+                Some(quote @ (b'\'' | b'"')) => return self.read_quoted_string(cursor, start, quote, length),
                 byte if is_separator(byte) => return self.null(cursor),
                 _ => {}
             }
@@ -294,7 +294,7 @@ impl ListReader {
             self.take_byte(cursor);
         }
         self.skip_separator(cursor);
-        let (value, loss) = truncated_string(&self.token[from..], length);
+        let (value, loss) = truncated_string(&self.token[start..], length);
         Ok(Field { value, position: self.start, loss })
     }
 
@@ -302,12 +302,12 @@ impl ListReader {
     fn read_quoted_string(
         &mut self,
         cursor: &mut Cursor<'_>,
-        from: usize,
+        start: usize,
         quote: u8,
         length: Option<u32>,
     ) -> PartResult<Field> {
         cursor.advance();
-        let max_length = from + length.map_or(usize::MAX >> 1, |length| length as usize) + 1;
+        let max_length = start + length.map_or(usize::MAX >> 1, |length| length as usize) + 1;
         let mut drops_only_blanks = true;
         let mut is_closed = false;
         while let Some(byte) = cursor.next_byte() {
@@ -334,7 +334,7 @@ impl ListReader {
         let is_end = cursor.peek().is_none();
         self.skip_separator(cursor);
         self.saw_line_end |= is_end;
-        let (value, loss) = truncated_string(&self.token[from..], length);
+        let (value, loss) = truncated_string(&self.token[start..], length);
         let loss = if drops_only_blanks { loss } else { Some(Loss::Truncated) };
         // For an unterminated string, only the missing quote is worth reporting.
         let loss = loss.filter(|_| is_closed);

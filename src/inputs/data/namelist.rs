@@ -77,9 +77,15 @@ pub fn read_group(
     if !find_group(cursor, group) {
         return GroupRead { end: GroupEnd::Missing, io_condition: None };
     }
-    let list = ListReader::for_namelist(decimal_comma);
-    let mut reader =
-        GroupReader { cursor, list, variables, on_event, preceding: Preceding::Nothing, io_condition: None };
+    let list_reader = ListReader::for_namelist(decimal_comma);
+    let mut reader = GroupReader {
+        cursor,
+        list: list_reader,
+        variables,
+        on_event,
+        preceding: Preceding::Nothing,
+        io_condition: None,
+    };
     let is_closed = reader.read_assignments();
     let io_condition = reader.io_condition;
     // If the file ends on the group's last line without a newline, the runtime reports end of file.
@@ -98,8 +104,8 @@ fn find_group(cursor: &mut Cursor<'_>, group: &str) -> bool {
                 let is_named = group.bytes().enumerate().all(|(index, expected)| {
                     cursor.peek_at(index).is_some_and(|byte| byte.to_ascii_lowercase() == expected)
                 });
-                let following = cursor.peek_at(group.len());
-                if is_named && (is_separator(following) || following == Some(b'!')) {
+                let next_byte = cursor.peek_at(group.len());
+                if is_named && (is_separator(next_byte) || next_byte == Some(b'!')) {
                     cursor.skip(group.len());
                     return true;
                 }
@@ -327,9 +333,9 @@ impl GroupReader<'_, '_> {
                 self.list.finish_separator(self.cursor);
             }
             self.list.skip_blanks(self.cursor);
-            let mut numbers = run.elements.iter().flatten();
+            let mut indices = run.elements.iter().flatten();
             loop {
-                let number = numbers.next().copied();
+                let number = indices.next().copied();
                 if (number.is_none() && run.elements.is_some())
                     || !self.is_value_next(self.variables[run.variable].data_type)
                 {
@@ -353,8 +359,8 @@ impl GroupReader<'_, '_> {
                     }
                     _ => declared_type,
                 };
-                let scanned = self.read_value(run.variable, data_type, is_repeated);
-                (self.on_event)(NamelistEvent::Value(element, scanned));
+                let input = self.read_value(run.variable, data_type, is_repeated);
+                (self.on_event)(NamelistEvent::Value(element, input));
                 // Without bounds, further repetitions cannot be wrong, and there may be millions of them.
                 if is_repeated && run.elements.is_none() {
                     self.list.drop_pending_repeats();
@@ -395,11 +401,11 @@ impl GroupReader<'_, '_> {
         if self.must_be_name(data_type) {
             self.record_io_condition();
         }
-        let scanned = self.list.read_new_value(self.cursor, data_type);
-        if scanned == Scanned::EndOfFile {
+        let input = self.list.read_new_value(self.cursor, data_type);
+        if input == Scanned::EndOfFile {
             self.io_condition.get_or_insert(IoCondition::EndOfFile);
         }
-        let Scanned::Invalid(fault) = &scanned else { return scanned };
+        let Scanned::Invalid(fault) = &input else { return input };
         if fault.kind != ValueFaultKind::Malformed || self.list.cannot_be_name {
             self.io_condition.get_or_insert(IoCondition::Error);
         } else if let Some(end) = self.io_condition_after_value() {
@@ -410,7 +416,7 @@ impl GroupReader<'_, '_> {
             return Scanned::Null;
         }
         self.list.recover(self.cursor);
-        scanned
+        input
     }
 
     /// Returns the I/O condition that the runtime raises for the invalid value just read. Returns `None` if a variable

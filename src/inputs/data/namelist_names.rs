@@ -88,14 +88,14 @@ pub(super) struct PeekedName {
     pub end: usize,
 }
 
-/// Peeks at the name that begins `from` bytes ahead. Like the runtime, this skips separators inside the name. Returns
+/// Peeks at the name that begins `start` bytes ahead. Like the runtime, this skips separators inside the name. Returns
 /// `None` if the file ends inside the name.
-pub(super) fn peek_name(cursor: &mut Cursor<'_>, from: usize) -> Option<PeekedName> {
-    let mut name = PeekedName { text: String::new(), first: from, end: from };
+pub(super) fn peek_name(cursor: &mut Cursor<'_>, start: usize) -> Option<PeekedName> {
+    let mut name = PeekedName { text: String::new(), first: start, end: start };
     loop {
         let byte = cursor.peek_at(name.end)?;
         let is_end = matches!(byte, b'=' | b' ' | b'\t' | b'(' | b'%');
-        if (is_end && name.end > from) || name.end > from + MAX_NAME_LENGTH {
+        if (is_end && name.end > start) || name.end > start + MAX_NAME_LENGTH {
             return Some(name);
         }
         if !is_separator(Some(byte)) {
@@ -193,18 +193,18 @@ impl NamelistNode {
 
     /// Reads the subscripts of all the node's dimensions.
     fn read_triplets(&self, cursor: &mut Cursor<'_>, variable: &NamelistVariable) -> Result<Vec<Triplet>, NameFault> {
-        let bracket = cursor.position();
+        let parenthesis = cursor.position();
         cursor.advance();
         let mut triplets = Vec::with_capacity(self.rank);
         for dimension in 0..self.rank {
-            let (triplet, closing) = read_triplet(cursor, bracket)?;
+            let (triplet, terminator) = read_triplet(cursor, parenthesis)?;
             let is_last = dimension + 1 == self.rank;
-            if (closing == b')') != is_last {
-                return Err(NameFault::Subscript(self.variable, bracket, "(".to_owned()));
+            if (terminator == b')') != is_last {
+                return Err(NameFault::Subscript(self.variable, parenthesis, "(".to_owned()));
             }
             if let Some(bounds) = variable.bounds[self.first_dimension + dimension] {
                 triplet.check(bounds).map_err(|(text, position)| {
-                    NameFault::Subscript(self.variable, position.unwrap_or(bracket), text)
+                    NameFault::Subscript(self.variable, position.unwrap_or(parenthesis), text)
                 })?;
             }
             triplets.push(triplet);
@@ -224,14 +224,14 @@ fn skip_blanks(cursor: &mut Cursor<'_>) {
 }
 
 /// Reads a subscript and the comma or parenthesis that ends it.
-fn read_triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u8), NameFault> {
-    let malformed = || NameFault::Malformed(bracket);
+fn read_triplet(cursor: &mut Cursor<'_>, parenthesis: DataPosition) -> Result<(Triplet, u8), NameFault> {
+    let malformed = || NameFault::Malformed(parenthesis);
     let mut triplet = Triplet::default();
     for part in 0..3 {
-        let (number, closing) = read_subscript_number(cursor, bracket)?;
-        let is_closed = matches!(closing, b',' | b')');
+        let (number, terminator) = read_subscript_number(cursor, parenthesis)?;
+        let is_closed = matches!(terminator, b',' | b')');
         let is_missing = number.is_none();
-        if is_missing && ((part == 0 && closing != b':') || part == 2 || (part == 1 && closing == b':')) {
+        if is_missing && ((part == 0 && terminator != b':') || part == 2 || (part == 1 && terminator == b':')) {
             return Err(malformed());
         }
         match part {
@@ -239,11 +239,11 @@ fn read_triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Tripl
             1 => triplet.end = number,
             _ => triplet.step = number.map(|(value, _)| value),
         }
-        triplet.is_section |= closing == b':';
+        triplet.is_section |= terminator == b':';
         if is_closed {
             // The runtime treats a blank after an index as a colon.
             triplet.is_open_ended = part > 0 && triplet.end.is_none();
-            return Ok((triplet, closing));
+            return Ok((triplet, terminator));
         }
     }
     Err(malformed())
@@ -252,7 +252,7 @@ fn read_triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Tripl
 /// Reads an optional number and its terminator: `:`, `,`, `)` or a blank.
 fn read_subscript_number(
     cursor: &mut Cursor<'_>,
-    bracket: DataPosition,
+    parenthesis: DataPosition,
 ) -> Result<(Option<(i64, DataPosition)>, u8), NameFault> {
     skip_blanks(cursor);
     let position = cursor.position();
@@ -272,7 +272,7 @@ fn read_subscript_number(
                 return Ok((number, b' '));
             }
             b':' | b',' | b')' => return Ok((number(), byte)),
-            _ => return Err(NameFault::Malformed(bracket)),
+            _ => return Err(NameFault::Malformed(parenthesis)),
         }
     }
 }
@@ -283,24 +283,24 @@ impl Triplet {
     /// # Errors
     ///
     /// When an index is out of bounds. The error holds the text and position of that index.
-    fn check(&self, (lowest, highest): (i64, i64)) -> Result<(), (String, Option<DataPosition>)> {
+    fn check(&self, (lower, upper): (i64, i64)) -> Result<(), (String, Option<DataPosition>)> {
         for (value, position) in [self.start, self.end].into_iter().flatten() {
-            if !(lowest..=highest).contains(&value) {
+            if !(lower..=upper).contains(&value) {
                 return Err((value.to_string(), Some(position)));
             }
         }
-        let Indices { start, end, step } = self.indices((lowest, highest), false);
+        let Indices { start, end, step } = self.indices((lower, upper), false);
         let is_wrong = step == 0 || (i128::from(end) - i128::from(start)) * i128::from(step) < 0;
         if is_wrong { Err((format!("{start}:{end}:{step}"), self.start.map(|first| first.1))) } else { Ok(()) }
     }
 
     /// Returns the indices that the triplet denotes. With `is_expanded`, a single index extends to the following
     /// elements, so that `a(2) = 1, 2` sets `a(2)` and `a(3)`.
-    fn indices(&self, (lowest, highest): (i64, i64), is_expanded: bool) -> Indices {
-        let start = self.start.map_or(lowest, |first_index| first_index.0);
+    fn indices(&self, (lower, upper): (i64, i64), is_expanded: bool) -> Indices {
+        let start = self.start.map_or(lower, |first_index| first_index.0);
         let end = match self.end {
             Some((end, _)) => end,
-            None if self.is_section || self.is_open_ended || is_expanded => highest,
+            None if self.is_section || self.is_open_ended || is_expanded => upper,
             None => start,
         };
         Indices { start, end, step: self.step.unwrap_or(1) }
@@ -315,11 +315,11 @@ impl Triplet {
 }
 
 fn read_substring_range(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(usize, usize), NameFault> {
-    let bracket = cursor.position();
-    let subscript_fault = |text: String| NameFault::Subscript(variable, bracket, text);
+    let parenthesis = cursor.position();
+    let subscript_fault = |text: String| NameFault::Subscript(variable, parenthesis, text);
     cursor.advance();
-    let (triplet, closing) = read_triplet(cursor, bracket)?;
-    if !triplet.is_section || closing != b')' {
+    let (triplet, terminator) = read_triplet(cursor, parenthesis)?;
+    if !triplet.is_section || terminator != b')' {
         return Err(subscript_fault("(".to_owned()));
     }
     triplet.check((1, i64::from(length))).map_err(|(text, _)| subscript_fault(text))?;

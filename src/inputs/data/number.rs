@@ -17,7 +17,7 @@ pub(super) enum NumberFault {
 ///
 /// When the value does not fit into that kind.
 pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
-    let largest = DataType::largest_integer(kind);
+    let maximum = DataType::largest_integer(kind);
     let mut value: i128 = 0;
     for digit in digits {
         let digit = i128::from(digit - b'0');
@@ -25,7 +25,7 @@ pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Resul
             .checked_mul(10)
             .and_then(|value| if is_negative { value.checked_sub(digit) } else { value.checked_add(digit) });
         value = next.ok_or(NumberFault::Overflow)?;
-        if value > largest || value < -largest - 1 {
+        if value > maximum || value < -maximum - 1 {
             return Err(NumberFault::Overflow);
         }
     }

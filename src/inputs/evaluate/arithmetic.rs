@@ -34,13 +34,15 @@ pub(crate) fn map_elements(data: Data, function: &impl Fn(&Value) -> Option<Valu
 
 /// Applies a binary function to two values, element by element for arrays.
 pub(crate) fn zip_elements(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Option<Value>) -> Data {
-    let pair = |left: &Option<Value>, right: &Option<Value>| function(left.as_ref()?, right.as_ref()?);
+    let apply = |left: &Option<Value>, right: &Option<Value>| function(left.as_ref()?, right.as_ref()?);
     match (left, right) {
-        (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(pair(&left, &right)),
-        (Data::Array(left), Data::Scalar(right)) => Data::Array(left.iter().map(|left| pair(left, &right)).collect()),
-        (Data::Scalar(left), Data::Array(right)) => Data::Array(right.iter().map(|right| pair(&left, right)).collect()),
+        (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(apply(&left, &right)),
+        (Data::Array(left), Data::Scalar(right)) => Data::Array(left.iter().map(|left| apply(left, &right)).collect()),
+        (Data::Scalar(left), Data::Array(right)) => {
+            Data::Array(right.iter().map(|right| apply(&left, right)).collect())
+        }
         (Data::Array(left), Data::Array(right)) if left.len() == right.len() => {
-            Data::Array(left.iter().zip(&right).map(|(left, right)| pair(left, right)).collect())
+            Data::Array(left.iter().zip(&right).map(|(left, right)| apply(left, right)).collect())
         }
         (Data::Array(_), Data::Array(_)) => Data::Scalar(None),
     }
@@ -73,7 +75,7 @@ pub(crate) fn negate(value: &Value) -> Option<Value> {
     Some(match value {
         Value::Integer(value) => Value::Integer(-value),
         Value::Real(value, kind) => Value::Real(-value, *kind),
-        Value::Complex(re, im, kind) => Value::Complex(-re, -im, *kind),
+        Value::Complex(real, imaginary, kind) => Value::Complex(-real, -imaginary, *kind),
         Value::Logical(_) | Value::Character(_) => return None,
     })
 }
@@ -153,7 +155,7 @@ fn real_operation(operator: DataOperator, left: f64, right: f64, kind: u8) -> Op
 
 fn complex_operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     let parts = |value: &Value| match *value {
-        Value::Complex(re, im, _) => Some((re, im)),
+        Value::Complex(real, imaginary, _) => Some((real, imaginary)),
         _ => Some((as_real(value, real_kind(left, right))?, 0.0)),
     };
     let is_equal = parts(left)? == parts(right)?;

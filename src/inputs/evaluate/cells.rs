@@ -65,8 +65,10 @@ impl Store {
     /// Sets the bounds of an array and makes its elements unknown.
     pub(crate) fn allocate(&mut self, variable: DataVariableId, bounds: Vec<[Option<i64>; 2]>) {
         self.forget(variable);
-        if let Some(stored) = self.bounds.get_mut(variable.index()).filter(|stored| stored.len() == bounds.len()) {
-            *stored = bounds;
+        if let Some(stored_bounds) =
+            self.bounds.get_mut(variable.index()).filter(|stored_bounds| stored_bounds.len() == bounds.len())
+        {
+            *stored_bounds = bounds;
         }
     }
 

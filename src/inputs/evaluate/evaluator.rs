@@ -52,13 +52,13 @@ impl DataEvaluator<'_> {
     /// Evaluates a condition, if its value is known.
     pub(crate) fn evaluate_condition(&self, condition: &DataExpression) -> Option<bool> {
         match condition {
-            DataExpression::And(parts) => self.evaluate_connective(parts, false),
-            DataExpression::Or(parts) => self.evaluate_connective(parts, true),
+            DataExpression::And(conjuncts) => self.evaluate_connective(conjuncts, false),
+            DataExpression::Or(disjuncts) => self.evaluate_connective(disjuncts, true),
             DataExpression::Not(operand) => self.evaluate_condition(operand).map(|value| !value),
             DataExpression::All { variable, lower, upper, step, condition } => {
                 let mut result = Some(true);
                 for value in self.counter_values(lower, upper, *step)? {
-                    match self.with_counter(*variable, value, |inner| inner.evaluate_condition(condition)) {
+                    match self.with_counter(*variable, value, |evaluator| evaluator.evaluate_condition(condition)) {
                         Some(false) => return Some(false),
                         None => result = None,
                         Some(true) => {}
@@ -85,14 +85,14 @@ impl DataEvaluator<'_> {
         let count = trip_count(lower, upper, step.into())?;
         let lower = i64::try_from(lower).ok()?;
         let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MAX_ELEMENTS))?;
-        Some((0..count).map(move |round| lower + round * step))
+        Some((0..count).map(move |iteration| lower + iteration * step))
     }
 
-    /// Evaluates the conjunction of `parts` if `deciding_value` is false, and their disjunction if it is true.
-    fn evaluate_connective(&self, parts: &[DataExpression], deciding_value: bool) -> Option<bool> {
+    /// Evaluates the conjunction of `operands` if `deciding_value` is false, and their disjunction if it is true.
+    fn evaluate_connective(&self, operands: &[DataExpression], deciding_value: bool) -> Option<bool> {
         let mut result = Some(!deciding_value);
-        for part in parts {
-            match self.evaluate_condition(part) {
+        for operand in operands {
+            match self.evaluate_condition(operand) {
                 Some(value) if value == deciding_value => return Some(deciding_value),
                 None => result = None,
                 Some(_) => {}
@@ -155,9 +155,9 @@ impl DataEvaluator<'_> {
             ranges.push(match subscript {
                 DataSubscript::Index(index) => self.evaluate_integer(index).map(|index| [index, index, 1])?,
                 DataSubscript::Range(lower, upper, step) => {
-                    let bound = |explicit_bound: &Option<DataExpression>, declared: Option<i64>| match explicit_bound {
+                    let bound = |explicit_bound: &Option<DataExpression>, default: Option<i64>| match explicit_bound {
                         Some(expression) => self.evaluate_integer(expression),
-                        None => declared.map(i128::from),
+                        None => default.map(i128::from),
                     };
                     [bound(lower, bounds[0])?, bound(upper, bounds[1])?, bound(step, Some(1))?]
                 }
@@ -177,15 +177,15 @@ impl DataEvaluator<'_> {
                 Data::Scalar(bound.or_else(|| self.element_value(*variable, 0)))
             }
             DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
-                let Some(numbers) = self.element_indices(expression) else { return Data::Scalar(None) };
-                Data::Array(numbers.into_iter().map(|number| self.element_value(*variable, number)).collect())
+                let Some(indices) = self.element_indices(expression) else { return Data::Scalar(None) };
+                Data::Array(indices.into_iter().map(|number| self.element_value(*variable, number)).collect())
             }
             DataExpression::Element(variable, subscripts) => {
                 let number = self.element_index(*variable, subscripts);
                 Data::Scalar(number.and_then(|number| self.element_value(*variable, number)))
             }
-            DataExpression::Substring(parent, from, to) => {
-                Data::Scalar(self.evaluate_substring(parent, from, to.as_deref()))
+            DataExpression::Substring(parent, start, end) => {
+                Data::Scalar(self.evaluate_substring(parent, start, end.as_deref()))
             }
             DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
                 Data::Scalar(self.evaluate_condition(expression).map(Value::Logical))
@@ -212,8 +212,8 @@ impl DataEvaluator<'_> {
             DataExpression::Call(name, arguments) => {
                 functions::evaluate_intrinsic(name, arguments.iter().map(|argument| self.evaluate(argument)).collect())
             }
-            DataExpression::Array(parts) => {
-                Data::Array(parts.iter().flat_map(|part| elements(&self.evaluate(part)).to_vec()).collect())
+            DataExpression::Array(values) => {
+                Data::Array(values.iter().flat_map(|value| elements(&self.evaluate(value)).to_vec()).collect())
             }
             DataExpression::FromText(read) => {
                 map_elements(self.evaluate(&read.text), &|text| read_from_text(read, text))
@@ -225,14 +225,14 @@ impl DataEvaluator<'_> {
     fn evaluate_substring(
         &self,
         parent: &DataExpression,
-        from: &DataExpression,
-        to: Option<&DataExpression>,
+        start: &DataExpression,
+        end: Option<&DataExpression>,
     ) -> Option<Value> {
-        let to = match to {
-            Some(to) => Some(self.evaluate_integer(to)?),
+        let end = match end {
+            Some(end) => Some(self.evaluate_integer(end)?),
             None => None,
         };
-        substring(&self.evaluate_scalar(parent)?, self.evaluate_integer(from)?, to)
+        substring(&self.evaluate_scalar(parent)?, self.evaluate_integer(start)?, end)
     }
 
     /// Returns the origin of the value to blame for a false condition: the most recently read value that makes it
@@ -240,15 +240,17 @@ impl DataEvaluator<'_> {
     pub(crate) fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
         match condition {
             // One false part makes the conjunction false.
-            DataExpression::And(parts) => {
-                let broken = parts.iter().filter(|part| self.evaluate_condition(part) == Some(false));
-                broken.filter_map(|part| self.witness(part)).min()
+            DataExpression::And(conjuncts) => {
+                let false_conjuncts =
+                    conjuncts.iter().filter(|conjunct| self.evaluate_condition(conjunct) == Some(false));
+                false_conjuncts.filter_map(|conjunct| self.witness(conjunct)).min()
             }
             DataExpression::All { variable, lower, upper, step, condition } => {
-                let broken = self.counter_values(lower, upper, *step)?.find(|&value| {
-                    self.with_counter(*variable, value, |inner| inner.evaluate_condition(condition)) == Some(false)
+                let counterexample = self.counter_values(lower, upper, *step)?.find(|&value| {
+                    self.with_counter(*variable, value, |evaluator| evaluator.evaluate_condition(condition))
+                        == Some(false)
                 });
-                self.with_counter(*variable, broken?, |inner| inner.witness(condition))
+                self.with_counter(*variable, counterexample?, |evaluator| evaluator.witness(condition))
             }
             DataExpression::Call(name, arguments) if name == "all" => self.element_witness(arguments.first()?),
             _ => self.last_origin(condition),
@@ -259,16 +261,16 @@ impl DataEvaluator<'_> {
     /// value in that element.
     fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
         let Data::Array(elements) = self.evaluate(mask) else { return self.last_origin(mask) };
-        let broken = elements.iter().position(|element| *element == Some(Value::Logical(false)))?;
-        let single = mask.replaced(&|part| match part {
+        let position = elements.iter().position(|element| *element == Some(Value::Logical(false)))?;
+        let element_condition = mask.replaced(&|subexpression| match subexpression {
             DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
-                let numbers = self.element_indices(part).filter(|numbers| numbers.len() == elements.len())?;
-                let subscripts = self.subscripts(*variable, *numbers.get(broken)?)?;
+                let indices = self.element_indices(subexpression).filter(|indices| indices.len() == elements.len())?;
+                let subscripts = self.subscripts(*variable, *indices.get(position)?)?;
                 Some(DataExpression::Element(*variable, subscripts))
             }
             _ => None,
         });
-        self.last_origin(&single)
+        self.last_origin(&element_condition)
     }
 
     /// Returns the subscripts of an array element, given its index in array element order.
@@ -294,16 +296,16 @@ impl DataEvaluator<'_> {
             DataExpression::Variable(variable)
             | DataExpression::Element(variable, _)
             | DataExpression::Section(variable, _) => {
-                let numbers = match self.variable(*variable) {
+                let indices = match self.variable(*variable) {
                     _ if self.counter_value(*variable).is_some() => Vec::new(),
                     Some(declaration) if declaration.bounds.is_empty() => vec![0],
                     _ => self.element_indices(expression).unwrap_or_default(),
                 };
-                numbers.iter().filter_map(|&number| self.store.element(*variable, number)?.origin).max()
+                indices.iter().filter_map(|&number| self.store.element(*variable, number)?.origin).max()
             }
             _ => None,
         };
-        expression.for_each_operand(&mut |part| last = last.max(self.last_origin(part)));
+        expression.for_each_operand(&mut |operand| last = last.max(self.last_origin(operand)));
         last
     }
 }
@@ -318,8 +320,8 @@ pub(crate) fn section_indices(bounds: &[[Option<i64>; 2]], ranges: &[[i128; 3]],
             return None;
         }
         // The first subscript varies fastest.
-        let extended = |index: i128| indices.iter().map(move |inner| [inner.as_slice(), &[index]].concat());
-        indices = (0..count).flat_map(|round| extended(first + round * step)).collect();
+        let extend = |index: i128| indices.iter().map(move |prefix| [prefix.as_slice(), &[index]].concat());
+        indices = (0..count).flat_map(|iteration| extend(first + iteration * step)).collect();
     }
     indices.iter().map(|index| element_index(bounds, index)).collect()
 }

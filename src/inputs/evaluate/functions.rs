@@ -62,19 +62,19 @@ fn concatenated(left: Option<&Value>, length: Option<&Value>, right: Option<&Val
 }
 
 /// Returns the characters of a string from one position to another, or to its end.
-pub(crate) fn substring(text: &Value, from: i128, to: Option<i128>) -> Option<Value> {
+pub(crate) fn substring(text: &Value, start: i128, end: Option<i128>) -> Option<Value> {
     let Value::Character(text) = text else { return None };
-    let from = usize::try_from(from).ok()?.checked_sub(1)?;
-    let to = to.map_or(Some(text.len()), |to| usize::try_from(to.max(0)).ok())?;
+    let start = usize::try_from(start).ok()?.checked_sub(1)?;
+    let end = end.map_or(Some(text.len()), |end| usize::try_from(end.max(0)).ok())?;
     // A string is blank after its last stored character.
-    Some(Value::from_text(text.get(from..to.min(text.len())).unwrap_or_default()))
+    Some(Value::from_text(text.get(start..end.min(text.len())).unwrap_or_default()))
 }
 
 fn evaluate_any_or_all(mask: &Data, deciding_value: bool) -> Option<Value> {
     let Data::Array(elements) = mask else { return None };
-    let decided = elements.contains(&Some(Value::Logical(deciding_value)));
-    let is_known = decided || elements.iter().all(Option::is_some);
-    is_known.then_some(Value::Logical(decided == deciding_value))
+    let is_decided = elements.contains(&Some(Value::Logical(deciding_value)));
+    let is_known = is_decided || elements.iter().all(Option::is_some);
+    is_known.then_some(Value::Logical(is_decided == deciding_value))
 }
 
 fn count_true(mask: &Data) -> Option<Value> {
@@ -141,9 +141,9 @@ fn binary_intrinsic(name: &str, left: &Value, right: &Value) -> Option<Value> {
         ("sign", Value::Real(magnitude, kind), Value::Real(sign, _)) => {
             Some(Value::Real(magnitude.copysign(*sign), *kind))
         }
-        ("index", Value::Character(text), Value::Character(part)) => {
-            let position = text.windows(part.len().max(1)).position(|window| window == part.as_ref());
-            (!part.is_empty()).then(|| Value::Integer(position.map_or(0, |offset| offset as i128 + 1)))
+        ("index", Value::Character(text), Value::Character(substring)) => {
+            let position = text.windows(substring.len().max(1)).position(|window| window == substring.as_ref());
+            (!substring.is_empty()).then(|| Value::Integer(position.map_or(0, |offset| offset as i128 + 1)))
         }
         ("scan", Value::Character(text), Value::Character(set)) => {
             let position = text.iter().position(|byte| set.contains(byte));
@@ -165,8 +165,8 @@ fn unary_intrinsic(name: &str, value: &Value) -> Option<Value> {
         ("sqrt", Value::Real(value, kind)) => rounded(value.sqrt(), *kind),
         ("real" | "float", _) => to_real(value, if let Value::Complex(_, _, kind) = value { *kind } else { 4 })?,
         ("dble", _) => to_real(value, 8)?,
-        ("aimag" | "dimag", Value::Complex(_, im, kind)) => Value::Real(*im, *kind),
-        ("conjg", Value::Complex(re, im, kind)) => Value::Complex(*re, -im, *kind),
+        ("aimag" | "dimag", Value::Complex(_, imaginary, kind)) => Value::Real(*imaginary, *kind),
+        ("conjg", Value::Complex(real, imaginary, kind)) => Value::Complex(*real, -imaginary, *kind),
         ("int" | "idint" | "ifix", Value::Integer(_)) => value.clone(),
         ("int" | "idint" | "ifix", Value::Real(value, _)) => exact_integer(value.trunc())?,
         ("nint", Value::Real(value, _)) => exact_integer(value.round())?,
@@ -190,7 +190,7 @@ fn to_real(value: &Value, kind: u8) -> Option<Value> {
     if kind != 4 && kind != 8 {
         return None;
     }
-    let value = if let Value::Complex(re, ..) = value { *re } else { as_real(value, kind)? };
+    let value = if let Value::Complex(real, ..) = value { *real } else { as_real(value, kind)? };
     Some(rounded(value, kind))
 }
 
@@ -213,11 +213,11 @@ fn exact_integer(value: f64) -> Option<Value> {
 }
 
 /// Converts a value to the type of the variable to which it is assigned.
-pub(crate) fn assigned_value(value: &Value, to: DataType) -> Option<Value> {
-    Some(match (to, value) {
+pub(crate) fn assigned_value(value: &Value, target_type: DataType) -> Option<Value> {
+    Some(match (target_type, value) {
         (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => to_integer(value, kind)?,
         (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),
-        (DataType::Complex(to), Value::Complex(_, _, from)) if to == *from => value.clone(),
+        (DataType::Complex(target_kind), Value::Complex(_, _, kind)) if target_kind == *kind => value.clone(),
         (DataType::Logical(_), Value::Logical(_)) => value.clone(),
         // One character fits into a string of any length.
         (DataType::Character(None), Value::Character(text)) if text.len() <= 1 => value.clone(),

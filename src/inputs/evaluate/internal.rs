@@ -16,12 +16,12 @@ pub(crate) fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scan
         None => None,
     };
     let mut cursor = Cursor::new(std::io::Cursor::new([text, b"\n"].concat()));
-    let (mut list, mut formatted) = (ListReader::new(false), FormattedReader::new());
+    let (mut list_reader, mut formatted_reader) = (ListReader::new(false), FormattedReader::new());
     let mut last = None;
     for (index, &(_, data_type)) in read.items.iter().enumerate() {
         last = Some(match &format {
-            Some(format) => (index, formatted.read_item(&mut cursor, format, data_type)),
-            None => (index, list.read_item(&mut cursor, data_type)),
+            Some(format) => (index, formatted_reader.read_item(&mut cursor, format, data_type)),
+            None => (index, list_reader.read_item(&mut cursor, data_type)),
         });
         if matches!(last, Some((_, Scanned::Invalid(_) | Scanned::EndOfFile))) {
             break;

@@ -20,11 +20,11 @@ struct Simplifier<'v> {
 
 impl Simplifier<'_> {
     fn simplify_condition(&self, expression: &DataExpression) -> DataExpression {
-        let simplify = |part| self.simplify_condition(part);
+        let simplify = |operand| self.simplify_condition(operand);
         match expression {
-            DataExpression::And(parts) => DataExpression::conjunction(parts.iter().map(simplify)),
-            DataExpression::Or(parts) => match DataExpression::disjunction(parts.iter().map(simplify)) {
-                DataExpression::Or(parts) => self.disjunction(parts),
+            DataExpression::And(conjuncts) => DataExpression::conjunction(conjuncts.iter().map(simplify)),
+            DataExpression::Or(disjuncts) => match DataExpression::disjunction(disjuncts.iter().map(simplify)) {
+                DataExpression::Or(disjuncts) => self.disjunction(disjuncts),
                 expression => expression,
             },
             DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
@@ -40,7 +40,7 @@ impl Simplifier<'_> {
 
     /// Folds the constants in integer sums: `i + 1 - 1` becomes `i`. For reals this would change the value.
     fn fold_sums(&self, expression: &DataExpression) -> DataExpression {
-        expression.replaced(&|part| match part {
+        expression.replaced(&|node| match node {
             DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) => {
                 let (left, right) = (self.fold_sums(left), self.fold_sums(right));
                 Some(self.fold_sum(*operator, left, right))
@@ -77,9 +77,9 @@ impl Simplifier<'_> {
             && let DataExpression::Constant(Value::Integer(constant)) = right.as_ref()
             && self.is_integer(left)
         {
-            let (term, inner) = self.split_offset(left);
+            let (term, offset) = self.split_offset(left);
             let constant = if *operator == DataOperator::Add { *constant } else { -constant };
-            return (term, inner + constant);
+            return (term, offset + constant);
         }
         (expression, 0)
     }
@@ -103,8 +103,8 @@ impl Simplifier<'_> {
         if !self.is_integer(left) || left.has_unknown() {
             return None;
         }
-        let (term, added) = self.split_offset(left);
-        let value = value - added;
+        let (term, offset) = self.split_offset(left);
+        let value = value - offset;
         let ranges = match operator {
             DataOperator::Equal => vec![(value, value)],
             DataOperator::NotEqual => vec![(NEGATIVE_INFINITY, value - 1), (value + 1, POSITIVE_INFINITY)],
@@ -117,18 +117,18 @@ impl Simplifier<'_> {
         Some((term, ranges))
     }
 
-    /// Builds the disjunction of `parts` without the redundant operands.
-    fn disjunction(&self, parts: Vec<DataExpression>) -> DataExpression {
+    /// Builds the disjunction of `disjuncts` without the redundant operands.
+    fn disjunction(&self, disjuncts: Vec<DataExpression>) -> DataExpression {
         let ranges: Vec<Option<(&DataExpression, Ranges)>> =
-            parts.iter().map(|part| self.satisfying_ranges(part)).collect();
-        let mut operands: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
+            disjuncts.iter().map(|disjunct| self.satisfying_ranges(disjunct)).collect();
+        let mut operands: Vec<Option<DataExpression>> = disjuncts.iter().cloned().map(Some).collect();
         for (index, term_ranges) in ranges.iter().enumerate() {
             let Some((term, own_ranges)) = term_ranges else { continue };
-            let has_same_term = |other: usize| match &ranges[other] {
-                Some((other_term, other_ranges)) if other_term == term => Some((other, other_ranges)),
+            let has_same_term = |position: usize| match &ranges[position] {
+                Some((other_term, other_ranges)) if other_term == term => Some((position, other_ranges)),
                 _ => None,
             };
-            let siblings: Vec<(usize, &Ranges)> = (0..parts.len()).filter_map(has_same_term).collect();
+            let siblings: Vec<(usize, &Ranges)> = (0..disjuncts.len()).filter_map(has_same_term).collect();
             let merged_ranges = union(siblings.iter().flat_map(|(_, ranges)| ranges.iter().copied()));
             if merged_ranges == [(NEGATIVE_INFINITY, POSITIVE_INFINITY)] {
                 return DataExpression::logical(true);
@@ -136,22 +136,28 @@ impl Simplifier<'_> {
             if siblings.len() > 1 && siblings[0].0 == index {
                 // One alternative may cover all the others. Otherwise a single new comparison may.
                 let covering = siblings.iter().find(|(_, ranges)| **ranges == merged_ranges);
-                let covering = covering.map(|&(sibling, _)| parts[sibling].clone());
+                let covering = covering.map(|&(sibling, _)| disjuncts[sibling].clone());
                 if let Some(replacement) = covering.or_else(|| comparison_for_ranges(term, &merged_ranges)) {
                     siblings.iter().for_each(|&(sibling, _)| operands[sibling] = None);
                     operands[index] = Some(replacement);
                     continue;
                 }
             }
-            let covers = |outer: &Ranges| {
-                own_ranges.iter().all(|own| outer.iter().any(|range| range.0 <= own.0 && own.1 <= range.1))
+            let covers = |other_ranges: &Ranges| {
+                own_ranges
+                    .iter()
+                    .all(|own_range| other_ranges.iter().any(|range| range.0 <= own_range.0 && own_range.1 <= range.1))
             };
-            if siblings.iter().any(|&(other, ranges)| other != index && operands[other].is_some() && covers(ranges)) {
+            if siblings
+                .iter()
+                .any(|&(sibling, ranges)| sibling != index && operands[sibling].is_some() && covers(ranges))
+            {
                 operands[index] = None;
             }
         }
-        let is_implied = |part: &DataExpression| parts.iter().any(|other_part| implies_inequality(part, other_part));
-        DataExpression::disjunction(operands.into_iter().flatten().filter(|part| !is_implied(part)))
+        let is_implied =
+            |disjunct: &DataExpression| disjuncts.iter().any(|other_part| implies_inequality(disjunct, other_part));
+        DataExpression::disjunction(operands.into_iter().flatten().filter(|disjunct| !is_implied(disjunct)))
     }
 }
 
@@ -168,10 +174,10 @@ fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
     let mut ranges: Ranges = ranges.collect();
     ranges.sort_unstable();
     let mut merged_ranges: Ranges = Vec::new();
-    for (from, to) in ranges {
+    for (lower, upper) in ranges {
         match merged_ranges.last_mut() {
-            Some(last) if from <= last.1 + 1 => last.1 = last.1.max(to),
-            _ => merged_ranges.push((from, to)),
+            Some(last) if lower <= last.1 + 1 => last.1 = last.1.max(upper),
+            _ => merged_ranges.push((lower, upper)),
         }
     }
     merged_ranges
@@ -181,9 +187,11 @@ fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
 /// comparison.
 fn comparison_for_ranges(term: &DataExpression, ranges: &[(i128, i128)]) -> Option<DataExpression> {
     let (operator, value) = match ranges {
-        [(NEGATIVE_INFINITY, to)] => (DataOperator::LessEqual, *to),
-        [(from, POSITIVE_INFINITY)] => (DataOperator::GreaterEqual, *from),
-        [(NEGATIVE_INFINITY, to), (from, POSITIVE_INFINITY)] if to + 2 == *from => (DataOperator::NotEqual, to + 1),
+        [(NEGATIVE_INFINITY, upper)] => (DataOperator::LessEqual, *upper),
+        [(lower, POSITIVE_INFINITY)] => (DataOperator::GreaterEqual, *lower),
+        [(NEGATIVE_INFINITY, upper), (lower, POSITIVE_INFINITY)] if upper + 2 == *lower => {
+            (DataOperator::NotEqual, upper + 1)
+        }
         _ => return None,
     };
     let value = DataExpression::integer(i64::try_from(value).ok()?);

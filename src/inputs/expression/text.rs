@@ -29,13 +29,13 @@ impl Printer<'_> {
         self.text(expression, BindingStrength::Equivalence)
     }
 
-    fn list_text(&self, parts: &[DataExpression]) -> String {
-        parts.iter().map(|part| self.plain_text(part)).collect::<Vec<_>>().join(", ")
+    fn list_text(&self, expressions: &[DataExpression]) -> String {
+        expressions.iter().map(|expression| self.plain_text(expression)).collect::<Vec<_>>().join(", ")
     }
 
     fn text_with_strength(&self, expression: &DataExpression) -> (String, BindingStrength) {
-        let joined = |parts: &[DataExpression], word: &str, strength: BindingStrength| {
-            (parts.iter().map(|part| self.text(part, strength)).collect::<Vec<_>>().join(word), strength)
+        let join = |operands: &[DataExpression], separator: &str, strength: BindingStrength| {
+            (operands.iter().map(|operand| self.text(operand, strength)).collect::<Vec<_>>().join(separator), strength)
         };
         let primary = match expression {
             DataExpression::Constant(value) => match value.to_string() {
@@ -48,19 +48,20 @@ impl Printer<'_> {
                 let subscripts: Vec<_> = subscripts.iter().map(|subscript| self.subscript_text(subscript)).collect();
                 subscripted(self.name(*array), &subscripts.join(", "))
             }
-            DataExpression::Substring(parent, from, to) => {
-                let to = to.as_ref().map_or(String::new(), |to| self.plain_text(to));
-                format!("{}({}:{to})", self.text(parent, BindingStrength::Primary), self.plain_text(from))
+            DataExpression::Substring(parent, start, end) => {
+                let end = end.as_ref().map_or(String::new(), |end| self.plain_text(end));
+                format!("{}({}:{end})", self.text(parent, BindingStrength::Primary), self.plain_text(start))
             }
             DataExpression::Not(operand) => return self.negation_text(operand),
             DataExpression::Negate(operand) => {
                 return (format!("-{}", self.text(operand, BindingStrength::Product)), BindingStrength::Sum);
             }
             DataExpression::Binary(operator, left, right) => return self.operation_text(*operator, left, right),
-            DataExpression::And(parts) => return joined(parts, " .and. ", BindingStrength::And),
-            DataExpression::Or(parts) => return joined(parts, " .or. ", BindingStrength::Or),
+            DataExpression::And(conjuncts) => return join(conjuncts, " .and. ", BindingStrength::And),
+            DataExpression::Or(disjuncts) => return join(disjuncts, " .or. ", BindingStrength::Or),
             DataExpression::Call(name, arguments) if name == CONCATENATE => {
-                let operands = arguments.iter().step_by(2).map(|part| self.text(part, BindingStrength::Concatenation));
+                let operands =
+                    arguments.iter().step_by(2).map(|operand| self.text(operand, BindingStrength::Concatenation));
                 return (operands.collect::<Vec<_>>().join("//"), BindingStrength::Sum);
             }
             DataExpression::FromText(read) => {
@@ -70,11 +71,11 @@ impl Printer<'_> {
                 format!("{name}({}, {format}, {})", self.plain_text(&read.text), items.join(", "))
             }
             DataExpression::Call(name, arguments) => format!("{name}({})", self.list_text(arguments)),
-            DataExpression::Array(parts) => format!("[{}]", self.list_text(parts)),
+            DataExpression::Array(elements) => format!("[{}]", self.list_text(elements)),
             DataExpression::All { variable, lower, upper, step, condition } => {
-                let [inner, lower, upper] = [condition, lower, upper].map(|part| self.plain_text(part));
+                let [condition, lower, upper] = [condition, lower, upper].map(|operand| self.plain_text(operand));
                 let step = if *step == 1 { String::new() } else { format!(", {step}") };
-                format!("all([({inner}, {} = {lower}, {upper}{step})])", self.name(*variable))
+                format!("all([({condition}, {} = {lower}, {upper}{step})])", self.name(*variable))
             }
             DataExpression::Unknown => "?".to_owned(),
         };
@@ -104,7 +105,7 @@ impl Printer<'_> {
             DataOperator::Equivalent | DataOperator::NotEquivalent => (BindingStrength::Equivalence, " "),
             _ => (BindingStrength::Comparison, " "),
         };
-        let above = match strength {
+        let next_strength = match strength {
             BindingStrength::Equivalence => BindingStrength::Or,
             BindingStrength::Comparison => BindingStrength::Sum,
             BindingStrength::Sum => BindingStrength::Product,
@@ -112,8 +113,9 @@ impl Printer<'_> {
             _ => BindingStrength::Primary,
         };
         // Sums and products associate to the left. Powers are always parenthesised.
-        let first = if matches!(strength, BindingStrength::Sum | BindingStrength::Product) { strength } else { above };
-        let (left, right) = (self.text(left, first), self.text(right, above));
+        let first =
+            if matches!(strength, BindingStrength::Sum | BindingStrength::Product) { strength } else { next_strength };
+        let (left, right) = (self.text(left, first), self.text(right, next_strength));
         (format!("{left}{space}{}{space}{right}", operator.text()), strength)
     }
 
@@ -121,8 +123,9 @@ impl Printer<'_> {
         match subscript {
             DataSubscript::Index(index) => self.plain_text(index),
             DataSubscript::Range(lower, upper, step) => {
-                let text =
-                    |part: &Option<DataExpression>| part.as_ref().map_or(String::new(), |part| self.plain_text(part));
+                let text = |bound: &Option<DataExpression>| {
+                    bound.as_ref().map_or(String::new(), |bound| self.plain_text(bound))
+                };
                 let step =
                     step.as_ref().map_or(String::new(), |step| format!(":{}", self.text(step, BindingStrength::Sum)));
                 format!("{}:{}{step}", text(lower), text(upper))
@@ -133,9 +136,9 @@ impl Printer<'_> {
 
 /// Formats a name with subscripts. For a component of an array of structures, the subscripts follow the structure's
 /// name: `s(i)%x`.
-fn subscripted(name: &str, list: &str) -> String {
+fn subscripted(name: &str, subscripts: &str) -> String {
     match name.split_once("()") {
-        Some((before, after)) => format!("{before}({list}){after}"),
-        None => format!("{name}({list})"),
+        Some((prefix, suffix)) => format!("{prefix}({subscripts}){suffix}"),
+        None => format!("{name}({subscripts})"),
     }
 }

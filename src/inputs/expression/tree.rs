@@ -237,47 +237,47 @@ impl DataExpression {
         Self::connective(self, other, false)
     }
 
-    pub(crate) fn conjunction(parts: impl IntoIterator<Item = DataExpression>) -> Self {
-        parts.into_iter().fold(Self::logical(true), Self::and)
+    pub(crate) fn conjunction(conjuncts: impl IntoIterator<Item = DataExpression>) -> Self {
+        conjuncts.into_iter().fold(Self::logical(true), Self::and)
     }
 
-    pub(crate) fn disjunction(parts: impl IntoIterator<Item = DataExpression>) -> Self {
-        parts.into_iter().fold(Self::logical(false), Self::or)
+    pub(crate) fn disjunction(disjuncts: impl IntoIterator<Item = DataExpression>) -> Self {
+        disjuncts.into_iter().fold(Self::logical(false), Self::or)
     }
 
     /// Builds a conjunction or disjunction without neutral or repeated operands.
     fn connective(left: DataExpression, right: DataExpression, is_and: bool) -> Self {
         // Operands that were joined earlier need not be compared with each other again.
-        let (mut parts, new_parts) = match (left, right) {
-            (DataExpression::And(parts), right) if is_and => (parts, vec![right]),
-            (DataExpression::Or(parts), right) if !is_and => (parts, vec![right]),
+        let (mut operands, new_parts) = match (left, right) {
+            (DataExpression::And(conjuncts), right) if is_and => (conjuncts, vec![right]),
+            (DataExpression::Or(disjuncts), right) if !is_and => (disjuncts, vec![right]),
             (left, right) => (Vec::new(), vec![left, right]),
         };
-        let joined = parts.len();
-        let new_parts = new_parts.into_iter().flat_map(|part| match part {
-            DataExpression::And(parts) if is_and => parts,
-            DataExpression::Or(parts) if !is_and => parts,
-            part => vec![part],
+        let old_count = operands.len();
+        let new_parts = new_parts.into_iter().flat_map(|operand| match operand {
+            DataExpression::And(conjuncts) if is_and => conjuncts,
+            DataExpression::Or(disjuncts) if !is_and => disjuncts,
+            operand => vec![operand],
         });
-        for part in new_parts {
-            if part.is_logical(!is_and) {
-                return part;
+        for operand in new_parts {
+            if operand.is_logical(!is_and) {
+                return operand;
             }
-            if !part.is_logical(is_and) && !parts.contains(&part) {
-                parts.push(part);
+            if !operand.is_logical(is_and) && !operands.contains(&operand) {
+                operands.push(operand);
             }
         }
         // One of two opposites holds, unless what they compare is unknown.
         let has_opposite =
-            |new: &DataExpression| parts.iter().any(|operand| new.negates(operand) || operand.negates(new));
-        if parts[joined..].iter().any(|new| has_opposite(new) && !new.has_unknown()) {
+            |new: &DataExpression| operands.iter().any(|operand| new.negates(operand) || operand.negates(new));
+        if operands[old_count..].iter().any(|new| has_opposite(new) && !new.has_unknown()) {
             return DataExpression::logical(!is_and);
         }
-        match parts.len() {
+        match operands.len() {
             0 => DataExpression::logical(is_and),
-            1 => parts.remove(0),
-            _ if is_and => DataExpression::And(parts),
-            _ => DataExpression::Or(parts),
+            1 => operands.remove(0),
+            _ if is_and => DataExpression::And(operands),
+            _ => DataExpression::Or(operands),
         }
     }
 
@@ -288,8 +288,8 @@ impl DataExpression {
         match self {
             DataExpression::Constant(Value::Logical(value)) => DataExpression::logical(!value),
             DataExpression::Not(operand) => *operand,
-            DataExpression::And(parts) => Self::disjunction(parts.into_iter().map(Self::not)),
-            DataExpression::Or(parts) => Self::conjunction(parts.into_iter().map(Self::not)),
+            DataExpression::And(conjuncts) => Self::disjunction(conjuncts.into_iter().map(Self::not)),
+            DataExpression::Or(disjuncts) => Self::conjunction(disjuncts.into_iter().map(Self::not)),
             DataExpression::Binary(operator @ (DataOperator::Equal | DataOperator::NotEqual), left, right) => {
                 // These two are opposites for NaN, too.
                 DataExpression::Binary(operator.opposite().unwrap_or(operator), left, right)
@@ -303,10 +303,10 @@ impl DataExpression {
     fn negates(&self, other: &DataExpression) -> bool {
         match (self, other) {
             (DataExpression::Constant(_), DataExpression::Constant(_)) => self.clone().not() == *other,
-            (DataExpression::And(parts), DataExpression::Or(other_parts))
-            | (DataExpression::Or(parts), DataExpression::And(other_parts)) => {
-                parts.len() == other_parts.len()
-                    && parts.iter().zip(other_parts).all(|(part, other_part)| part.negates(other_part))
+            (DataExpression::And(operands), DataExpression::Or(other_parts))
+            | (DataExpression::Or(operands), DataExpression::And(other_parts)) => {
+                operands.len() == other_parts.len()
+                    && operands.iter().zip(other_parts).all(|(operand, other_part)| operand.negates(other_part))
             }
             (DataExpression::Not(operand), _) => **operand == *other,
             (DataExpression::Binary(operator @ (DataOperator::Equal | DataOperator::NotEqual), left, right), _) => {
@@ -321,9 +321,9 @@ impl DataExpression {
 
     pub fn conjuncts(self) -> Vec<DataExpression> {
         match self {
-            DataExpression::And(parts) => parts,
-            part if part.is_logical(true) => Vec::new(),
-            part => vec![part],
+            DataExpression::And(conjuncts) => conjuncts,
+            condition if condition.is_logical(true) => Vec::new(),
+            condition => vec![condition],
         }
     }
 
@@ -331,18 +331,18 @@ impl DataExpression {
     pub fn for_each_operand<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
             DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => {}
-            DataExpression::Element(_, parts)
-            | DataExpression::And(parts)
-            | DataExpression::Or(parts)
-            | DataExpression::Call(_, parts)
-            | DataExpression::Array(parts) => parts.iter().for_each(visit),
+            DataExpression::Element(_, operands)
+            | DataExpression::And(operands)
+            | DataExpression::Or(operands)
+            | DataExpression::Call(_, operands)
+            | DataExpression::Array(operands) => operands.iter().for_each(visit),
             DataExpression::Section(_, subscripts) => {
                 subscripts.iter().for_each(|subscript| subscript.for_each_operand(visit))
             }
-            DataExpression::Substring(parent, from, to) => {
+            DataExpression::Substring(parent, start, end) => {
                 visit(parent);
-                visit(from);
-                to.as_deref().into_iter().for_each(visit);
+                visit(start);
+                end.as_deref().into_iter().for_each(visit);
             }
             DataExpression::Not(operand) | DataExpression::Negate(operand) => visit(operand),
             DataExpression::FromText(read) => visit(&read.text),
@@ -375,13 +375,13 @@ impl DataExpression {
         if let Some(variable) = self.root_variable() {
             visit(variable);
         }
-        self.for_each_operand(&mut |part| part.for_each_variable(visit));
+        self.for_each_operand(&mut |operand| operand.for_each_variable(visit));
     }
 
-    /// Returns whether the expression or any subexpression satisfies `test`.
-    fn any_node(&self, test: &dyn Fn(&DataExpression) -> bool) -> bool {
-        let mut has_match = test(self);
-        self.for_each_operand(&mut |part| has_match = has_match || part.any_node(test));
+    /// Returns whether the expression or any subexpression satisfies `predicate`.
+    fn any_node(&self, predicate: &dyn Fn(&DataExpression) -> bool) -> bool {
+        let mut has_match = predicate(self);
+        self.for_each_operand(&mut |operand| has_match = has_match || operand.any_node(predicate));
         has_match
     }
 
@@ -397,7 +397,7 @@ impl DataExpression {
     /// Returns the number of nodes in the expression.
     pub fn size(&self) -> usize {
         let mut size = 1;
-        self.for_each_operand(&mut |part| size += part.size());
+        self.for_each_operand(&mut |operand| size += operand.size());
         size
     }
 
@@ -407,19 +407,19 @@ impl DataExpression {
         if let Some(replacement) = replace(self) {
             return replacement;
         }
-        let rewrite = |part: &DataExpression| part.replaced(replace);
-        let boxed = |part: &DataExpression| Box::new(part.replaced(replace));
+        let rewrite = |operand: &DataExpression| operand.replaced(replace);
+        let boxed = |operand: &DataExpression| Box::new(operand.replaced(replace));
         match self {
             DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => self.clone(),
-            DataExpression::Element(variable, parts) => {
-                DataExpression::Element(*variable, parts.iter().map(rewrite).collect())
+            DataExpression::Element(variable, subscripts) => {
+                DataExpression::Element(*variable, subscripts.iter().map(rewrite).collect())
             }
             DataExpression::Section(variable, subscripts) => DataExpression::Section(
                 *variable,
                 subscripts.iter().map(|subscript| subscript.replaced(replace)).collect(),
             ),
-            DataExpression::Substring(parent, from, to) => {
-                DataExpression::Substring(boxed(parent), boxed(from), to.as_deref().map(boxed))
+            DataExpression::Substring(parent, start, end) => {
+                DataExpression::Substring(boxed(parent), boxed(start), end.as_deref().map(boxed))
             }
             DataExpression::FromText(read) => match rewrite(&read.text) {
                 DataExpression::Unknown => DataExpression::Unknown,
@@ -430,12 +430,12 @@ impl DataExpression {
             DataExpression::Binary(operator, left, right) => {
                 DataExpression::binary(*operator, rewrite(left), rewrite(right))
             }
-            DataExpression::And(parts) => Self::conjunction(parts.iter().map(rewrite)),
-            DataExpression::Or(parts) => Self::disjunction(parts.iter().map(rewrite)),
-            DataExpression::Call(name, parts) => {
-                DataExpression::Call(name.clone(), parts.iter().map(rewrite).collect())
+            DataExpression::And(conjuncts) => Self::conjunction(conjuncts.iter().map(rewrite)),
+            DataExpression::Or(disjuncts) => Self::disjunction(disjuncts.iter().map(rewrite)),
+            DataExpression::Call(name, arguments) => {
+                DataExpression::Call(name.clone(), arguments.iter().map(rewrite).collect())
             }
-            DataExpression::Array(parts) => DataExpression::Array(parts.iter().map(rewrite).collect()),
+            DataExpression::Array(elements) => DataExpression::Array(elements.iter().map(rewrite).collect()),
             DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
                 variable: *variable,
                 lower: boxed(lower),
@@ -448,19 +448,19 @@ impl DataExpression {
 
     /// Substitutes an expression for a scalar variable.
     pub fn with_value(&self, variable: DataVariableId, value: &DataExpression) -> DataExpression {
-        self.replaced(&|part| match part {
+        self.replaced(&|node| match node {
             DataExpression::Variable(candidate) if *candidate == variable => Some(value.clone()),
             // The quantifier binds a different variable of that name.
-            DataExpression::All { variable: bound, .. } if *bound == variable => Some(part.clone()),
+            DataExpression::All { variable: bound, .. } if *bound == variable => Some(node.clone()),
             _ => None,
         })
     }
 
     /// Replaces each variable for which `predicate` returns true by an unknown value.
     pub fn with_unknown_variables(&self, predicate: &impl Fn(DataVariableId) -> bool) -> DataExpression {
-        let is_reference = |part: &DataExpression| !matches!(part, DataExpression::All { .. });
-        self.replaced(&|part| {
-            part.root_variable().filter(|&variable| is_reference(part) && predicate(variable)).map(|_| Self::Unknown)
+        let is_reference = |node: &DataExpression| !matches!(node, DataExpression::All { .. });
+        self.replaced(&|node| {
+            node.root_variable().filter(|&variable| is_reference(node) && predicate(variable)).map(|_| Self::Unknown)
         })
     }
 }
@@ -495,7 +495,7 @@ impl DataSubscript {
 
     /// Rewrites the expressions in the subscript, as [`DataExpression::replaced`] does.
     pub(crate) fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataSubscript {
-        let rewrite = |part: &Option<DataExpression>| part.as_ref().map(|part| part.replaced(replace));
+        let rewrite = |bound: &Option<DataExpression>| bound.as_ref().map(|bound| bound.replaced(replace));
         match self {
             DataSubscript::Index(index) => DataSubscript::Index(index.replaced(replace)),
             DataSubscript::Range(lower, upper, step) => {

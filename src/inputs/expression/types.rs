@@ -37,7 +37,7 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -
             },
             _ => Some(DataType::Logical(4)),
         },
-        DataExpression::Array(parts) => type_of(parts.first()?, variables),
+        DataExpression::Array(elements) => type_of(elements.first()?, variables),
         DataExpression::Call(name, arguments) => {
             let function = intrinsics::function(name)?;
             let kind = match function.position("kind").and_then(|position| arguments.get(position)) {
@@ -62,22 +62,30 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -
 }
 
 /// Converts a value to the type of the variable to which it is assigned. The result may be unknown.
-pub(crate) fn converted(value: &DataExpression, to: Option<DataType>, variables: &[DataVariable]) -> DataExpression {
-    let Some(from) = type_of(value, variables) else { return DataExpression::Unknown };
-    match (to, from) {
-        (Some(DataType::Integer(to)), DataType::Integer(from)) if from <= to => value.clone(),
+pub(crate) fn converted(
+    value: &DataExpression,
+    target_type: Option<DataType>,
+    variables: &[DataVariable],
+) -> DataExpression {
+    let Some(source_type) = type_of(value, variables) else { return DataExpression::Unknown };
+    match (target_type, source_type) {
+        (Some(DataType::Integer(kind)), DataType::Integer(source_kind)) if source_kind <= kind => value.clone(),
         (Some(DataType::Logical(_)), DataType::Logical(_)) => value.clone(),
-        (Some(DataType::Integer(to)), DataType::Integer(_)) if fits_kind(to, value) => value.clone(),
+        (Some(DataType::Integer(kind)), DataType::Integer(_)) if fits_kind(kind, value) => value.clone(),
         (Some(DataType::Integer(4)), DataType::Real(_)) => DataExpression::Call("int".to_owned(), vec![value.clone()]),
-        (Some(DataType::Integer(to)), DataType::Integer(_) | DataType::Real(_)) => {
-            DataExpression::Call("int".to_owned(), vec![value.clone(), DataExpression::integer(to.into())])
+        (Some(DataType::Integer(kind)), DataType::Integer(_) | DataType::Real(_)) => {
+            DataExpression::Call("int".to_owned(), vec![value.clone(), DataExpression::integer(kind.into())])
         }
-        (Some(DataType::Real(to)), DataType::Real(from)) if to == from => value.clone(),
-        (Some(DataType::Real(to)), DataType::Integer(_) | DataType::Real(_)) => {
-            DataExpression::Call("real".to_owned(), vec![value.clone(), DataExpression::integer(to.into())])
+        (Some(DataType::Real(kind)), DataType::Real(source_kind)) if kind == source_kind => value.clone(),
+        (Some(DataType::Real(kind)), DataType::Integer(_) | DataType::Real(_)) => {
+            DataExpression::Call("real".to_owned(), vec![value.clone(), DataExpression::integer(kind.into())])
         }
-        (Some(DataType::Complex(to)), DataType::Complex(from)) if to == from => value.clone(),
-        (Some(DataType::Character(Some(to))), DataType::Character(Some(from))) if from <= to => value.clone(),
+        (Some(DataType::Complex(kind)), DataType::Complex(source_kind)) if kind == source_kind => value.clone(),
+        (Some(DataType::Character(Some(length))), DataType::Character(Some(source_length)))
+            if source_length <= length =>
+        {
+            value.clone()
+        }
         _ => DataExpression::Unknown,
     }
 }

@@ -97,7 +97,9 @@ impl fmt::Display for Value {
                 text => write!(f, "{text}d0"),
             },
             Value::Real(value, _) => write!(f, "{:?}", *value as f32),
-            Value::Complex(re, im, kind) => write!(f, "({}, {})", Value::Real(*re, *kind), Value::Real(*im, *kind)),
+            Value::Complex(real, imaginary, kind) => {
+                write!(f, "({}, {})", Value::Real(*real, *kind), Value::Real(*imaginary, *kind))
+            }
             Value::Logical(value) => f.write_str(if *value { ".true." } else { ".false." }),
             Value::Character(bytes) => write!(f, "'{}'", String::from_utf8_lossy(bytes).replace('\'', "''")),
         }

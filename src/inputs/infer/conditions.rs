@@ -87,11 +87,11 @@ impl<'p> ProgramFlow<'p> {
             if std::mem::replace(&mut always_fails[node], true) {
                 continue;
             }
-            for &before in &predecessors[node] {
-                let kind = &program.nodes[before].kind;
+            for &predecessor in &predecessors[node] {
+                let kind = &program.nodes[predecessor].kind;
                 let is_read = matches!(kind, NodeKind::Read(_));
                 if !is_read && successors(kind).iter().all(|&next| always_fails[next]) {
-                    pending.push(before);
+                    pending.push(predecessor);
                 }
             }
         }
@@ -111,23 +111,22 @@ impl<'p> ProgramFlow<'p> {
     /// Returns the nodes whose preconditions depend on the precondition of `node`. These are the predecessors of `node`
     /// and, for a predecessor that is a loop head, the last nodes of the loop's body.
     fn dependent_nodes(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
-        self.predecessors[node].iter().flat_map(|&before| self.back_edge_sources(before).chain([before]))
+        self.predecessors[node].iter().flat_map(|&predecessor| self.back_edge_sources(predecessor).chain([predecessor]))
     }
 
     /// Returns the nodes that lead back to the head of a DO loop.
     fn back_edge_sources(&self, head: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
-        let is_back_edge =
-            move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::LoopBack(to) if to == head);
+        let is_back_edge = move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::LoopBack(target) if target == head);
         self.predecessors[head].iter().copied().filter(is_back_edge)
     }
 
     fn loop_effects(&self, head: CodeNodeId) -> LoopEffects {
         let nodes = nodes_reaching(&self.predecessors, self.back_edge_sources(head).collect(), &|node| node != head);
-        let leaves = |node: &CodeNodeId| {
+        let is_exit = |node: &CodeNodeId| {
             let next = successors(&self.program.nodes[*node].kind);
             next.iter().any(|next| *next != head && !nodes.contains(next) && !self.always_fails[*next])
         };
-        let has_early_exit = nodes.iter().any(leaves);
+        let has_early_exit = nodes.iter().any(is_exit);
         LoopEffects { reads: self.has_reads(&nodes), changed_variables: self.changed_variables(&nodes), has_early_exit }
     }
 
@@ -179,22 +178,22 @@ impl<'p> ProgramFlow<'p> {
         reachable
     }
 
-    /// Returns the conditions that must hold after each READ. With `approximate`, partly unknown conditions are
+    /// Returns the conditions that must hold after each READ. With `allows_approximate`, partly unknown conditions are
     /// included.
-    pub(crate) fn conditions_by_read(&self, approximate: bool) -> ConditionsByRead {
-        let mut needs = ConditionsByRead::default();
+    pub(crate) fn conditions_by_read(&self, allows_approximate: bool) -> ConditionsByRead {
+        let mut by_read = ConditionsByRead::default();
         let after_reads = self.reachable_from_reads();
         for (site, message, nodes) in self.failures() {
             if !nodes.iter().any(|&node| after_reads.contains(node)) {
                 continue;
             }
-            for (read, conditions) in FailurePropagation::propagate(self, &nodes, &after_reads, approximate) {
-                let requirements = needs.entry(read).or_default();
+            for (read, conditions) in FailurePropagation::propagate(self, &nodes, &after_reads, allows_approximate) {
+                let requirements = by_read.entry(read).or_default();
                 for condition in conditions {
                     let is_approximate = !may_evaluate_to(&condition, false);
                     let condition = if is_approximate { known_part(&condition) } else { Some(condition) };
                     let condition = condition
-                        .filter(|condition| !is_approximate || approximate && may_evaluate_to(condition, false));
+                        .filter(|condition| !is_approximate || allows_approximate && may_evaluate_to(condition, false));
                     let condition = condition.map(|condition| simplified(&condition, &self.program.variables));
                     let Some(condition) = condition.filter(|condition| !always_holds(condition)) else { continue };
                     let requirement = DataCondition { condition, site, message: message.to_owned(), is_approximate };
@@ -204,13 +203,13 @@ impl<'p> ProgramFlow<'p> {
                 }
             }
         }
-        for requirements in needs.values_mut() {
+        for requirements in by_read.values_mut() {
             // The simplest conditions come first, because a value that violates one becomes unknown for the others.
             requirements.sort_by_key(|requirement| {
                 (requirement.is_approximate, variable_count(&requirement.condition), requirement.site)
             });
         }
-        needs
+        by_read
     }
 }
 
@@ -233,33 +232,33 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         flow: &'f ProgramFlow<'p>,
         targets: &'f [CodeNodeId],
         after_reads: &FixedBitSet,
-        approximate: bool,
+        is_approximate: bool,
     ) -> BTreeMap<CodeNodeId, Vec<DataExpression>> {
         let always_true = Rc::new(DataExpression::logical(true));
         let (conditions, read_conditions) = Default::default();
-        let mut backward = FailurePropagation { flow, targets, conditions, read_conditions, always_true };
+        let mut propagation = FailurePropagation { flow, targets, conditions, read_conditions, always_true };
         let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
         for _ in 0..MAX_PASSES {
             let mut pending = std::mem::take(&mut next_pass);
             while let Some(position) = pending.pop_last() {
                 let node = flow.order[position];
-                if after_reads.contains(node) && backward.update(node, approximate) {
-                    for before in flow.dependent_nodes(node).map(|before| flow.position[before]) {
-                        let pass = if before < position { &mut pending } else { &mut next_pass };
-                        pass.insert(before);
+                if after_reads.contains(node) && propagation.update(node, is_approximate) {
+                    for predecessor in flow.dependent_nodes(node).map(|predecessor| flow.position[predecessor]) {
+                        let worklist = if predecessor < position { &mut pending } else { &mut next_pass };
+                        worklist.insert(predecessor);
                     }
                 }
             }
         }
-        backward.read_conditions
+        propagation.read_conditions
     }
 
     /// Recomputes the condition that must hold before a node, and returns whether that condition changed.
-    fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
+    fn update(&mut self, node: CodeNodeId, is_approximate: bool) -> bool {
         let mut condition = self.compute_condition_before(node);
         let is_new = Rc::strong_count(&condition) == 1;
         if is_new
-            && (limits::exceeds!(condition.size(), MAX_SIZE) || !approximate && !may_evaluate_to(&condition, false))
+            && (limits::exceeds!(condition.size(), MAX_SIZE) || !is_approximate && !may_evaluate_to(&condition, false))
         {
             condition = Rc::clone(&self.always_true);
         }
@@ -307,11 +306,11 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         value: &DataExpression,
         next: CodeNodeId,
     ) -> Rc<DataExpression> {
-        let after = self.condition_before(next);
+        let postcondition = self.condition_before(next);
         let variables = &self.flow.program.variables;
-        let Some(variable) = base_variable(target) else { return after };
-        if !after.mentions(&|candidate| candidate == variable) {
-            return after;
+        let Some(variable) = base_variable(target) else { return postcondition };
+        if !postcondition.mentions(&|candidate| candidate == variable) {
+            return postcondition;
         }
         let declaration = &variables[variable.index()];
         let value = if declaration.is_opaque {
@@ -320,14 +319,14 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             converted(value, declaration.data_type, variables)
         };
         Rc::new(match target {
-            DataExpression::Variable(_) if declaration.bounds.is_empty() => after.with_value(variable, &value),
-            DataExpression::Element(_, indices) => after.replaced(&|part| match part {
+            DataExpression::Variable(_) if declaration.bounds.is_empty() => postcondition.with_value(variable, &value),
+            DataExpression::Element(_, indices) => postcondition.replaced(&|node| match node {
                 DataExpression::Element(array, other_indices) if *array == variable => {
                     let is_constant = |index: &DataExpression| matches!(index, DataExpression::Constant(_));
                     if other_indices == indices {
                         Some(value.clone())
                     } else if other_indices.iter().chain(indices).all(is_constant) {
-                        Some(part.clone())
+                        Some(node.clone())
                     } else {
                         Some(DataExpression::Unknown)
                     }
@@ -337,7 +336,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
                 }
                 _ => None,
             }),
-            _ => after.with_unknown_variables(&|candidate| candidate == variable),
+            _ => postcondition.with_unknown_variables(&|candidate| candidate == variable),
         })
     }
 
@@ -381,27 +380,30 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         }
         let Some(effects) = self.flow.loops.get(&head) else { return DataExpression::logical(true) };
         let Some(step) = do_loop.step else { return DataExpression::logical(true) };
-        let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
-        let runs = || DataExpression::binary(compare, do_loop.lower.clone(), do_loop.upper.clone());
-        let (body, after) = (self.condition_before(do_loop.body), self.condition_before(do_loop.after));
+        let operator = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
+        let trip_test = || DataExpression::binary(operator, do_loop.lower.clone(), do_loop.upper.clone());
+        let (body_condition, postcondition) =
+            (self.condition_before(do_loop.body), self.condition_before(do_loop.after));
         if effects.reads {
-            let first = body.with_value(do_loop.variable, &do_loop.lower);
-            return guarded(|| runs().not(), &first)
-                .and(guarded(runs, &after.with_value(do_loop.variable, &do_loop.lower)));
+            let first = body_condition.with_value(do_loop.variable, &do_loop.lower);
+            return guarded(|| trip_test().not(), &first)
+                .and(guarded(trip_test, &postcondition.with_value(do_loop.variable, &do_loop.lower)));
         }
         let is_changed = |variable: DataVariableId| effects.changed_variables.contains(&variable);
-        let after = if effects.has_early_exit {
+        let postcondition = if effects.has_early_exit {
             DataExpression::logical(true)
         } else {
-            after.with_unknown_variables(&|variable| is_changed(variable) || variable == do_loop.variable)
+            postcondition.with_unknown_variables(&|variable| is_changed(variable) || variable == do_loop.variable)
         };
-        let body = body.with_unknown_variables(&|variable| is_changed(variable) && variable != do_loop.variable);
-        let body = if effects.has_early_exit || is_changed(do_loop.variable) || !body.mentions(&is_loop_variable) {
-            guarded(|| runs().not(), &body.with_value(do_loop.variable, &do_loop.lower))
-        } else {
-            for_all_iterations(do_loop, step, body)
-        };
-        body.and(after)
+        let body_condition =
+            body_condition.with_unknown_variables(&|variable| is_changed(variable) && variable != do_loop.variable);
+        let body_condition =
+            if effects.has_early_exit || is_changed(do_loop.variable) || !body_condition.mentions(&is_loop_variable) {
+                guarded(|| trip_test().not(), &body_condition.with_value(do_loop.variable, &do_loop.lower))
+            } else {
+                for_all_iterations(do_loop, step, body_condition)
+            };
+        body_condition.and(postcondition)
     }
 
     /// Returns the condition that must hold at the end of an iteration of a loop that reads input.
@@ -417,11 +419,11 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         }
         let counter = DataExpression::Variable(do_loop.variable);
         let next = DataExpression::binary(DataOperator::Add, counter, DataExpression::integer(step));
-        let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
-        let runs = || DataExpression::binary(compare, next.clone(), do_loop.upper.clone());
-        let body = self.condition_before(do_loop.body).with_value(do_loop.variable, &next);
-        let after = self.condition_before(do_loop.after).with_value(do_loop.variable, &next);
-        guarded(|| runs().not(), &body).and(guarded(runs, &after))
+        let operator = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
+        let trip_test = || DataExpression::binary(operator, next.clone(), do_loop.upper.clone());
+        let body_condition = self.condition_before(do_loop.body).with_value(do_loop.variable, &next);
+        let postcondition = self.condition_before(do_loop.after).with_value(do_loop.variable, &next);
+        guarded(|| trip_test().not(), &body_condition).and(guarded(trip_test, &postcondition))
     }
 
     /// Returns the condition that must hold before a READ: the conjuncts whose variables the READ does not define. The
@@ -429,11 +431,11 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     /// attached.
     fn before_read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
         self.read_conditions.remove(&node);
-        let defined = defined_variables(read);
+        let targets = defined_variables(read);
         let is_caught = read.on_end_of_file.is_some() || read.on_error.is_some();
         let mut precondition = DataExpression::logical(true);
         for condition in self.condition_before(read.next).as_ref().clone().conjuncts() {
-            if !is_caught && !condition.mentions(&|variable| defined.contains(&variable)) {
+            if !is_caught && !condition.mentions(&|variable| targets.contains(&variable)) {
                 precondition = precondition.and(condition);
             } else {
                 self.read_conditions.entry(node).or_default().push(condition);
@@ -467,7 +469,7 @@ fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -
     if guard.is_logical(true) {
         return guard;
     }
-    DataExpression::conjunction(condition.clone().conjuncts().into_iter().map(|part| guard.clone().or(part)))
+    DataExpression::conjunction(condition.clone().conjuncts().into_iter().map(|conjunct| guard.clone().or(conjunct)))
 }
 
 /// Builds the condition that `condition` holds for every value of a loop variable. Each conjunct is quantified
@@ -485,8 +487,8 @@ fn for_all_iterations(do_loop: &DoLoop, step: i64, condition: DataExpression) ->
 /// Drops the unknown alternatives and conjuncts of a condition. Returns `None` if nothing remains.
 fn known_part(condition: &DataExpression) -> Option<DataExpression> {
     match condition {
-        DataExpression::Or(parts) => parts.iter().filter_map(known_part).reduce(DataExpression::or),
-        DataExpression::And(parts) => parts.iter().filter_map(known_part).reduce(DataExpression::and),
+        DataExpression::Or(disjuncts) => disjuncts.iter().filter_map(known_part).reduce(DataExpression::or),
+        DataExpression::And(conjuncts) => conjuncts.iter().filter_map(known_part).reduce(DataExpression::and),
         DataExpression::All { variable, lower, upper, step, condition } => Some(DataExpression::All {
             variable: *variable,
             lower: lower.clone(),
@@ -502,10 +504,10 @@ fn known_part(condition: &DataExpression) -> Option<DataExpression> {
 fn may_evaluate_to(condition: &DataExpression, truth: bool) -> bool {
     match condition {
         DataExpression::Constant(Value::Logical(value)) => *value == truth,
-        DataExpression::And(parts) if truth => parts.iter().all(|part| may_evaluate_to(part, truth)),
-        DataExpression::And(parts) => parts.iter().any(|part| may_evaluate_to(part, truth)),
-        DataExpression::Or(parts) if truth => parts.iter().any(|part| may_evaluate_to(part, truth)),
-        DataExpression::Or(parts) => parts.iter().all(|part| may_evaluate_to(part, truth)),
+        DataExpression::And(conjuncts) if truth => conjuncts.iter().all(|conjunct| may_evaluate_to(conjunct, truth)),
+        DataExpression::And(conjuncts) => conjuncts.iter().any(|conjunct| may_evaluate_to(conjunct, truth)),
+        DataExpression::Or(disjuncts) if truth => disjuncts.iter().any(|disjunct| may_evaluate_to(disjunct, truth)),
+        DataExpression::Or(disjuncts) => disjuncts.iter().all(|disjunct| may_evaluate_to(disjunct, truth)),
         DataExpression::Not(operand) => may_evaluate_to(operand, !truth),
         DataExpression::All { condition, .. } => may_evaluate_to(condition, truth),
         atom => !atom.has_unknown(),

@@ -96,17 +96,17 @@ impl Connections {
     pub(super) fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
         self.connect(unit, ConnectionSource::Open(node));
         let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
-        let opened = Rc::make_mut(&mut self.opens_by_name).entry(name).or_default();
-        if opened.has_changed {
-            *opened = OpensOfName::default();
+        let opens = Rc::make_mut(&mut self.opens_by_name).entry(name).or_default();
+        if opens.has_changed {
+            *opens = OpensOfName::default();
         }
-        opened.nodes.insert(node);
+        opens.nodes.insert(node);
     }
 
     /// Records that a variable may have changed.
     pub(super) fn record_change(&mut self, variable: DataVariableId, names: &FileNames) {
         for name in names.by_variable.get(&variable).into_iter().flatten() {
-            if self.opens_by_name.get(name).is_some_and(|opened| !opened.has_changed) {
+            if self.opens_by_name.get(name).is_some_and(|opens| !opens.has_changed) {
                 Rc::make_mut(&mut self.opens_by_name).entry(*name).or_default().has_changed = true;
             }
         }
@@ -117,7 +117,7 @@ impl Connections {
     pub(super) fn earlier_opens(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
         match self.opens_by_name.get(names.by_node.get(&node)?) {
             None => Some(BTreeSet::new()),
-            Some(opened) => (!opened.has_changed).then(|| opened.nodes.clone()),
+            Some(opens) => (!opens.has_changed).then(|| opens.nodes.clone()),
         }
     }
 
@@ -136,9 +136,9 @@ impl Connections {
             }
         }
         if self.opens_by_name != other.opens_by_name {
-            let opened = Rc::make_mut(&mut merged.opens_by_name);
+            let opens_by_name = Rc::make_mut(&mut merged.opens_by_name);
             for (name, other_opens) in other.opens_by_name.iter() {
-                let merged_opens = opened.entry(*name).or_default();
+                let merged_opens = opens_by_name.entry(*name).or_default();
                 merged_opens.nodes.extend(&other_opens.nodes);
                 merged_opens.has_changed |= other_opens.has_changed;
             }

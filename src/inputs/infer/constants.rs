@@ -139,7 +139,7 @@ impl ConstantFlow<'_> {
             return state.forget(target, self.names);
         }
         let symbol = match expression {
-            DataExpression::Variable(from) => state.symbolic_values.get(from).copied(),
+            DataExpression::Variable(source) => state.symbolic_values.get(source).copied(),
             _ => None,
         };
         match (symbol, constant_value(self.program, expression, &state.values)) {
@@ -184,57 +184,58 @@ pub(super) fn constant_file_name(
 }
 
 /// Computes the known values and unit connections before each node.
-pub(super) fn constant_states(graph: &ProgramFlow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
-    let ProgramFlow { program, order, position: positions, .. } = graph;
+pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
+    let ProgramFlow { program, order, position: positions, .. } = program_flow;
     let flow = ConstantFlow {
         program,
         names,
-        is_tracked: tracked_variables(graph, true),
-        affects_unit: tracked_variables(graph, false),
+        is_tracked: tracked_variables(program_flow, true),
+        affects_unit: tracked_variables(program_flow, false),
     };
-    let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
-    let mut after = before.clone();
+    let mut entry_states: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
+    let mut exit_states = entry_states.clone();
     let mut pending = BTreeSet::from([positions[program.entry]]);
     // Work in passes: following a back edge at once would revisit all code after a loop for each iteration.
     for _ in 0..MAX_VISITS {
         let mut next_pass = BTreeSet::new();
         while let Some(index) = pending.pop_first() {
             let node = order[index];
-            let from = &graph.predecessors[node];
-            let has_back_edge = from.iter().any(|&predecessor| positions[predecessor] >= index);
-            let earlier = before[node].as_ref().filter(|_| has_back_edge);
-            let mut incoming_states =
-                earlier.into_iter().chain(from.iter().filter_map(|&predecessor| after[predecessor].as_ref()));
+            let predecessors = &program_flow.predecessors[node];
+            let has_back_edge = predecessors.iter().any(|&predecessor| positions[predecessor] >= index);
+            let old_state = entry_states[node].as_ref().filter(|_| has_back_edge);
+            let mut incoming_states = old_state
+                .into_iter()
+                .chain(predecessors.iter().filter_map(|&predecessor| exit_states[predecessor].as_ref()));
             let first = incoming_states.next().cloned().unwrap_or_default();
             let state = incoming_states.fold(first, |state, incoming_state| state.merge(incoming_state));
-            if (from.len() > 1 || has_back_edge) && before[node].as_ref() == Some(&state) {
+            if (predecessors.len() > 1 || has_back_edge) && entry_states[node].as_ref() == Some(&state) {
                 continue;
             }
-            after[node] = Some(flow.state_after(node, state.clone()));
-            before[node] = Some(state);
+            exit_states[node] = Some(flow.state_after(node, state.clone()));
+            entry_states[node] = Some(state);
             for next in successors(&program.nodes[node].kind) {
-                let pass = if positions[next] > index { &mut pending } else { &mut next_pass };
-                pass.insert(positions[next]);
+                let worklist = if positions[next] > index { &mut pending } else { &mut next_pass };
+                worklist.insert(positions[next]);
             }
         }
         pending = next_pass;
     }
-    before
+    entry_states
 }
 
 /// Returns the variables on which unit numbers depend. With `with_values`, also includes the variables in file names
 /// and in the bounds of loops that contain READs.
-fn tracked_variables(graph: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
-    let program = graph.program;
+fn tracked_variables(flow: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
+    let program = flow.program;
     let mut is_relevant = vec![false; program.variables.len()];
     let mark = |expression: &DataExpression, is_relevant: &mut Vec<bool>| {
         expression.for_each_variable(&mut |variable| is_relevant[variable.index()] = true);
     };
-    for &node in &graph.order {
+    for &node in &flow.order {
         match &program.nodes[node].kind {
             NodeKind::Read(read) => read.unit.iter().for_each(|unit| mark(unit, &mut is_relevant)),
             NodeKind::Position(unit, ..) => mark(unit, &mut is_relevant),
-            NodeKind::Do(do_loop) if with_values && graph.loop_has_reads(node) => {
+            NodeKind::Do(do_loop) if with_values && flow.loop_has_reads(node) => {
                 [&do_loop.lower, &do_loop.upper].into_iter().for_each(|bound| mark(bound, &mut is_relevant))
             }
             NodeKind::Open(open) => {
@@ -246,7 +247,7 @@ fn tracked_variables(graph: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
         }
     }
     for _ in 0..8 {
-        let before = is_relevant.clone();
+        let old_marks = is_relevant.clone();
         for node in &program.nodes {
             if let NodeKind::Assign(DataExpression::Variable(target), value, _) = &node.kind
                 && is_relevant[target.index()]
@@ -254,7 +255,7 @@ fn tracked_variables(graph: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
                 mark(value, &mut is_relevant);
             }
         }
-        if before == is_relevant {
+        if old_marks == is_relevant {
             break;
         }
     }
@@ -300,5 +301,5 @@ pub(super) fn constant_value(
     if !is_known || expression.has_unknown() {
         return None;
     }
-    evaluate_with(program, expression, known_values, |evaluator, renamed| evaluator.evaluate_scalar(renamed))
+    evaluate_with(program, expression, known_values, |evaluator, expression| evaluator.evaluate_scalar(expression))
 }

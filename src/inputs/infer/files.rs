@@ -112,10 +112,11 @@ impl FileSearch<'_, '_> {
             let Some(state) = &self.states[node] else { continue };
             let Some(unit) = state.unit(program, read.unit.as_ref()) else { continue };
             let sources = state.connections.sources(unit);
-            let open_nodes = sources
-                .iter()
-                .filter_map(|source| if let ConnectionSource::Open(open) = source { Some(*open) } else { None });
-            let open_connections: Vec<usize> = open_nodes.map(|open| self.index(Connection::Open(open))).collect();
+            let open_nodes = sources.iter().filter_map(|source| {
+                if let ConnectionSource::Open(open_node) = source { Some(*open_node) } else { None }
+            });
+            let open_connections: Vec<usize> =
+                open_nodes.map(|open_node| self.index(Connection::Open(open_node))).collect();
             let connection = match (open_connections.first(), unit) {
                 // Standard input, or a file that replaces it (`prog -in file`), is the program's input either way,
                 // unless standard input is read as well.
@@ -136,11 +137,11 @@ impl FileSearch<'_, '_> {
     }
 
     fn opens(&self) -> Vec<(CodeNodeId, &OpenStatement)> {
-        let open = |&node: &CodeNodeId| match &self.flow.program.nodes[node].kind {
+        let as_open = |&node: &CodeNodeId| match &self.flow.program.nodes[node].kind {
             NodeKind::Open(open) => Some((node, open.as_ref())),
             _ => None,
         };
-        self.flow.order.iter().filter_map(open).collect()
+        self.flow.order.iter().filter_map(as_open).collect()
     }
 
     /// Records that OPENs with the same unit and the same file name refer to the same file.
@@ -165,10 +166,10 @@ impl FileSearch<'_, '_> {
                 self.join(first_connection, index);
                 continue;
             }
-            for earlier in state.connections.earlier_opens(node, self.names).into_iter().flatten() {
-                let NodeKind::Open(earlier_open) = &program.nodes[earlier].kind else { continue };
-                if self.unit_of_open(earlier, earlier_open) == self.unit_of_open(node, open) {
-                    let earlier_connection = self.index(Connection::Open(earlier));
+            for earlier_node in state.connections.earlier_opens(node, self.names).into_iter().flatten() {
+                let NodeKind::Open(earlier_open) = &program.nodes[earlier_node].kind else { continue };
+                if self.unit_of_open(earlier_node, earlier_open) == self.unit_of_open(node, open) {
+                    let earlier_connection = self.index(Connection::Open(earlier_node));
                     self.join(earlier_connection, index);
                 }
             }
@@ -241,22 +242,21 @@ impl FileSearch<'_, '_> {
     ) -> Option<fn(usize) -> Step> {
         let state = self.states[node].as_ref()?;
         let unit = self.unit_of_open(node, open)?;
-        let before = state.connections.sources(unit);
-        let is_still_open =
-            |source: &ConnectionSource| matches!(source, ConnectionSource::Open(earlier) if opens_same_file(*earlier));
+        let sources = state.connections.sources(unit);
+        let is_still_open = |source: &ConnectionSource| matches!(source, ConnectionSource::Open(open_node) if opens_same_file(*open_node));
         let is_constant =
             open.file.is_none() || constants::constant_file_name(self.flow.program, open, state).is_some();
         let is_known = is_constant || state.connections.earlier_opens(node, self.names).is_some();
-        if open.file.is_none() && before.iter().all(|source| matches!(source, ConnectionSource::Open(_))) {
+        if open.file.is_none() && sources.iter().all(|source| matches!(source, ConnectionSource::Open(_))) {
             return None;
         }
         if !has_one_name || !is_known {
             return Some(Step::Reopen);
         }
-        if before.iter().any(is_still_open) {
+        if sources.iter().any(is_still_open) {
             // Reopening a file that is still connected does not change its position.
             let is_certain =
-                before.iter().all(|source| is_still_open(source) || *source == ConnectionSource::NeverOpened);
+                sources.iter().all(|source| is_still_open(source) || *source == ConnectionSource::NeverOpened);
             return if is_certain { None } else { Some(Step::Move) };
         }
         Some(Step::Rewind)
@@ -275,7 +275,7 @@ impl FileSearch<'_, '_> {
             };
             let sources = state.connections.sources(unit);
             let affected_files = sources.iter().filter_map(|&source| match source {
-                ConnectionSource::Open(open) => connected_file(Connection::Open(open)),
+                ConnectionSource::Open(open_node) => connected_file(Connection::Open(open_node)),
                 ConnectionSource::NeverOpened | ConnectionSource::Closed => connected_file(Connection::Default(unit)),
             });
             let affected_files: BTreeSet<usize> = affected_files.collect();

@@ -29,56 +29,66 @@ impl PlanBuilder<'_, '_> {
             return None;
         }
         let [first, second] = branches.map(|branch| self.reachable_nodes(branch, join));
-        let common: FxHashSet<CodeNodeId> = first.intersection(&second).copied().collect();
-        if !self.flow.has_reads(&common) {
-            let is_tangle =
-                common.len() > MAX_DUPLICATED_NODES && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
+        let common_nodes: FxHashSet<CodeNodeId> = first.intersection(&second).copied().collect();
+        if !self.flow.has_reads(&common_nodes) {
+            let is_tangle = common_nodes.len() > MAX_DUPLICATED_NODES
+                && !self.flow.has_reads(&first)
+                && !self.flow.has_reads(&second);
             return is_tangle.then(|| SharedNodes::WithoutReads(&first | &second));
         }
         let preceding_nodes: FxHashSet<CodeNodeId> =
-            first.union(&second).filter(|node| !common.contains(node)).copied().collect();
-        let next_nodes = |from: &CodeNodeId| successors(&self.program.nodes[*from].kind).into_iter();
-        let mut entries: Vec<CodeNodeId> = branches.into_iter().filter(|branch| common.contains(branch)).collect();
-        entries.extend(preceding_nodes.iter().flat_map(next_nodes).filter(|successor| common.contains(successor)));
+            first.union(&second).filter(|node| !common_nodes.contains(node)).copied().collect();
+        let next_nodes = |node: &CodeNodeId| successors(&self.program.nodes[*node].kind).into_iter();
+        let mut entries: Vec<CodeNodeId> =
+            branches.into_iter().filter(|branch| common_nodes.contains(branch)).collect();
+        entries
+            .extend(preceding_nodes.iter().flat_map(next_nodes).filter(|successor| common_nodes.contains(successor)));
         let merge_node = *entries.first()?;
-        if entries.iter().any(|&entry| entry != merge_node) || preceding_nodes.contains(&node) || common.contains(&node)
+        if entries.iter().any(|&entry| entry != merge_node)
+            || preceding_nodes.contains(&node)
+            || common_nodes.contains(&node)
         {
             return None;
         }
         let is_join = |successor: CodeNodeId| {
-            let to = self.first_node_with_effect(successor, join);
-            Some(to) == join && self.jump_step(to).is_none()
+            let target = self.first_node_with_effect(successor, join);
+            Some(target) == join && self.jump_step(target).is_none()
         };
         let is_bypassed = preceding_nodes.iter().flat_map(next_nodes).chain(branches).any(is_join);
-        Some(SharedNodes::Merge(MergePoint { node: merge_node, preceding_nodes, downstream: common, is_bypassed }))
+        Some(SharedNodes::Merge(MergePoint {
+            node: merge_node,
+            preceding_nodes,
+            downstream: common_nodes,
+            is_bypassed,
+        }))
     }
 
-    /// Returns the nodes that are reachable from `from` without passing `join`, the end of the input, or the head or
+    /// Returns the nodes that are reachable from `start` without passing `join`, the end of the input, or the head or
     /// exit of an enclosing loop.
-    pub(super) fn reachable_nodes(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
+    pub(super) fn reachable_nodes(&self, start: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut reachable = FxHashSet::default();
-        let mut pending = vec![from];
+        let mut pending = vec![start];
         while let Some(node) = pending.pop() {
             if reachable.contains(&node) {
                 continue;
             }
-            let to = self.first_node_with_effect(node, join);
-            let is_outside = Some(to) == join || self.is_terminal[node] || self.is_enclosing_boundary(to);
+            let target = self.first_node_with_effect(node, join);
+            let is_outside = Some(target) == join || self.is_terminal[node] || self.is_enclosing_boundary(target);
             if !is_outside {
                 let mut current_node = node;
-                while reachable.insert(current_node) && current_node != to {
+                while reachable.insert(current_node) && current_node != target {
                     current_node = successors(&self.program.nodes[current_node].kind)[0];
                 }
-                pending.extend(successors(&self.program.nodes[to].kind));
+                pending.extend(successors(&self.program.nodes[target].kind));
             }
         }
         reachable
     }
 
-    /// Returns the first node from `from` onward that has an effect. The search stops early at `join` or at an
+    /// Returns the first node from `start` onward that has an effect. The search stops early at `join` or at an
     /// enclosing loop.
-    fn first_node_with_effect(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
-        let mut node = from;
+    fn first_node_with_effect(&self, start: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
+        let mut node = start;
         for _ in 0..self.program.nodes.len() {
             match &self.program.nodes[node].kind {
                 _ if Some(node) == join || self.is_enclosing_boundary(node) => return node,
@@ -86,7 +96,7 @@ impl PlanBuilder<'_, '_> {
                 _ => return node,
             }
         }
-        from
+        start
     }
 
     /// Returns whether a node is the head or the exit target of an enclosing loop.
@@ -94,19 +104,19 @@ impl PlanBuilder<'_, '_> {
         self.enclosures.iter().any(|enclosure| enclosure.after == Some(node) || enclosure.head == Some(node))
     }
 
-    /// Returns whether a path from `from` may fail before it reaches a READ, `next`, or a node that is reachable from
+    /// Returns whether a path from `start` may fail before it reaches a READ, `next`, or a node that is reachable from
     /// `next`.
-    pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
+    pub(super) fn may_fail(&self, start: CodeNodeId, next: CodeNodeId) -> bool {
         // Usually the paths join at once.
         [QUICK_SEARCH_DEPTH, usize::MAX]
             .into_iter()
-            .all(|max_steps| self.fails_outside(from, &self.downstream_nodes(next, max_steps)))
+            .all(|max_steps| self.fails_outside(start, &self.downstream_nodes(next, max_steps)))
     }
 
     /// Returns whether a path from a node fails without passing a READ or one of the given nodes.
-    fn fails_outside(&self, from: CodeNodeId, downstream: &FixedBitSet) -> bool {
+    fn fails_outside(&self, start: CodeNodeId, downstream: &FixedBitSet) -> bool {
         let mut visited = FxHashSet::default();
-        let mut pending = vec![from];
+        let mut pending = vec![start];
         while let Some(node) = pending.pop() {
             let kind = &self.program.nodes[node].kind;
             if matches!(kind, NodeKind::Fail(_)) {
@@ -119,10 +129,10 @@ impl PlanBuilder<'_, '_> {
         false
     }
 
-    /// Returns `from` and the nodes that are reachable from it in at most `max_steps` steps.
-    fn downstream_nodes(&self, from: CodeNodeId, max_steps: usize) -> FixedBitSet {
+    /// Returns `start` and the nodes that are reachable from it in at most `max_steps` steps.
+    fn downstream_nodes(&self, start: CodeNodeId, max_steps: usize) -> FixedBitSet {
         let mut reachable = FixedBitSet::with_capacity(self.program.nodes.len());
-        let mut pending = VecDeque::from([from]);
+        let mut pending = VecDeque::from([start]);
         for _ in 0..max_steps {
             let Some(node) = pending.pop_front() else { break };
             if !reachable.put(node) {

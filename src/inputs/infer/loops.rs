@@ -17,7 +17,7 @@ impl PlanBuilder<'_, '_> {
     pub(super) fn add_loop(&mut self, head: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let nodes = Rc::clone(&self.loops[&head]);
         let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
-        let after = match &self.program.nodes[head].kind {
+        let continuation = match &self.program.nodes[head].kind {
             NodeKind::Do(do_loop) if !self.always_fails(do_loop.after) => Some(do_loop.after),
             _ if self.flow.has_reads(&nodes) => join,
             _ => exits.iter().copied().max_by_key(|&exit| !self.is_terminal[exit]),
@@ -25,26 +25,28 @@ impl PlanBuilder<'_, '_> {
         let is_inside = |node: CodeNodeId| {
             self.enclosures.last().is_none_or(|enclosure| enclosure.nodes.contains(&node) || enclosure.join == node)
         };
-        match after.zip(join) {
+        match continuation.zip(join) {
             // Some exits skip the code after the loop, as in a search. The loop and that code form a block that these
             // exits leave.
-            Some((after, join)) if after != join && is_inside(join) && !self.is_enclosing_boundary(join) => {
+            Some((continuation, join))
+                if continuation != join && is_inside(join) && !self.is_enclosing_boundary(join) =>
+            {
                 let downstream = exits.iter().flat_map(|&exit| self.reachable_nodes(exit, Some(join)));
                 let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(downstream.chain(nodes.iter().copied()).collect());
                 let mut block_steps = Vec::new();
                 let block =
                     Enclosure { nodes: nodes.clone(), join, head: None, after: Some(join), is_nesting_level: true };
                 self.enclosures.push(block);
-                self.add_iterations(head, Some(after), &mut block_steps);
-                block_steps.extend(self.build_sequence(after, Some(join)));
+                self.add_iterations(head, Some(continuation), &mut block_steps);
+                block_steps.extend(self.build_sequence(continuation, Some(join)));
                 self.enclosures.pop();
                 let is_trivial = only_changes_variables(&block_steps, 1);
                 steps.push(if is_trivial { self.forget_step(&nodes) } else { Step::Block(block_steps) });
                 Some(join)
             }
             _ => {
-                self.add_iterations(head, after, steps);
-                after
+                self.add_iterations(head, continuation, steps);
+                continuation
             }
         }
     }
@@ -57,9 +59,10 @@ impl PlanBuilder<'_, '_> {
 
     /// Returns the node at which the exits of a loop join.
     fn join_of_exits(&self, head: CodeNodeId) -> Option<CodeNodeId> {
-        let mut downstream = self.postdominators.dominators(head).into_iter().flatten();
-        let join =
-            downstream.find(|node| !self.loops[&head].contains(node)).filter(|&node| node < self.program.nodes.len());
+        let mut postdominators = self.postdominators.dominators(head).into_iter().flatten();
+        let join = postdominators
+            .find(|node| !self.loops[&head].contains(node))
+            .filter(|&node| node < self.program.nodes.len());
         match self.enclosures.last() {
             // The loop exits to the continuation of the enclosing block.
             Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined_join(join)),
@@ -67,17 +70,22 @@ impl PlanBuilder<'_, '_> {
         }
     }
 
-    /// Adds the plan steps for the loop at `head`, up to the node `after`.
-    fn add_iterations(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
+    /// Adds the plan steps for the loop at `head`, up to the node `continuation`.
+    fn add_iterations(&mut self, head: CodeNodeId, continuation: Option<CodeNodeId>, steps: &mut Vec<Step>) {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
-            return match after {
-                Some(after) => self.add_summary(&nodes, after, steps),
+            return match continuation {
+                Some(continuation) => self.add_summary(&nodes, continuation, steps),
                 None => steps.push(self.lost_step(head)),
             };
         }
-        let enclosure =
-            Enclosure { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_nesting_level: true };
+        let enclosure = Enclosure {
+            nodes: Rc::clone(&nodes),
+            join: head,
+            head: Some(head),
+            after: continuation,
+            is_nesting_level: true,
+        };
         self.enclosures.push(enclosure);
         let repeat = match &self.program.nodes[head].kind {
             NodeKind::Do(do_loop) => {
@@ -106,20 +114,25 @@ impl PlanBuilder<'_, '_> {
         steps.push(repeat);
     }
 
-    /// Adds the plan steps that summarise a set of nodes without READs, up to the node `after`. Any exit from the set
-    /// may be taken.
-    pub(super) fn add_summary(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
+    /// Adds the plan steps that summarise a set of nodes without READs, up to the node `continuation`. Any exit from
+    /// the set may be taken.
+    pub(super) fn add_summary(
+        &mut self,
+        nodes: &FxHashSet<CodeNodeId>,
+        continuation: CodeNodeId,
+        steps: &mut Vec<Step>,
+    ) {
         steps.push(self.forget_step(nodes));
-        for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
-            self.add_branch_sides(&DataExpression::Unknown, exit, after, Some(after), steps);
+        for exit in self.exits(nodes).into_iter().filter(|&exit| exit != continuation) {
+            self.add_branch_sides(&DataExpression::Unknown, exit, continuation, Some(continuation), steps);
         }
     }
 
     /// Returns a `Step::Forget` for the variables that the given nodes change.
     fn forget_step(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
-        let mut changed: Vec<DataVariableId> = self.flow.changed_variables(nodes).into_iter().collect();
-        changed.sort_unstable();
-        Step::Forget(changed)
+        let mut variables: Vec<DataVariableId> = self.flow.changed_variables(nodes).into_iter().collect();
+        variables.sort_unstable();
+        Step::Forget(variables)
     }
 
     /// Replaces an expression by its value, if the expression is constant just before `node`.

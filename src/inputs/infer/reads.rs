@@ -28,22 +28,22 @@ impl PlanBuilder<'_, '_> {
         let join = self.join_node(node);
         let end = read.on_end_of_file.map(|end| self.read_handler(end, join, read.next));
         let error = read.on_error.map(|error| self.read_handler(error, join, read.next));
-        let needs = self.conditions_by_read.get(&node).map_or(&[] as &[_], Vec::as_slice);
+        let requirements = self.conditions_by_read.get(&node).map_or(&[] as &[_], Vec::as_slice);
         // A condition for the case in which the branch to the READ is not taken is not worth reporting here.
-        let defined = defined_variables(read);
-        let is_tested = |part: &DataExpression| {
-            self.enclosing_conditions.contains(part)
-                && !part.has_unknown()
-                && !part.mentions(&|variable| defined.contains(&variable))
+        let targets = defined_variables(read);
+        let is_tested = |disjunct: &DataExpression| {
+            self.enclosing_conditions.contains(disjunct)
+                && !disjunct.has_unknown()
+                && !disjunct.mentions(&|variable| targets.contains(&variable))
         };
-        let needs = needs
+        let requirements = requirements
             .iter()
-            .filter(|need| !matches!(&need.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
-            .map(|need| PlanNeed {
-                text: expression_text(&need.condition, &self.program.variables, false),
-                condition: need.condition.clone(),
-                failure: FailurePoint { at: plan_site(need.site), message: need.message.clone() },
-                is_approximate: need.is_approximate,
+            .filter(|requirement| !matches!(&requirement.condition, DataExpression::Or(disjuncts) if disjuncts.iter().any(is_tested)))
+            .map(|requirement| PlanNeed {
+                text: expression_text(&requirement.condition, &self.program.variables, false),
+                condition: requirement.condition.clone(),
+                failure: FailurePoint { at: plan_site(requirement.site), message: requirement.message.clone() },
+                is_approximate: requirement.is_approximate,
             });
         let mut step = ReadStep {
             at: plan_site(self.program.nodes[node].site),
@@ -51,7 +51,7 @@ impl PlanBuilder<'_, '_> {
             form,
             decimal_comma: read.decimal_comma,
             items: read.items.iter().map(plan_item).collect(),
-            needs: needs.collect(),
+            needs: requirements.collect(),
             end,
             error,
             then: Vec::new(),
@@ -110,9 +110,9 @@ impl PlanBuilder<'_, '_> {
         if self.may_fail(target, next) { Caught::Perhaps(steps) } else { Caught::Steps(steps) }
     }
 
-    /// Returns the first failure that is reachable from `from`. All paths from that node must fail.
-    fn first_failure(&self, from: CodeNodeId) -> FailurePoint {
-        let mut node = from;
+    /// Returns the first failure that is reachable from `start`. All paths from that node must fail.
+    fn first_failure(&self, start: CodeNodeId) -> FailurePoint {
+        let mut node = start;
         for _ in 0..self.program.nodes.len() {
             if let NodeKind::Fail(message) = &self.program.nodes[node].kind {
                 return FailurePoint { at: plan_site(self.program.nodes[node].site), message: message.clone() };
@@ -120,7 +120,7 @@ impl PlanBuilder<'_, '_> {
             let Some(&next) = successors(&self.program.nodes[node].kind).first() else { break };
             node = next;
         }
-        FailurePoint { at: plan_site(self.program.nodes[from].site), message: String::new() }
+        FailurePoint { at: plan_site(self.program.nodes[start].site), message: String::new() }
     }
 
     fn planned_form(&self, read: &ReadStatement, is_text: bool) -> PlannedForm {

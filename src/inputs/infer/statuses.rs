@@ -39,39 +39,39 @@ pub(crate) fn thread_statuses(program: &mut InlinedProgram) {
     }
 }
 
-/// Follows a path from `from` past a branch that the known value of `variable` decides, directly or indirectly. Copies
+/// Follows a path from `start` past a branch that the known value of `variable` decides, directly or indirectly. Copies
 /// the nodes before the branch, and returns the new start of the path.
 fn thread_path(
     program: &mut InlinedProgram,
-    from: CodeNodeId,
+    start: CodeNodeId,
     variable: DataVariableId,
     value: &Value,
 ) -> Option<CodeNodeId> {
-    let mut known: ConstantValues = std::iter::once((variable, value.clone())).collect();
-    let mut between = Vec::new();
-    let mut node = from;
+    let mut known_values: ConstantValues = std::iter::once((variable, value.clone())).collect();
+    let mut passed_nodes = Vec::new();
+    let mut node = start;
     let mut target = None;
     for _ in 0..2 * MAX_COPIED {
         match &program.nodes[node].kind {
             NodeKind::Pass(next) => node = *next,
             NodeKind::Branch(condition, then_node, else_node) => {
-                let Some(is_true) = evaluate_condition(program, condition, &known) else { break };
+                let Some(is_true) = evaluate_condition(program, condition, &known_values) else { break };
                 node = if is_true { *then_node } else { *else_node };
-                target = Some((node, between.len()));
+                target = Some((node, passed_nodes.len()));
             }
             NodeKind::Assign(_, _, next) | NodeKind::Forget(_, next) => {
-                execute(program, node, &mut known);
-                between.push(node);
+                execute(program, node, &mut known_values);
+                passed_nodes.push(node);
                 node = *next;
             }
             _ => break,
         }
-        if known.is_empty() || limits::exceeds!(between.len(), MAX_COPIED) {
+        if known_values.is_empty() || limits::exceeds!(passed_nodes.len(), MAX_COPIED) {
             break;
         }
     }
     let (mut target, count) = target?;
-    for &node in between[..count].iter().rev() {
+    for &node in passed_nodes[..count].iter().rev() {
         let mut copy = program.nodes[node].clone();
         if let NodeKind::Assign(_, _, next) | NodeKind::Forget(_, next) = &mut copy.kind {
             *next = target;
@@ -83,54 +83,62 @@ fn thread_path(
 }
 
 /// Evaluates a condition that depends only on known variables.
-fn evaluate_condition(program: &InlinedProgram, condition: &DataExpression, known: &ConstantValues) -> Option<bool> {
-    if !condition.mentions(&|variable| known.contains_key(&variable)) {
+fn evaluate_condition(
+    program: &InlinedProgram,
+    condition: &DataExpression,
+    known_values: &ConstantValues,
+) -> Option<bool> {
+    if !condition.mentions(&|variable| known_values.contains_key(&variable)) {
         return None;
     }
-    evaluate_with(program, condition, known, |evaluator, renamed| evaluator.evaluate_condition(renamed))
+    evaluate_with(program, condition, known_values, |evaluator, expression| evaluator.evaluate_condition(expression))
 }
 
 /// Applies the effect of a node to the known values.
-fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValues) {
+fn execute(program: &InlinedProgram, node: CodeNodeId, known_values: &mut ConstantValues) {
     let kind = &program.nodes[node].kind;
     let mut new_binding = None;
-    if let NodeKind::Assign(DataExpression::Variable(variable), assigned, _) = kind
+    if let NodeKind::Assign(DataExpression::Variable(variable), expression, _) = kind
         && holds_default_integers(program, *variable)
-        && let Some(value @ Value::Integer(_)) = constant_value(program, assigned, known)
+        && let Some(value @ Value::Integer(_)) = constant_value(program, expression, known_values)
     {
         new_binding = Some((*variable, value));
     }
-    let changed = changed_variables(kind);
-    known.retain(|variable, _| !changed.contains(variable));
-    known.extend(new_binding);
+    let targets = changed_variables(kind);
+    known_values.retain(|variable, _| !targets.contains(variable));
+    known_values.extend(new_binding);
 }
 
 /// Returns the failure to which an IOSTAT value leads, if all paths from the node that sets the value fail. The test
 /// may come long after the READ, for example where the MPI process that reads rejoins the other processes.
-fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNodeId> {
+fn certain_failure(program: &InlinedProgram, start: CodeNodeId) -> Option<CodeNodeId> {
     let mut visited: FxHashMap<CodeNodeId, ConstantValues> = FxHashMap::default();
     // Each entry also records whether the last branch on its path was decided.
-    let mut pending = vec![(from, ConstantValues::default(), false)];
+    let mut pending = vec![(start, ConstantValues::default(), false)];
     let mut failure = None;
     for _ in 0..MAX_VISITED {
-        let Some((node, mut known, is_decided)) = pending.pop() else { return failure };
-        if let Some(before) = visited.get(&node) {
-            known.retain(|variable, value| before.get(variable) == Some(value));
-            if known.len() == before.len() {
+        let Some((node, mut known_values, is_decided)) = pending.pop() else { return failure };
+        if let Some(old_values) = visited.get(&node) {
+            known_values.retain(|variable, value| old_values.get(variable) == Some(value));
+            if known_values.len() == old_values.len() {
                 continue;
             }
         }
-        visited.insert(node, known.clone());
-        execute(program, node, &mut known);
+        visited.insert(node, known_values.clone());
+        execute(program, node, &mut known_values);
         match &program.nodes[node].kind {
             NodeKind::Fail(_) => failure = failure.or(is_decided.then_some(node)),
-            NodeKind::Read(_) if known.is_empty() => return None,
+            NodeKind::Read(_) if known_values.is_empty() => return None,
             NodeKind::Stop | NodeKind::Unmodelled => return None,
-            NodeKind::Branch(condition, then_node, else_node) => match evaluate_condition(program, condition, &known) {
-                Some(is_true) => pending.push((if is_true { *then_node } else { *else_node }, known, true)),
-                None => pending.extend([(*then_node, known.clone(), false), (*else_node, known, false)]),
-            },
-            kind => pending.extend(successors(kind).into_iter().map(|next| (next, known.clone(), is_decided))),
+            NodeKind::Branch(condition, then_node, else_node) => {
+                match evaluate_condition(program, condition, &known_values) {
+                    Some(is_true) => pending.push((if is_true { *then_node } else { *else_node }, known_values, true)),
+                    None => {
+                        pending.extend([(*then_node, known_values.clone(), false), (*else_node, known_values, false)])
+                    }
+                }
+            }
+            kind => pending.extend(successors(kind).into_iter().map(|next| (next, known_values.clone(), is_decided))),
         }
     }
     None

@@ -65,7 +65,7 @@ pub(super) enum SharedNodes {
 }
 
 pub(crate) fn build_plan(name: &str, flow: &ProgramFlow<'_>, is_approximate: bool) -> Plan {
-    let (program, needs) = (flow.program, flow.conditions_by_read(is_approximate));
+    let (program, requirements) = (flow.program, flow.conditions_by_read(is_approximate));
     let names = FileNames::new(program);
     let states = constants::constant_states(flow, &names);
     let files = DataFiles::new(flow, &states, &names);
@@ -73,7 +73,7 @@ pub(crate) fn build_plan(name: &str, flow: &ProgramFlow<'_>, is_approximate: boo
     let mut builder = PlanBuilder {
         program,
         flow,
-        conditions_by_read: &needs,
+        conditions_by_read: &requirements,
         files: &files,
         states: &states,
         postdominators: postdominators(flow, &is_terminal, &loops),
@@ -119,7 +119,7 @@ fn for_each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
             Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => visit(file, false),
             _ => {}
         }
-        step.nested_steps_mut().into_iter().for_each(|part| for_each_file(part, visit));
+        step.nested_steps_mut().into_iter().for_each(|nested_steps| for_each_file(nested_steps, visit));
     }
 }
 
@@ -127,7 +127,7 @@ fn for_each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
 /// READ.
 fn terminal_nodes(flow: &ProgramFlow<'_>) -> Vec<bool> {
     let mut is_terminal: Vec<bool> =
-        flow.is_end_of_input.iter().zip(&flow.always_fails).map(|(end, dead)| *end || *dead).collect();
+        flow.is_end_of_input.iter().zip(&flow.always_fails).map(|(end, always_fails)| *end || *always_fails).collect();
     // Visit successors first.
     for &node in flow.order.iter().rev() {
         let kind = &flow.program.nodes[node].kind;
@@ -159,11 +159,11 @@ fn postdominators(
         }
     }
     for (&head, nodes) in loops {
-        let leaves = |&node: &CodeNodeId| {
+        let is_exit = |&node: &CodeNodeId| {
             let next = successors(&flow.program.nodes[node].kind);
             next.into_iter().any(|next| !is_terminal[next] && !nodes.contains(&next))
         };
-        if !nodes.iter().any(leaves) {
+        if !nodes.iter().any(is_exit) {
             graph.add_edge(end, head, ());
         }
     }
@@ -228,10 +228,10 @@ impl PlanBuilder<'_, '_> {
         None
     }
 
-    /// Builds the plan steps for the nodes from `from` up to `end_node`.
-    pub(super) fn build_sequence(&mut self, from: CodeNodeId, end_node: Option<CodeNodeId>) -> Vec<Step> {
+    /// Builds the plan steps for the nodes from `start` up to `end_node`.
+    pub(super) fn build_sequence(&mut self, start: CodeNodeId, end_node: Option<CodeNodeId>) -> Vec<Step> {
         let mut steps = Vec::new();
-        let mut node = from;
+        let mut node = start;
         loop {
             self.step_count += 1;
             if Some(node) == end_node {
@@ -311,8 +311,8 @@ impl PlanBuilder<'_, '_> {
         let join = self.join_node(node);
         let merge = match (self.shared_nodes(node, [then_node, else_node], join), join) {
             (Some(SharedNodes::Merge(merge)), _) => merge,
-            (Some(SharedNodes::WithoutReads(nodes)), Some(after)) => {
-                self.add_summary(&nodes, after, steps);
+            (Some(SharedNodes::WithoutReads(nodes)), Some(join_node)) => {
+                self.add_summary(&nodes, join_node, steps);
                 return join;
             }
             _ => {
@@ -359,8 +359,8 @@ impl PlanBuilder<'_, '_> {
         let first = self.build_sequence(then_node, join);
         self.enclosing_conditions.pop();
         let second = self.build_sequence(else_node, join);
-        let negated = condition.clone().not();
-        match (conditional_jumps(&first, condition), conditional_jumps(&second, &negated)) {
+        let negation = condition.clone().not();
+        match (conditional_jumps(&first, condition), conditional_jumps(&second, &negation)) {
             // After an unconditional jump in the branch, the condition is known to be false.
             (Some(jumps), _) if first.last().is_some_and(Step::is_jump) => {
                 steps.extend(jumps.into_iter().chain(second))
@@ -371,7 +371,7 @@ impl PlanBuilder<'_, '_> {
             (Some(jumps), Some(else_jumps)) => steps.extend(jumps.into_iter().chain(else_jumps)),
             (Some(jumps), None) if !jumps.is_empty() || !matches!(second[..], [Step::Either(_)]) => {
                 steps.extend(jumps);
-                steps.push(Step::Either(vec![Branch { when: negated, of: second }]));
+                steps.push(Step::Either(vec![Branch { when: negation, of: second }]));
             }
             (None, Some(jumps)) => {
                 steps.extend(jumps);

@@ -17,7 +17,8 @@ impl Inliner<'_> {
     pub(super) fn targets(&self, callee: &Callee) -> Vec<CallTarget> {
         let targets = targets_in(self.defining_files(callee), callee);
         let Some(name) = callee.name() else { return targets };
-        let is_external = |code: &Arc<FileCode>| code.separate_procedures.iter().all(|(_, separate)| separate != name);
+        let is_external =
+            |code: &Arc<FileCode>| code.separate_procedures.iter().all(|(_, procedure)| procedure != name);
         if targets.is_empty() && callee.module.is_some() && self.defining_files(callee).iter().all(is_external) {
             // The module may only have its interface.
             return self.targets(&Callee::external(name));
@@ -37,12 +38,12 @@ impl Inliner<'_> {
     /// Returns whether the callee is a module procedure that a submodule defines.
     pub(super) fn is_separate(&self, callee: &Callee) -> bool {
         let (Some(module), Some(name)) = (&callee.module, callee.name()) else { return false };
-        let is_match = |(host, separate): &(String, String)| host == module && separate == name;
+        let is_match = |(host, procedure): &(String, String)| host == module && procedure == name;
         self.defining_files(callee).iter().any(|code| code.separate_procedures.iter().any(is_match))
     }
 
     fn is_passed(&self, target: &CallTarget) -> bool {
-        self.passed_procedures.iter().any(|passed| passed.key() == target.key())
+        self.passed_procedures.iter().any(|procedure| procedure.key() == target.key())
     }
 
     /// Models a call of an unknown procedure.
@@ -93,9 +94,9 @@ impl Inliner<'_> {
         self.model_possible_stop(effects.stops, node)
     }
 
-    /// Models a call that continues at `next`, and that may instead end the program if `stops` is set.
-    fn model_possible_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
-        if !stops {
+    /// Models a call that continues at `next`, and that may instead end the program if `may_stop` is set.
+    fn model_possible_stop(&mut self, may_stop: bool, next: CodeNodeId) -> NodeKind {
+        if !may_stop {
             return NodeKind::Pass(next);
         }
         let stop = self.add_node(self.program.nodes[next].site, NodeKind::Stop);
@@ -169,18 +170,18 @@ impl Inliner<'_> {
             self.common_layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
         let mut callees = Vec::new();
-        let mut changed: FxHashSet<DataVariableId> = FxHashSet::default();
+        let mut changes: FxHashSet<DataVariableId> = FxHashSet::default();
         for node in reachable_nodes(procedure, target.is_entry) {
             match &procedure.nodes[node].kind {
                 kind @ NodeKind::Read(read) if read.is_internal => {
                     effects.has_unknown_calls |= matches!(read.form, ReadForm::UsedNamelist(_));
-                    changed.extend(changed_variables(kind));
+                    changes.extend(changed_variables(kind));
                 }
                 NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Unmodelled => effects.reads = true,
                 NodeKind::Position(_, positioning, _) => effects.reads |= *positioning != Positioning::Unknown,
                 NodeKind::Stop => effects.stops = true,
                 NodeKind::Call(call) => {
-                    changed.extend(&call.changed_variables);
+                    changes.extend(&call.changed_variables);
                     let targets = self.targets(&call.callee);
                     match call.kind {
                         CallKind::Indirect => effects.has_indirect_calls = true,
@@ -194,11 +195,11 @@ impl Inliner<'_> {
                     }
                     callees.extend(targets);
                 }
-                kind => changed.extend(changed_variables(kind)),
+                kind => changes.extend(changed_variables(kind)),
             }
         }
         for (variable, code) in (0..).map(DataVariableId).zip(&procedure.variables) {
-            let is_changed = changed.contains(&variable);
+            let is_changed = changes.contains(&variable);
             effects.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
             if is_changed && is_non_local(procedure, code) {
                 effects.changed_variables.insert(self.map_variable(procedure, code, &[]));
@@ -215,10 +216,11 @@ impl Inliner<'_> {
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
         let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
         for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {
-            let after = by_key.range::<String, _>(key..).skip(1).take_while(|(other, _)| other.starts_with(key));
-            let is_part = |other: &str| other[key.len()..].starts_with(['%', '(']);
-            let parts = after.filter(|(other, _)| is_part(other)).map(|(_, &id)| id);
-            components.insert(*id, parts.collect());
+            let later_keys =
+                by_key.range::<String, _>(key..).skip(1).take_while(|(other_key, _)| other_key.starts_with(key));
+            let is_part = |other_key: &str| other_key[key.len()..].starts_with(['%', '(']);
+            let component_ids = later_keys.filter(|(other_key, _)| is_part(other_key)).map(|(_, &id)| id);
+            components.insert(*id, component_ids.collect());
         }
         for node in &mut self.program.nodes {
             let NodeKind::Forget(variables, _) = &mut node.kind else { continue };

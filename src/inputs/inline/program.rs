@@ -123,7 +123,7 @@ impl Activation<'_> {
             let Owner::Dummy(position) = self.procedure.variables.get(variable.index())?.owner else { return None };
             *self.presence.get(position)?
         };
-        condition.replaced(&|part| match part {
+        condition.replaced(&|node| match node {
             DataExpression::Call(name, arguments) if name == "present" => {
                 Some(is_present(arguments).map_or(DataExpression::Unknown, DataExpression::logical))
             }
@@ -305,7 +305,7 @@ impl Inliner<'_> {
         for (block, layout) in &procedure.common_blocks {
             self.common_layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
-        let mapped: Vec<DataVariableId> =
+        let variable_map: Vec<DataVariableId> =
             procedure.variables.iter().map(|variable| self.map_variable(procedure, variable, bindings)).collect();
         let first_node = self.program.nodes.len();
         for node in &procedure.nodes {
@@ -317,7 +317,7 @@ impl Inliner<'_> {
         reachable.sort_unstable_by(|left, right| right.cmp(left));
         let frame = Activation {
             procedure,
-            variable_map: &mapped,
+            variable_map: &variable_map,
             bindings,
             presence,
             first_node,
@@ -335,10 +335,10 @@ impl Inliner<'_> {
     }
 
     fn inline_node(&mut self, frame: Activation<'_>, node: &CodeNode) -> NodeKind {
-        let mapped = frame.variable_map;
+        let variable_map = frame.variable_map;
         let relocate = |node: &CodeNodeId| frame.first_node + node;
-        let variable = |original: &DataVariableId| mapped.get(original.index()).copied().unwrap_or(*original);
-        let expression = |original: &DataExpression| renamed(original, mapped);
+        let variable = |original: &DataVariableId| variable_map.get(original.index()).copied().unwrap_or(*original);
+        let expression = |original: &DataExpression| renamed(original, variable_map);
         match &node.kind {
             NodeKind::Pass(next) => NodeKind::Pass(relocate(next)),
             NodeKind::LoopBack(head) => NodeKind::LoopBack(relocate(head)),
@@ -367,7 +367,7 @@ impl Inliner<'_> {
             NodeKind::Read(read) => {
                 let mut read = read.clone();
                 read.unit = read.unit.as_ref().map(expression);
-                read.items = read.items.iter().map(|item| renamed_item(item, mapped)).collect();
+                read.items = read.items.iter().map(|item| renamed_item(item, variable_map)).collect();
                 if let ReadForm::Namelist(_, variables) = &mut read.form {
                     variables.iter_mut().for_each(|member| member.variable = variable(&member.variable));
                 }
@@ -384,10 +384,11 @@ impl Inliner<'_> {
                 }
                 if read.is_internal {
                     let site = self.map_site(frame.procedure, node.site);
-                    let branch =
-                        |after, handler| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, handler, after));
-                    let after = [read.on_end_of_file, read.on_error].into_iter().flatten().fold(read.next, branch);
-                    return NodeKind::Forget(defined_variables(&read), after);
+                    let branch = |successor, handler| {
+                        self.add_node(site, NodeKind::Branch(DataExpression::Unknown, handler, successor))
+                    };
+                    let successor = [read.on_end_of_file, read.on_error].into_iter().flatten().fold(read.next, branch);
+                    return NodeKind::Forget(defined_variables(&read), successor);
                 }
                 if !matches!(read.form, ReadForm::Unmodelled(_)) {
                     self.size_at_last_read = self.program.nodes.len();
@@ -408,9 +409,7 @@ impl Inliner<'_> {
             NodeKind::Call(call) => self.inline_call(frame, call, node.site),
             NodeKind::Fail(message) => match frame.reporting_call {
                 // The message of the call takes precedence over a numeric STOP code.
-                Some(outer) if !outer.message.is_empty() && is_stop_code(message) => {
-                    NodeKind::Fail(outer.message.clone())
-                }
+                Some(call) if !call.message.is_empty() && is_stop_code(message) => NodeKind::Fail(call.message.clone()),
                 _ => NodeKind::Fail(message.clone()),
             },
             NodeKind::Stop => NodeKind::Stop,
@@ -420,14 +419,14 @@ impl Inliner<'_> {
     }
 
     fn inline_call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
-        let (mapped, outer) = (frame.variable_map, frame.reporting_call);
+        let (variable_map, outer_call) = (frame.variable_map, frame.reporting_call);
         let next = frame.first_node + call.next;
         let site = self.map_site(frame.procedure, site);
         let changed_variables =
-            call.changed_variables.iter().filter_map(|id| mapped.get(id.index())).copied().collect();
+            call.changed_variables.iter().filter_map(|id| variable_map.get(id.index())).copied().collect();
         let targets = self.targets(&call.callee);
         let result =
-            call.result.map(|result| self.add_node(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
+            call.result.map(|result| self.add_node(site, NodeKind::Forget(vec![variable_map[result.index()]], next)));
         let not_inlined = NonInlinedCall { site, changed_variables, next: result.unwrap_or(next) };
         if self.is_separate(&call.callee) {
             return NodeKind::Unmodelled;
@@ -457,44 +456,47 @@ impl Inliner<'_> {
         if is_too_much {
             return self.model_non_inlined_call(&targets, call.kind, not_inlined);
         }
-        let mut call_context = outer.cloned().unwrap_or(ReportingCall { site, message: String::new() });
+        let mut call_context = outer_call.cloned().unwrap_or(ReportingCall { site, message: String::new() });
         if !call.message.is_empty() {
             call_context.message.clone_from(&call.message);
         }
-        let outer = if reads { outer } else { Some(&call_context) };
-        let (inner, values, copy_outs) = self.bind_arguments(frame, callee, call);
-        let mut after = next;
+        let reporting_call = if reads { outer_call } else { Some(&call_context) };
+        let (bindings, values, copy_outs) = self.bind_arguments(frame, callee, call);
+        let mut continuation = next;
         if let Some(variable) = call.result {
             let result =
-                callee.result.map(|result| self.map_variable(callee, &callee.variables[result.index()], &inner));
+                callee.result.map(|result| self.map_variable(callee, &callee.variables[result.index()], &bindings));
             let value = result.map_or(DataExpression::Unknown, DataExpression::Variable);
-            after =
-                self.add_node(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
+            continuation = self.add_node(
+                site,
+                NodeKind::Assign(DataExpression::Variable(variable_map[variable.index()]), value, continuation),
+            );
         }
         // For a partly passed variable, only an element passed to a scalar dummy argument is copied back.
         let is_copied_back = |variable: DataVariableId| {
             let is_part = |argument: &&ActualArgument| {
                 let ActualArgument::Value(reference) = argument else { return false };
-                base_variable(reference).is_some_and(|base| mapped[base.index()] == variable)
+                base_variable(reference).is_some_and(|base| variable_map[base.index()] == variable)
             };
             copy_outs.iter().filter(|(reference, _)| base_variable(reference) == Some(variable)).count()
                 >= call.arguments.iter().filter(is_part).count().max(1)
         };
-        let parts = call.partly_passed_variables.iter().filter_map(|variable| mapped.get(variable.index())).copied();
-        let parts: Vec<DataVariableId> = parts.filter(|&variable| !is_copied_back(variable)).collect();
-        if !parts.is_empty() {
-            after = self.add_node(site, NodeKind::Forget(parts, after));
+        let variables =
+            call.partly_passed_variables.iter().filter_map(|variable| variable_map.get(variable.index())).copied();
+        let variables: Vec<DataVariableId> = variables.filter(|&variable| !is_copied_back(variable)).collect();
+        if !variables.is_empty() {
+            continuation = self.add_node(site, NodeKind::Forget(variables, continuation));
         }
         for (reference, value) in copy_outs {
-            after = self.add_node(site, NodeKind::Assign(reference, value, after));
+            continuation = self.add_node(site, NodeKind::Assign(reference, value, continuation));
         }
         let presence: Vec<Option<bool>> = (0..callee.dummy_count).map(|index| frame.presence_of(call, index)).collect();
         self.in_progress.push(target.key());
-        let mut entry = self.inline_procedure(callee, &inner, &presence, after, outer);
+        let mut entry = self.inline_procedure(callee, &bindings, &presence, continuation, reporting_call);
         self.in_progress.pop();
         // Local variables start undefined, unless they have an initial value and are therefore saved.
         let locals = callee.variables.iter().filter(|variable| !variable.is_shared && variable.initial_value.is_none());
-        let locals: Vec<_> = locals.map(|variable| self.map_variable(callee, variable, &inner)).collect();
+        let locals: Vec<_> = locals.map(|variable| self.map_variable(callee, variable, &bindings)).collect();
         for (variable, value) in values {
             entry = self.add_node(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
         }
@@ -513,10 +515,10 @@ impl Inliner<'_> {
         callee: &ProcedureCode,
         call: &Invocation,
     ) -> (Vec<DummyBinding>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
-        let Activation { procedure: caller, variable_map: mapped, bindings, .. } = frame;
-        let mut inner = Vec::new();
+        let Activation { procedure: caller, variable_map, bindings, .. } = frame;
+        let mut callee_bindings = Vec::new();
         for position in 0..callee.dummy_count {
-            inner.push(match call.arguments.get(position) {
+            callee_bindings.push(match call.arguments.get(position) {
                 Some(ActualArgument::Variable(owner, path)) => {
                     DummyBinding::Alias(format!("{}{path}", Self::key_prefix(caller, owner, bindings)))
                 }
@@ -530,14 +532,14 @@ impl Inliner<'_> {
             if !dummy.variable.bounds.is_empty() {
                 continue;
             }
-            let dummy = self.map_variable(callee, dummy, &inner);
-            let value = renamed(value, mapped);
+            let dummy = self.map_variable(callee, dummy, &callee_bindings);
+            let value = renamed(value, variable_map);
             if matches!(value, DataExpression::Element(..)) {
                 copy_outs.push((value.clone(), DataExpression::Variable(dummy)));
             }
             values.push((dummy, value));
         }
-        (inner, values, copy_outs)
+        (callee_bindings, values, copy_outs)
     }
 }
 

@@ -31,8 +31,8 @@ impl UnitLowerer<'_> {
         let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
         let next = if is_scalar { next } else { self.forget_bounds(id, target, next) };
         let value = self.expressions.expression(id, value);
-        let assign = self.add_node(self.site(id), NodeKind::Assign(designator, value, next));
-        self.forget_changed(id, position, self.resolved().symbol_at(id, target.parts[0].name.name), assign)
+        let assignment = self.add_node(self.site(id), NodeKind::Assign(designator, value, next));
+        self.forget_changed(id, position, self.resolved().symbol_at(id, target.parts[0].name.name), assignment)
     }
 
     /// Lowers the intrinsic assignment of one structure to another as an assignment of each component.
@@ -50,8 +50,8 @@ impl UnitLowerer<'_> {
             return None;
         }
         let values = self.expressions.copied_components(id, source)?;
-        let pairs = self.expressions.copied_components(id, target)?.into_iter().zip(values);
-        Some(pairs.fold(next, |next, (component, value)| {
+        let copies = self.expressions.copied_components(id, target)?.into_iter().zip(values);
+        Some(copies.fold(next, |next, (component, value)| {
             self.add_node(self.site(id), NodeKind::Assign(component, value, next))
         }))
     }
@@ -64,8 +64,8 @@ impl UnitLowerer<'_> {
         if bounds.first() != Some(&[None, None]) {
             return next;
         }
-        let unknown = vec![[DataExpression::Unknown, DataExpression::Unknown]; bounds.len()];
-        self.add_node(self.site(id), NodeKind::Allocate(variable, unknown, next))
+        let unknown_bounds = vec![[DataExpression::Unknown, DataExpression::Unknown]; bounds.len()];
+        self.add_node(self.site(id), NodeKind::Allocate(variable, unknown_bounds, next))
     }
 
     /// Lowers one object of an ALLOCATE. Bounds that come from SOURCE= or MOLD= are unknown.

@@ -48,21 +48,23 @@ impl<'t> UnitLowerer<'t> {
     pub(super) fn call(&mut self, position: FlowPosition, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
         let (id, site) = (call.statement, self.site(call.statement));
         let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
-        let items: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
+        let arguments: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
         if may_jump(self.tree(), id) {
             return self.add_node(site, NodeKind::Unmodelled);
         }
-        let message_arguments =
-            items.iter().filter(|item| item.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));
-        let texts: Vec<String> = message_arguments.filter_map(|item| self.message_text(item.expression()?)).collect();
+        let message_arguments = arguments
+            .iter()
+            .filter(|argument| argument.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));
+        let texts: Vec<String> =
+            message_arguments.filter_map(|argument| self.message_text(argument.expression()?)).collect();
         let message = texts.join(": ");
-        let fatal = self.failures.fatal_procedure(call.name);
-        let fatal_condition = match fatal.map(|fatal| &fatal.only_if) {
+        let fatal_procedure = self.failures.fatal_procedure(call.name);
+        let fatal_condition = match fatal_procedure.map(|procedure| &procedure.only_if) {
             Some(None) => return self.add_node(site, NodeKind::Fail(message)),
             Some(Some(fatal_argument)) => self.fatal_condition(call, fatal_argument),
             None => None,
         };
-        if let Some(node) = self.well_known_call(position, call, items, &message, next) {
+        if let Some(node) = self.well_known_call(position, call, arguments, &message, next) {
             return node;
         }
         let node = match self.targets(call).as_slice() {
@@ -92,7 +94,7 @@ impl<'t> UnitLowerer<'t> {
         &mut self,
         flow_position: FlowPosition,
         call: &CallSite<'t>,
-        items: &[SyntaxArgument],
+        arguments: &[SyntaxArgument],
         message: &str,
         next: CodeNodeId,
     ) -> Option<CodeNodeId> {
@@ -105,12 +107,12 @@ impl<'t> UnitLowerer<'t> {
         if call.symbol.is_none() || is_user_defined && call.form != CallForm::Generic {
             return None;
         }
-        let expression = |position: usize| items.get(position).and_then(SyntaxArgument::expression);
+        let expression = |position: usize| arguments.get(position).and_then(SyntaxArgument::expression);
         Some(match call.name {
             // The broadcasting process keeps the value that it has read.
-            "mpi_bcast" => self.broadcast(id, items, next),
+            "mpi_bcast" => self.broadcast(id, arguments, next),
             // The analysis models the process of rank 0, which always exists.
-            "mpi_comm_rank" if items.get(1).is_some_and(|rank| rank.keyword.is_none()) => {
+            "mpi_comm_rank" if arguments.get(1).is_some_and(|rank| rank.keyword.is_none()) => {
                 let next = self.set_status(id, expression(1), 0, next);
                 self.set_status(id, expression(2), 0, next)
             }
@@ -149,7 +151,7 @@ impl<'t> UnitLowerer<'t> {
         };
         let is_doubtful = call.symbol.is_some_and(|symbol| self.resolved().symbol(symbol).is_doubtful);
         let keywords =
-            call.reference.iter().flat_map(|reference| reference.arguments()).filter_map(|item| item.keyword);
+            call.reference.iter().flat_map(|reference| reference.arguments()).filter_map(|argument| argument.keyword);
         let invocation = Invocation {
             result,
             callee,
@@ -174,12 +176,12 @@ impl<'t> UnitLowerer<'t> {
     }
 
     /// Lowers MPI_BCAST, which is assumed to succeed.
-    fn broadcast(&mut self, id: StatementId, items: &[SyntaxArgument], next: CodeNodeId) -> CodeNodeId {
-        let is_status = |(position, item): &(usize, &SyntaxArgument)| match item.keyword {
+    fn broadcast(&mut self, id: StatementId, arguments: &[SyntaxArgument], next: CodeNodeId) -> CodeNodeId {
+        let is_status = |(position, argument): &(usize, &SyntaxArgument)| match argument.keyword {
             Some(keyword) => self.text(keyword.name) == "ierror",
             None => *position == 5,
         };
-        let status = items.iter().enumerate().find(is_status).and_then(|(_, item)| item.expression());
+        let status = arguments.iter().enumerate().find(is_status).and_then(|(_, argument)| argument.expression());
         self.set_status(id, status, 0, next)
     }
 
@@ -199,8 +201,8 @@ impl<'t> UnitLowerer<'t> {
         for index in 1..=count {
             let extent = DataExpression::Element(array, vec![DataExpression::integer(index)]);
             let is_positive = DataExpression::binary(DataOperator::Greater, extent.clone(), DataExpression::integer(0));
-            let chosen = self.add_node(site, NodeKind::Assign(extent, DataExpression::Unknown, next));
-            next = self.add_node(site, NodeKind::Branch(is_positive, next, chosen));
+            let assignment = self.add_node(site, NodeKind::Assign(extent, DataExpression::Unknown, next));
+            next = self.add_node(site, NodeKind::Branch(is_positive, next, assignment));
         }
         Some(next)
     }
@@ -209,7 +211,7 @@ impl<'t> UnitLowerer<'t> {
     fn arguments(&mut self, call: &CallSite<'t>) -> (Vec<ActualArgument>, (Vec<Presence>, Presence)) {
         let id = call.statement;
         let (mut arguments, mut presence, mut default_presence) = (Vec::new(), Vec::new(), Presence::Absent);
-        for (item, index) in call.arguments.iter().zip(call.positions()) {
+        for (argument, index) in call.arguments.iter().zip(call.positions()) {
             let Some(index) = index.filter(|&index| index < MAX_ARGUMENTS) else {
                 default_presence = Presence::Unknown;
                 continue;
@@ -219,15 +221,15 @@ impl<'t> UnitLowerer<'t> {
                 presence.resize(index + 1, Presence::Absent);
             }
             arguments[index] =
-                match call.interface.and_then(|interface| interface.dummies.get(index)).zip(item.expression()) {
+                match call.interface.and_then(|interface| interface.dummies.get(index)).zip(argument.expression()) {
                     // A VALUE argument is a copy, so nothing is copied back.
                     Some((dummy, value)) if dummy.attributes.value => match self.expressions.expression(id, value) {
                         DataExpression::Element(..) => ActualArgument::Value(DataExpression::Unknown),
                         value => ActualArgument::Value(value),
                     },
-                    _ => self.argument(id, item.expression()),
+                    _ => self.argument(id, argument.expression()),
                 };
-            presence[index] = self.presence(id, item.expression());
+            presence[index] = self.presence(id, argument.expression());
         }
         if default_presence == Presence::Unknown {
             presence.iter_mut().filter(|entry| **entry == Presence::Absent).for_each(|entry| *entry = default_presence);

@@ -58,9 +58,9 @@ impl<'t> ExpressionLowerer<'t> {
         dummies: FxHashMap<SymbolId, usize>,
         (initial_values, common_blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
     ) -> Self {
-        let ambiguous =
+        let ambiguities =
             tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
-        let templates: Vec<usize> = ambiguous.map(|(span, _)| tree.source.texts.index_at(span.start)).collect();
+        let includes: Vec<usize> = ambiguities.map(|(span, _)| tree.source.texts.index_at(span.start)).collect();
         ExpressionLowerer {
             tree,
             resolved,
@@ -73,8 +73,8 @@ impl<'t> ExpressionLowerer<'t> {
             root_symbols: Vec::new(),
             declared_values: FxHashMap::default(),
             last_upper_bounds: FxHashMap::default(),
-            has_doubtful_bounds: !templates.is_empty(),
-            replaceable_includes: templates,
+            has_doubtful_bounds: !includes.is_empty(),
+            replaceable_includes: includes,
         }
     }
 
@@ -239,20 +239,20 @@ impl<'t> ExpressionLowerer<'t> {
             ExpressionKind::Complex(parts) => {
                 match (self.expression(statement, &parts.0), self.expression(statement, &parts.1)) {
                     (
-                        DataExpression::Constant(Value::Real(re, real_kind)),
-                        DataExpression::Constant(Value::Real(im, imaginary_kind)),
-                    ) => DataExpression::Constant(Value::Complex(re, im, real_kind.max(imaginary_kind))),
+                        DataExpression::Constant(Value::Real(real, real_kind)),
+                        DataExpression::Constant(Value::Real(imaginary, imaginary_kind)),
+                    ) => DataExpression::Constant(Value::Complex(real, imaginary, real_kind.max(imaginary_kind))),
                     _ => DataExpression::Unknown,
                 }
             }
             ExpressionKind::Reference(reference) => self.reference(statement, reference),
-            ExpressionKind::Parenthesised(inner) => self.expression(statement, inner),
-            ExpressionKind::Unary(operator, inner) => {
-                let inner = self.expression(statement, inner);
+            ExpressionKind::Parenthesised(operand) => self.expression(statement, operand),
+            ExpressionKind::Unary(operator, operand) => {
+                let operand = self.expression(statement, operand);
                 match operator {
-                    UnaryOperator::Plus => inner,
-                    UnaryOperator::Minus => negated(inner),
-                    UnaryOperator::Not => inner.not(),
+                    UnaryOperator::Plus => operand,
+                    UnaryOperator::Minus => negated(operand),
+                    UnaryOperator::Not => operand.not(),
                     UnaryOperator::Defined(_) => DataExpression::Unknown,
                 }
             }
@@ -429,9 +429,13 @@ impl<'t> ExpressionLowerer<'t> {
                     DataSubscript::Index(self.expression(statement, index))
                 }
                 ArgumentValue::Section(section) => {
-                    let mut part =
-                        |part: &Option<Box<Syntax>>| part.as_ref().map(|part| self.expression(statement, part));
-                    DataSubscript::Range(part(&section.lower), part(&section.upper), part(&section.stride))
+                    let mut lower_optional =
+                        |bound: &Option<Box<Syntax>>| bound.as_ref().map(|bound| self.expression(statement, bound));
+                    DataSubscript::Range(
+                        lower_optional(&section.lower),
+                        lower_optional(&section.upper),
+                        lower_optional(&section.stride),
+                    )
                 }
                 ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,
             });
@@ -490,8 +494,8 @@ fn negated(operand: DataExpression) -> DataExpression {
 
 /// Converts an intrinsic type and its kind to a [`DataType`].
 pub(crate) fn data_type(type_: SymbolType) -> Option<DataType> {
-    let kind = |default: u8| match type_.kind {
-        None => Some(default),
+    let kind = |default_kind: u8| match type_.kind {
+        None => Some(default_kind),
         Some(kind) => u8::try_from(kind).ok().filter(|kind| matches!(kind, 1 | 2 | 4 | 8 | 10 | 16)),
     };
     Some(match type_.base {

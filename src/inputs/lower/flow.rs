@@ -29,16 +29,16 @@ impl<'t> UnitLowerer<'t> {
             ConstructKind::Do => self.do_construct(construct, start, end, name, next),
             ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectType | ConstructKind::SelectRank => {
                 self.enclosing.push(EnclosingConstruct { name, is_loop: false, cycle_target: next, exit_target: next });
-                let after = self.define_end_label(construct, next);
-                let node = self.branches(construct, start, end, after);
+                let end_node = self.define_end_label(construct, next);
+                let node = self.branches(construct, start, end, end_node);
                 self.enclosing.pop();
                 node
             }
             ConstructKind::Associate | ConstructKind::Block | ConstructKind::Critical | ConstructKind::ChangeTeam => {
                 self.enclosing.push(EnclosingConstruct { name, is_loop: false, cycle_target: next, exit_target: next });
-                let after = self.define_end_label(construct, next);
+                let end_node = self.define_end_label(construct, next);
                 let last = if construct.end.is_some() { end - 1 } else { end };
-                let node = self.sequence(start + 1, last.max(start + 1), after);
+                let node = self.sequence(start + 1, last.max(start + 1), end_node);
                 self.enclosing.pop();
                 node
             }
@@ -75,7 +75,7 @@ impl<'t> UnitLowerer<'t> {
                 | NodeKind::Return
                 | NodeKind::Unmodelled => false,
             };
-            changes && successors(&node.kind).iter().all(|&to| to + 1 >= start || to == next)
+            changes && successors(&node.kind).iter().all(|&successor| successor + 1 >= start || successor == next)
         })
     }
 
@@ -170,19 +170,21 @@ impl<'t> UnitLowerer<'t> {
         let last = if construct.end.is_some() { end - 1 } else { end };
         let headers: Vec<usize> = construct.headers.iter().map(|&header| self.statement_index(header)).collect();
         let mut else_node = next;
-        let (mut cases, mut default) = (Vec::new(), None);
+        let (mut cases, mut default_block) = (Vec::new(), None);
         for (index, &header) in headers.iter().enumerate().rev() {
-            let to = headers.get(index + 1).copied().unwrap_or(last);
+            let block_end = headers.get(index + 1).copied().unwrap_or(last);
             let id = self.statements[header];
-            let block = (header + 1, to.max(header + 1));
+            let block = (header + 1, block_end.max(header + 1));
             let body = self.sequence(block.0, block.1, next);
             match &self.tree().statements[id].kind {
                 StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) => {
                     let condition = self.expressions.expression(id, condition);
                     cases.push((id, condition, body, block));
                 }
-                StatementKind::Else(_) => (else_node, default) = (body, Some(block)),
-                StatementKind::Case { ranges, .. } if ranges.is_empty() => (else_node, default) = (body, Some(block)),
+                StatementKind::Else(_) => (else_node, default_block) = (body, Some(block)),
+                StatementKind::Case { ranges, .. } if ranges.is_empty() => {
+                    (else_node, default_block) = (body, Some(block))
+                }
                 StatementKind::Case { ranges, .. } => {
                     let condition = self.case_condition(id, &selector, ranges);
                     cases.push((id, condition, body, block));
@@ -191,11 +193,11 @@ impl<'t> UnitLowerer<'t> {
                 _ => cases.push((id, DataExpression::Unknown, body, block)),
             }
         }
-        for (id, condition, body, (from, to)) in cases {
+        for (id, condition, body, (block_start, block_end)) in cases {
             else_node = self.add_node(self.site(id), NodeKind::Branch(condition, body, else_node));
-            self.record_message(else_node, true, from, to);
-            if let Some((from, to)) = default.take() {
-                self.record_message(else_node, false, from, to);
+            self.record_message(else_node, true, block_start, block_end);
+            if let Some((block_start, block_end)) = default_block.take() {
+                self.record_message(else_node, false, block_start, block_end);
             }
         }
         else_node

@@ -30,14 +30,16 @@ impl<'t> UnitLowerer<'t> {
         let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| control.get(mode).is_none());
         let Some((read, targets)) = self.scalar_read(id, (transfer, unit), form).filter(|_| has_default_modes) else {
             let handlers = ["end", "err"].map(|keyword| self.handler_node(control, keyword)).into_iter().flatten();
-            let branch = |after, label| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, label, after));
-            let after = handlers.fold(next, branch);
-            return self.forget_changed(id, position, None, after);
+            let branch =
+                |successor, label| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, label, successor));
+            let successor = handlers.fold(next, branch);
+            return self.forget_changed(id, position, None, successor);
         };
         let (mut success, end, error) = self.read_successors(id, control, next);
         for (index, target) in targets.into_iter().enumerate().rev() {
-            let item = InternalRead { items: read.items[..=index].to_vec(), is_status: false, ..read.clone() };
-            success = self.add_node(site, NodeKind::Assign(target, DataExpression::FromText(Box::new(item)), success));
+            let partial_read = InternalRead { items: read.items[..=index].to_vec(), is_status: false, ..read.clone() };
+            success = self
+                .add_node(site, NodeKind::Assign(target, DataExpression::FromText(Box::new(partial_read)), success));
         }
         let status_is = |status: i64| {
             let actual_status = DataExpression::FromText(Box::new(read.clone()));

@@ -39,9 +39,9 @@ const UNKNOWN_FORMAT: ReadForm = ReadForm::Unmodelled("a format");
 impl<'t> UnitLowerer<'t> {
     fn control_list(&self, transfer: &'t InputOutput) -> ControlList<'t> {
         let mut control = ControlList { unit: None, format: None, specifiers: Vec::new() };
-        for (index, item) in transfer.control.iter().enumerate() {
-            let Some(value) = &item.value else { continue };
-            match item.keyword.map(|keyword| self.text(keyword.name)) {
+        for (index, specifier) in transfer.control.iter().enumerate() {
+            let Some(value) = &specifier.value else { continue };
+            match specifier.keyword.map(|keyword| self.text(keyword.name)) {
                 Some("unit") => control.unit = Some(value),
                 Some("fmt" | "nml") => control.format = Some(value),
                 Some(keyword) => control.specifiers.push((keyword, value)),
@@ -65,24 +65,24 @@ impl<'t> UnitLowerer<'t> {
             IoOperation::Read | IoOperation::Accept => self.read(id, position, transfer, &control, next),
             IoOperation::Open => self.open(id, position, &control, next),
             operation => {
-                let succeeded = self.success_node(id, &control, next);
-                let after = self.forget_changed(id, position, None, succeeded);
+                let success = self.success_node(id, &control, next);
+                let successor = self.forget_changed(id, position, None, success);
                 let positioning = match operation {
                     IoOperation::Rewind => Positioning::Rewind,
                     IoOperation::Close => Positioning::Close,
                     IoOperation::Backspace => Positioning::Backspace,
                     IoOperation::EndFile | IoOperation::Write => Positioning::Unknown,
-                    _ => return after,
+                    _ => return successor,
                 };
                 let is_external =
                     |unit: &&Syntax| !matches!(unit.kind, ExpressionKind::Star) && !self.is_internal_file(id, unit);
-                let Some(unit) = control.unit.filter(is_external) else { return after };
+                let Some(unit) = control.unit.filter(is_external) else { return successor };
                 let unit = self.expressions.expression(id, unit);
                 let is_output = matches!(&unit, DataExpression::Constant(Value::Integer(0 | 6)));
                 if positioning == Positioning::Unknown && is_output {
-                    return after;
+                    return successor;
                 }
-                self.add_node(self.site(id), NodeKind::Position(unit, positioning, after))
+                self.add_node(self.site(id), NodeKind::Position(unit, positioning, successor))
             }
         }
     }
@@ -176,24 +176,24 @@ impl<'t> UnitLowerer<'t> {
             _ if has_specifier("asynchronous") || has_specifier("id") => ReadForm::Unmodelled("asynchronous"),
             form => form,
         };
-        let (mut items, mut unknown) = (Vec::new(), Vec::new());
+        let (mut items, mut unknown_symbols) = (Vec::new(), Vec::new());
         for item in &transfer.items {
             let lowered_items = self.input_items(id, item);
             if lowered_items.iter().any(InputItem::has_unknown) {
-                self.add_symbols(id, item, &mut unknown);
+                self.add_symbols(id, item, &mut unknown_symbols);
             }
             items.extend(lowered_items);
         }
-        let (ok, on_end_of_file, on_error) = self.read_successors(id, control, next);
+        let (success, on_end_of_file, on_error) = self.read_successors(id, control, next);
         let decimal_comma = self.specifier_text(control.get("decimal")).map(|mode| mode == "comma");
         // The items do not cover variables that are not represented.
         let next = match form {
             UNKNOWN_GROUP => {
-                let ok = self.add_reference(id, Default::default(), CallKind::Reference, ok);
-                self.forget_changed(id, position, None, ok)
+                let success = self.add_reference(id, Default::default(), CallKind::Reference, success);
+                self.forget_changed(id, position, None, success)
             }
-            ReadForm::Unmodelled(_) => self.forget_changed(id, position, None, ok),
-            _ => self.forget_symbols(site, unknown, ok),
+            ReadForm::Unmodelled(_) => self.forget_changed(id, position, None, success),
+            _ => self.forget_symbols(site, unknown_symbols, success),
         };
         let read =
             ReadStatement { unit, is_internal: false, form, items, decimal_comma, next, on_end_of_file, on_error };
@@ -247,9 +247,9 @@ impl<'t> UnitLowerer<'t> {
             ExpressionKind::Reference(reference) => {
                 symbols.extend(self.resolved().symbol_at(id, reference.parts[0].name.name))
             }
-            ExpressionKind::Parenthesised(inner) => self.add_symbols(id, inner, symbols),
-            ExpressionKind::ImpliedDo(implied) => {
-                implied.items.iter().for_each(|item| self.add_symbols(id, item, symbols));
+            ExpressionKind::Parenthesised(operand) => self.add_symbols(id, operand, symbols),
+            ExpressionKind::ImpliedDo(implied_do) => {
+                implied_do.items.iter().for_each(|item| self.add_symbols(id, item, symbols));
             }
             _ => {}
         }
@@ -262,17 +262,17 @@ impl<'t> UnitLowerer<'t> {
             ExpressionKind::Reference(reference) => {
                 self.reference_items(id, reference).unwrap_or_else(|| vec![InputItem::Unknown(self.source_text(item))])
             }
-            ExpressionKind::Parenthesised(inner) => self.input_items(id, inner),
-            ExpressionKind::ImpliedDo(implied) => {
-                let variable = self.expressions.reference(id, &Reference::from_name(implied.variable));
+            ExpressionKind::Parenthesised(operand) => self.input_items(id, operand),
+            ExpressionKind::ImpliedDo(implied_do) => {
+                let variable = self.expressions.reference(id, &Reference::from_name(implied_do.variable));
                 let DataExpression::Variable(variable) = variable else {
                     return vec![InputItem::Unknown(self.source_text(item))];
                 };
-                let lower = self.expressions.expression(id, &implied.lower);
-                let upper = self.expressions.expression(id, &implied.upper);
-                let step = implied.step.as_ref();
+                let lower = self.expressions.expression(id, &implied_do.lower);
+                let upper = self.expressions.expression(id, &implied_do.upper);
+                let step = implied_do.step.as_ref();
                 let step = step.map_or(DataExpression::integer(1), |step| self.expressions.expression(id, step));
-                let items = implied.items.iter().flat_map(|item| self.input_items(id, item)).collect();
+                let items = implied_do.items.iter().flat_map(|item| self.input_items(id, item)).collect();
                 vec![InputItem::Loop { variable, lower, upper, step, items }]
             }
             _ => vec![InputItem::Unknown(self.source_text(item))],
@@ -313,8 +313,11 @@ impl<'t> UnitLowerer<'t> {
         if !operations.rest.iter().all(is_joined) {
             return DataExpression::Unknown;
         }
-        let parts = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, part)| part));
-        DataExpression::Call("//".to_owned(), parts.map(|part| self.expressions.expression(id, part)).collect())
+        let operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, operand)| operand));
+        DataExpression::Call(
+            "//".to_owned(),
+            operands.map(|operand| self.expressions.expression(id, operand)).collect(),
+        )
     }
 
     fn source_text(&self, expression: &Syntax) -> String {
@@ -329,7 +332,7 @@ impl<'t> UnitLowerer<'t> {
         control: &ControlList<'t>,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let after = self.success_node(id, control, next);
+        let successor = self.success_node(id, control, next);
         let (mut unit_name, mut new_unit) = (None, None);
         if let Some(Syntax { kind: ExpressionKind::Reference(unit), .. }) = control.get("newunit") {
             unit_name = self.resolved().symbol_at(id, unit.parts[0].name.name);
@@ -337,7 +340,7 @@ impl<'t> UnitLowerer<'t> {
                 new_unit = Some(variable);
             }
         }
-        let after = self.forget_changed(id, position, unit_name, after);
+        let successor = self.forget_changed(id, position, unit_name, successor);
         let unit = control.unit.map(|unit| self.expressions.expression(id, unit));
         let file = control.get("file").or(control.get("name"));
         let file_text = file.map(|file| self.source_text(file));
@@ -356,7 +359,7 @@ impl<'t> UnitLowerer<'t> {
             decimal_comma: has_specifier("decimal", "comma"),
             blank_zero: has_specifier("blank", "zero"),
             is_text: !is_unformatted_or_direct && !has_specifier("position", "append"),
-            next: after,
+            next: successor,
         };
         self.add_node(self.site(id), NodeKind::Open(Box::new(open)))
     }
@@ -364,10 +367,10 @@ impl<'t> UnitLowerer<'t> {
 
 /// Returns the length of a substring whose bounds are constant.
 fn substring_length(substring: &DataExpression) -> Option<u32> {
-    let DataExpression::Substring(_, from, to) = substring else { return None };
-    match (from.as_ref(), to.as_deref()?) {
-        (DataExpression::Constant(Value::Integer(from)), DataExpression::Constant(Value::Integer(to))) => {
-            u32::try_from((to - from + 1).max(0)).ok()
+    let DataExpression::Substring(_, start, end) = substring else { return None };
+    match (start.as_ref(), end.as_deref()?) {
+        (DataExpression::Constant(Value::Integer(start)), DataExpression::Constant(Value::Integer(end))) => {
+            u32::try_from((end - start + 1).max(0)).ok()
         }
         _ => None,
     }

@@ -27,9 +27,9 @@ impl UnitLowerer<'_> {
             }
             Some(code) => {
                 let failure_node = self.add_node(site, NodeKind::Fail(String::new()));
-                let ends = self.add_node(site, NodeKind::Stop);
+                let stop_node = self.add_node(site, NodeKind::Stop);
                 let condition = DataExpression::binary(DataOperator::NotEqual, code, DataExpression::integer(0));
-                self.add_node(site, NodeKind::Branch(condition, failure_node, ends))
+                self.add_node(site, NodeKind::Branch(condition, failure_node, stop_node))
             }
         }
     }
@@ -62,17 +62,17 @@ impl UnitLowerer<'_> {
                 _ => false,
             })
         };
-        let mut earlier = (0..index).rev().map(|position| &statement(position).kind);
-        let before = earlier.find(|kind| !matches!(kind, StatementKind::Format(_)));
-        let jumps =
-            matches!(before, Some(StatementKind::Stop { .. } | StatementKind::Return(_) | StatementKind::GoTo(_)));
-        jumps && is_named("err") && !is_named("end")
+        let mut predecessors = (0..index).rev().map(|position| &statement(position).kind);
+        let predecessor = predecessors.find(|kind| !matches!(kind, StatementKind::Format(_)));
+        let follows_jump =
+            matches!(predecessor, Some(StatementKind::Stop { .. } | StatementKind::Return(_) | StatementKind::GoTo(_)));
+        follows_jump && is_named("err") && !is_named("end")
     }
 
     /// Records the message that is printed at the start of one side of a branch. That side consists of the statements
-    /// from index `from` up to index `to`.
-    pub(super) fn record_message(&mut self, branch: CodeNodeId, side: bool, from: usize, to: usize) {
-        let message = opening_message(self.tree(), self.statements.get(from..to).unwrap_or_default());
+    /// from index `start` up to index `end`.
+    pub(super) fn record_message(&mut self, branch: CodeNodeId, side: bool, start: usize, end: usize) {
+        let message = opening_message(self.tree(), self.statements.get(start..end).unwrap_or_default());
         if !message.is_empty() {
             self.messages.insert((branch, side), message);
         }
@@ -97,14 +97,14 @@ impl UnitLowerer<'_> {
     /// subprogram that always stops with an error message has no normal end.
     pub(super) fn ensure_normal_stop(&mut self) {
         let mut is_reachable = vec![false; self.nodes.len()];
-        let mut ends = false;
+        let mut has_end = false;
         for node in topological_order(&self.nodes, self.entry) {
             is_reachable[node] = true;
-            ends |= matches!(self.nodes[node].kind, NodeKind::Stop | NodeKind::Return);
+            has_end |= matches!(self.nodes[node].kind, NodeKind::Stop | NodeKind::Return);
         }
         let reachable_stops = self.message_stops.iter().copied().filter(|&node| is_reachable[node]);
         let last = reachable_stops.max_by_key(|&node| self.nodes[node].site);
-        let Some(last) = last.filter(|_| !ends) else { return };
+        let Some(last) = last.filter(|_| !has_end) else { return };
         let is_error = matches!(&self.nodes[last].kind, NodeKind::Fail(message) if is_error_message(message));
         if self.is_main() || !is_error {
             self.nodes[last].kind = NodeKind::Stop;

@@ -26,21 +26,21 @@ use crate::expression::{DataExpression, DataOperator};
 pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
     let (tree, resolved) = (view.tree(), view.names());
     let calls = FileCalls::new(view, program);
-    let (initial, blocks) = (InitialValues::new(tree, resolved), CommonBlocks::new(tree, resolved));
+    let (initial_values, blocks) = (InitialValues::new(tree, resolved), CommonBlocks::new(tree, resolved));
     let paths: Arc<[String]> = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect();
     let known_procedures = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
     let entries = units_by_entry(tree);
     let path = view.path().display().to_string();
     let mut code = FileCode { path, separate_procedures: separate_procedures(tree), ..FileCode::default() };
-    let shared = (&initial, &blocks, &entries);
+    let file_data = (&initial_values, &blocks, &entries);
     for (unit, program_unit) in tree.units.iter_enumerated() {
         if matches!(program_unit.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
             let effects = calls.procedures.effects_with_known_callees(unit, &known_procedures);
-            let mut lower = UnitLowerer::new(&calls, shared, failures, unit, effects, view);
+            let mut lower = UnitLowerer::new(&calls, file_data, failures, unit, effects, view);
             lower.lower_body();
             code.procedures.push(lower.into_procedure(unit, Arc::clone(&paths)));
         } else if program_unit.kind == UnitKind::Module {
-            let lower = UnitLowerer::new(&calls, shared, failures, unit, Effects::default(), view);
+            let lower = UnitLowerer::new(&calls, file_data, failures, unit, Effects::default(), view);
             code.modules.insert(tree.unit_path(unit), lower.into_module());
         }
     }
@@ -67,12 +67,12 @@ pub(super) fn unit_scope(procedures: &FileProcedures<'_>, unit: UnitId) -> Scope
 /// Returns the separate module procedures of a file, which interface bodies declare with the MODULE prefix.
 fn separate_procedures(tree: &Tree) -> Vec<(String, String)> {
     let text = |name| tree.names.text(name).to_owned();
-    let separate = |(id, unit): (UnitId, &Unit)| {
+    let as_separate = |(id, unit): (UnitId, &Unit)| {
         let body = tree.subprogram(id).filter(|body| body.prefixes.contains(&Prefix::Module))?;
         let module = tree.module_name(unit.parent?).filter(|_| unit.kind == UnitKind::InterfaceBody)?;
         Some((text(module), text(body.name.name)))
     };
-    tree.units.iter_enumerated().filter_map(separate).collect()
+    tree.units.iter_enumerated().filter_map(as_separate).collect()
 }
 
 /// A construct that CYCLE and EXIT may name.
@@ -121,7 +121,7 @@ pub(super) struct UnitLowerer<'t> {
 impl<'t> UnitLowerer<'t> {
     fn new(
         calls: &'t FileCalls<'t>,
-        (initial, blocks, entries): SharedFileData<'t>,
+        (initial_values, blocks, entries): SharedFileData<'t>,
         failures: &'t FailureOptions,
         unit: UnitId,
         effects: Effects,
@@ -141,7 +141,8 @@ impl<'t> UnitLowerer<'t> {
                 }
             }
         }
-        let mut expressions = ExpressionLowerer::new(tree, resolved, scope, dummies, (initial, blocks.for_unit(unit)));
+        let mut expressions =
+            ExpressionLowerer::new(tree, resolved, scope, dummies, (initial_values, blocks.for_unit(unit)));
         statements.iter().for_each(|&id| expressions.record_statement(id));
         UnitLowerer {
             expressions,
@@ -191,8 +192,8 @@ impl<'t> UnitLowerer<'t> {
     fn lower_body(&mut self) {
         let end = self.statements.last().map_or(CodeLine::default(), |&last| self.site(last));
         let is_main = self.expressions.dummies.is_empty() && self.is_main();
-        let finish = self.add_node(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
-        let first = self.sequence(0, self.statements.len(), finish);
+        let exit_node = self.add_node(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
+        let first = self.sequence(0, self.statements.len(), exit_node);
         // The components of an INTENT(OUT) argument are reset to their default values (8.5.10).
         let is_reset = |symbol: &SymbolId| {
             let declaration = self.resolved().symbol(*symbol);
@@ -235,7 +236,7 @@ impl<'t> UnitLowerer<'t> {
         let may_change = !is_main && self.procedures.has_internal_procedures(unit);
         for (variable, &symbol) in self.expressions.variables.iter_mut().zip(&self.expressions.root_symbols) {
             let is_local = variable.owner == Owner::Unit(self.expressions.scope);
-            let is_changed = || self.effects.changes.iter().any(|&(changed, _)| changed == symbol);
+            let is_changed = || self.effects.changes.iter().any(|&(candidate, _)| candidate == symbol);
             if variable.is_shared && is_local && !may_change && (is_main || !is_changed()) {
                 variable.is_shared = false;
             }
@@ -250,7 +251,7 @@ impl<'t> UnitLowerer<'t> {
         let tree = self.tree();
         let subprogram = self.procedures.subprogram(unit);
         let module = tree.units[unit].parent.and_then(|host| Some(self.text(tree.module_name(host)?).to_owned()));
-        let entry = |id: &StatementId| match &tree.statements[*id].kind {
+        let entry_name = |id: &StatementId| match &tree.statements[*id].kind {
             StatementKind::Entry { name, .. } => Some(tree.names.text(name.name).to_owned()),
             _ => None,
         };
@@ -274,7 +275,7 @@ impl<'t> UnitLowerer<'t> {
             paths,
             variables: self.expressions.variables,
             dummy_count: subprogram.map_or(0, |subprogram| subprogram.dummies.len()),
-            entries: self.statements.iter().filter_map(entry).collect(),
+            entries: self.statements.iter().filter_map(entry_name).collect(),
             common_blocks: blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
             messages: self.messages,
             unclear_stops: self.unclear_stops,
@@ -300,26 +301,28 @@ impl<'t> UnitLowerer<'t> {
         label_node
     }
 
-    /// Lowers the unit's statements from index `from` up to index `to`. Execution then continues at `next`.
-    pub(super) fn sequence(&mut self, from: usize, to: usize, mut next: CodeNodeId) -> CodeNodeId {
+    /// Lowers the unit's statements from index `first_index` up to index `end_index`. Execution then continues at
+    /// `next`.
+    pub(super) fn sequence(&mut self, first_index: usize, end_index: usize, mut next: CodeNodeId) -> CodeNodeId {
         let mut elements = Vec::new();
-        let mut index = from;
-        while index < to {
+        let mut index = first_index;
+        while index < end_index {
             let id = self.statements[index];
             let construct = self.tree().construct_of[id].map(|construct_id| &self.tree().constructs[construct_id]);
-            let opened = construct.filter(|construct| construct.headers.first() == Some(&id));
-            let end =
-                opened.map_or(index + 1, |construct| self.statement_index(construct.last) + 1).clamp(index + 1, to);
-            elements.push((index, end, opened));
+            let construct = construct.filter(|construct| construct.headers.first() == Some(&id));
+            let end = construct
+                .map_or(index + 1, |construct| self.statement_index(construct.last) + 1)
+                .clamp(index + 1, end_index);
+            elements.push((index, end, construct));
             index = end;
         }
-        for (start, end, opened) in elements.into_iter().rev() {
+        for (start, end, construct) in elements.into_iter().rev() {
             let id = self.statements[start];
-            let node = match opened {
+            let node = match construct {
                 Some(construct) => self.construct(construct, start, end, next),
                 None => self.statement(id, FlowPosition::new(start), &self.tree().statements[id], next),
             };
-            let node = match opened {
+            let node = match construct {
                 Some(construct) => {
                     construct.headers.iter().fold(node, |node, &header| self.add_referenced_procedures(header, node))
                 }
@@ -337,7 +340,7 @@ impl<'t> UnitLowerer<'t> {
     /// include file.
     fn follows_missing_include(&self, index: usize) -> bool {
         let (statements, source) = (&self.tree().statements, &self.tree().source);
-        let Some(previous) = index.checked_sub(1).map(|before| &statements[self.statements[before]]) else {
+        let Some(previous) = index.checked_sub(1).map(|position| &statements[self.statements[position]]) else {
             return false;
         };
         let gap = previous.span.end..statements[self.statements[index]].span.start;
@@ -352,8 +355,8 @@ impl<'t> UnitLowerer<'t> {
     }
 
     /// Returns the symbols that may change between two positions.
-    pub(super) fn changed_symbols(&self, from: FlowPosition, to: FlowPosition) -> Vec<SymbolId> {
-        let changes = self.effects.changes.iter().filter(|(_, position)| (from..to).contains(position));
+    pub(super) fn changed_symbols(&self, start: FlowPosition, end: FlowPosition) -> Vec<SymbolId> {
+        let changes = self.effects.changes.iter().filter(|(_, position)| (start..end).contains(position));
         changes.map(|&(symbol, _)| symbol).collect()
     }
 

@@ -56,7 +56,7 @@ impl Catalogue {
     /// Returns whether the project reads the namelist group `name` (in lower case) although the group's NAMELIST
     /// statement was not found.
     pub fn is_undeclared(&self, name: &str) -> bool {
-        self.undeclared_groups.iter().any(|undeclared| undeclared == name)
+        self.undeclared_groups.iter().any(|group| group == name)
     }
 
     /// Returns the decimal modes in which a namelist group may be read: `false` for the decimal point, and `true` for
@@ -68,12 +68,12 @@ impl Catalogue {
     fn from_files(files: &[(&Path, &FileNamelists)]) -> Self {
         let has_decimal_comma = files.iter().any(|(_, file)| file.has_decimal_comma);
         let mut catalogue = Catalogue { has_decimal_comma, ..Catalogue::default() };
-        let mut declared: FxHashMap<&EntityKey, NamelistGroup> = FxHashMap::default();
+        let mut declared_groups: FxHashMap<&EntityKey, NamelistGroup> = FxHashMap::default();
         let mut declarations = DeclarationIndex::default();
         for &(path, file) in files {
             for (key, group) in &file.groups {
                 let empty_group = || NamelistGroup { members: Vec::new(), ..group.clone() };
-                declared.entry(key).or_insert_with(empty_group).merge(group);
+                declared_groups.entry(key).or_insert_with(empty_group).merge(group);
             }
             for declaration in &file.declarations {
                 declarations.entry((path, &declaration.key)).or_insert(declaration);
@@ -84,7 +84,7 @@ impl Catalogue {
             match first_reads.iter().position(|first| first.group == read.group) {
                 Some(index) if catalogue.groups[index].reads.contains(&read.range) => {}
                 Some(index) => catalogue.groups[index].reads.push(read.range.clone()),
-                None => match declared.remove(&read.group) {
+                None => match declared_groups.remove(&read.group) {
                     Some(group) => {
                         catalogue.groups.push(NamelistGroup { reads: vec![read.range.clone()], ..group });
                         first_reads.push(read);

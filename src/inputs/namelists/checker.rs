@@ -117,23 +117,24 @@ pub(crate) fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -
 fn unset_variables(catalogue: &Catalogue, outline: &NamelistOutline) -> Vec<String> {
     let assignments = outline.groups.iter().flat_map(|group| &group.assignments);
     let mut seen: FxHashSet<&str> = assignments.map(|assignment| assignment.names[0].text.as_str()).collect();
-    let mut unset = Vec::new();
+    let mut unset_members = Vec::new();
     for candidates in outline.groups.iter().map(|group| catalogue.groups_named(&group.name.text)) {
         let Some(group) = candidates.first() else { continue };
         for member in group.members.iter().filter(|member| member.data_type.is_some() && seen.insert(&member.name)) {
-            let lacks_default =
-                |group: &NamelistGroup| group.member(&[&member.name]).is_some_and(|same| same.default.is_none());
+            let lacks_default = |group: &NamelistGroup| {
+                group.member(&[&member.name]).is_some_and(|namesake| namesake.default.is_none())
+            };
             if candidates.iter().all(lacks_default) {
-                unset.push(member);
+                unset_members.push(member);
             }
         }
     }
-    unset.sort_by_key(|member| match member.data_type {
+    unset_members.sort_by_key(|member| match member.data_type {
         Some(DataType::Integer(_)) => 0,
         Some(DataType::Real(_)) => 1,
         _ => 2,
     });
-    unset.into_iter().map(|member| member.spelling.clone()).collect()
+    unset_members.into_iter().map(|member| member.spelling.clone()).collect()
 }
 
 /// Checks the names and values in the groups of a file.
@@ -155,23 +156,24 @@ fn check_groups(
             check.findings.push(messages.unknown_group(catalogue, occurrence));
         } else {
             let context = contexts.get(name.as_str());
-            let allocated: Vec<NamelistGroup> =
+            let declarations: Vec<NamelistGroup> =
                 candidates.iter().map(|group| with_allocated_bounds(group, context)).collect();
             let mut readings = Vec::new();
             for &decimal_comma in catalogue.decimal_modes() {
                 let read =
                     |declaration| GroupMatch { catalogue, messages, occurrence, declaration, decimal_comma }.read();
-                readings.extend(allocated.iter().map(read));
+                readings.extend(declarations.iter().map(read));
             }
-            let mut reading = combine_readings(readings);
-            add_ending_fault(messages, occurrence, &mut reading);
+            let mut interpretation = combine_readings(readings);
+            add_ending_fault(messages, occurrence, &mut interpretation);
             if let Some(reason) = context.and_then(|context| context.doubt) {
-                let errors = reading.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
+                let errors =
+                    interpretation.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
                 errors.for_each(|(_, finding)| finding.lower_severity(reason));
-            } else if reading.faults.is_empty() {
+            } else if interpretation.faults.is_empty() {
                 check.findings.extend(undefined_variables(messages, outline, occurrence, candidates));
             }
-            check.add(messages, occurrence, reading);
+            check.add(messages, occurrence, interpretation);
         }
     }
     check
@@ -191,18 +193,18 @@ fn with_allocated_bounds(group: &NamelistGroup, context: Option<&ReadContext<'_>
 }
 
 impl NamelistCheck {
-    fn add(&mut self, messages: FileMessages<'_>, occurrence: &OutlineGroup, reading: GroupReading) {
+    fn add(&mut self, messages: FileMessages<'_>, occurrence: &OutlineGroup, interpretation: GroupReading) {
         let values: usize = occurrence.assignments.iter().map(|assignment| assignment.values.len()).sum();
         self.coverage.checked_groups += 1;
-        self.coverage.values += values - reading.skipped_values;
-        self.coverage.skipped_values += reading.skipped_values;
+        self.coverage.values += values - interpretation.skipped_values;
+        self.coverage.skipped_values += interpretation.skipped_values;
         self.supplied_groups.push(SuppliedGroup {
             name: occurrence.name.text.clone(),
             position: messages.position(occurrence.range.start),
-            values: reading.values,
-            is_complete: reading.faults.is_empty() && reading.skipped_values == 0,
+            values: interpretation.values,
+            is_complete: interpretation.faults.is_empty() && interpretation.skipped_values == 0,
         });
-        self.findings.extend(reading.faults.into_iter().map(|(_, finding)| finding));
+        self.findings.extend(interpretation.faults.into_iter().map(|(_, finding)| finding));
     }
 }
 
@@ -220,8 +222,8 @@ fn combine_readings(mut readings: Vec<GroupReading>) -> GroupReading {
     let Some(mut best) = best.map(|index| readings.swap_remove(index)) else { return GroupReading::default() };
     for alternative in &readings {
         best.faults.retain_mut(|(assignment, finding)| {
-            let same_faults = alternative.faults.iter().filter(|(other, _)| other == assignment);
-            let severity = same_faults.map(|(_, other)| other.severity).max();
+            let same_faults = alternative.faults.iter().filter(|(other_assignment, _)| other_assignment == assignment);
+            let severity = same_faults.map(|(_, other_finding)| other_finding.severity).max();
             if severity.is_some_and(|severity| severity < finding.severity) {
                 finding.lower_severity(InputReason::OtherReading);
             }
@@ -232,11 +234,11 @@ fn combine_readings(mut readings: Vec<GroupReading>) -> GroupReading {
 }
 
 /// Reports a group that has no terminator, or that ends at a `/` inside a value such as `1/3` or `/data/run`.
-fn add_ending_fault(messages: FileMessages<'_>, occurrence: &OutlineGroup, reading: &mut GroupReading) {
+fn add_ending_fault(messages: FileMessages<'_>, occurrence: &OutlineGroup, interpretation: &mut GroupReading) {
     let Some(terminator) = &occurrence.terminator else {
         // An unclosed string may contain the terminator, and is already reported.
         if occurrence.assignments.last().is_none_or(|last| last.unclosed_string.is_none()) {
-            reading.faults.push((None, messages.unclosed_group(occurrence)));
+            interpretation.faults.push((None, messages.unclosed_group(occurrence)));
         }
         return;
     };
@@ -245,8 +247,8 @@ fn add_ending_fault(messages: FileMessages<'_>, occurrence: &OutlineGroup, readi
     let is_slash_in_word =
         text[terminator.start] == b'/' && text.get(terminator.end).is_some_and(u8::is_ascii_alphanumeric);
     let is_in_value = last.values.last().is_none_or(|value| value.end == terminator.start);
-    if is_slash_in_word && is_in_value && reading.faults.iter().all(|(assignment, _)| *assignment != index) {
-        reading.faults.push((index, messages.slash_in_value(last, terminator)));
+    if is_slash_in_word && is_in_value && interpretation.faults.iter().all(|(assignment, _)| *assignment != index) {
+        interpretation.faults.push((index, messages.slash_in_value(last, terminator)));
     }
 }
 
@@ -263,9 +265,11 @@ fn undefined_variables(
     let mut findings = Vec::new();
     for member in candidates.iter().take(1).flat_map(|group| &group.members) {
         let Some(use_site) = &member.required_by else { continue };
-        let requires =
-            |group: &NamelistGroup| group.member(&[&member.name]).is_some_and(|same| same.required_by.is_some());
-        if candidates.iter().all(requires) && assignments().all(|assignment| assignment.names[0].text != member.name) {
+        let is_required = |group: &NamelistGroup| {
+            group.member(&[&member.name]).is_some_and(|namesake| namesake.required_by.is_some())
+        };
+        if candidates.iter().all(is_required) && assignments().all(|assignment| assignment.names[0].text != member.name)
+        {
             findings.push(messages.undefined_variable(occurrence, member, use_site));
         }
     }

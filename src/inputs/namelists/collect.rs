@@ -56,7 +56,7 @@ impl FileNamelists {
 
     fn from_configuration(view: &FileView<'_>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
-        let initial = InitialValues::new(tree, resolved);
+        let initial_values = InitialValues::new(tree, resolved);
         let (mut groups, mut symbols) = (Vec::new(), FxHashSet::default());
         for (id, statement) in tree.statements.iter_enumerated() {
             let StatementKind::Namelist(declared_groups) = &statement.kind else { continue };
@@ -66,7 +66,7 @@ impl FileNamelists {
                 let variables = entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
                 symbols.extend(variables.clone());
                 let with_default = |symbol: SymbolId| GroupMember {
-                    default: initial.variable_value(symbol).map(|(_, value)| value_text(tree, value)),
+                    default: initial_values.variable_value(symbol).map(|(_, value)| value_text(tree, value)),
                     ..group_member(view, symbol)
                 };
                 let group = NamelistGroup {
@@ -82,7 +82,7 @@ impl FileNamelists {
         FileNamelists {
             groups,
             reads: tree.statements.indices().filter_map(|id| namelist_read(view, id)).collect(),
-            declarations: declarations(view, &symbols, &initial),
+            declarations: declarations(view, &symbols, &initial_values),
             usage: FileUsage::collect(view, &symbols),
             has_decimal_comma: tree.statements.iter().any(|statement| may_select_comma(tree, &statement.kind)),
         }
@@ -98,8 +98,8 @@ fn mentions_group(view: &FileView<'_>) -> bool {
 fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
     let StatementKind::InputOutput(transfer) = kind.executed_statement() else { return false };
     let is_decimal =
-        |control: &&IoControl| control.keyword.is_some_and(|keyword| tree.names.text(keyword.name) == "decimal");
-    let mut modes = transfer.control.iter().filter(is_decimal).filter_map(|control| control.value.as_ref());
+        |specifier: &&IoControl| specifier.keyword.is_some_and(|keyword| tree.names.text(keyword.name) == "decimal");
+    let mut modes = transfer.control.iter().filter(is_decimal).filter_map(|specifier| specifier.value.as_ref());
     matches!(transfer.operation, IoOperation::Open | IoOperation::Read)
         && modes.any(|mode| !value_text(tree, mode).to_ascii_lowercase().contains("point"))
 }
@@ -128,16 +128,16 @@ fn namelist_read(view: &FileView<'_>, id: StatementId) -> Option<GroupReadSite> 
         return None;
     }
     let format_position = usize::from(transfer.is_parenthesised);
-    let (_, control) = transfer.control.iter().enumerate().find(|(position, control)| match control.keyword {
+    let (_, specifier) = transfer.control.iter().enumerate().find(|(position, specifier)| match specifier.keyword {
         Some(keyword) => tree.names.text(keyword.name) == "nml",
         None => *position == format_position,
     })?;
-    let ExpressionKind::Reference(reference) = &control.value.as_ref()?.kind else { return None };
+    let ExpressionKind::Reference(reference) = &specifier.value.as_ref()?.kind else { return None };
     let group = resolved.symbol_at(id, reference.as_name()?.name)?;
     // Without a keyword, a declared variable in this position is a format.
     let symbol = resolved.symbol(group);
     let is_undeclared = symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown);
-    if !matches!(symbol.kind, SymbolKind::Namelist) && control.keyword.is_none() && !is_undeclared {
+    if !matches!(symbol.kind, SymbolKind::Namelist) && specifier.keyword.is_none() && !is_undeclared {
         return None;
     }
     Some(GroupReadSite {

@@ -42,9 +42,10 @@ impl<'t> DeclarationComments<'t> {
             return paragraph.split_once("::").map_or("", |(_, text)| text.trim()).to_owned();
         }
         let is_own_line = |index: &usize| self.tree.source.comments[*index].has_own_line;
-        let above = (1..line).rev().map_while(|line| self.comment_on_line(text, line).filter(is_own_line));
-        let is_prose = |words: &String| words.contains(char::is_alphabetic) && !words.contains("::");
-        let mut lines: Vec<String> = above.map(|index| self.comment_text(index)).take_while(is_prose).collect();
+        let comments_above = (1..line).rev().map_while(|line| self.comment_on_line(text, line).filter(is_own_line));
+        let is_prose = |comment: &String| comment.contains(char::is_alphabetic) && !comment.contains("::");
+        let mut lines: Vec<String> =
+            comments_above.map(|index| self.comment_text(index)).take_while(is_prose).collect();
         lines.reverse();
         if is_alone { lines.join(" ") } else { String::new() }
     }
@@ -70,12 +71,12 @@ impl<'t> DeclarationComments<'t> {
             let Some(index) = self.comment_on_line(text, next).filter(|&index| comments[index].has_own_line) else {
                 break;
             };
-            let words = self.comment_text(index);
+            let comment = self.comment_text(index);
             let is_aligned = column(index, next) >= column(first, line) && self.indentation(index) >= indentation;
-            if !is_aligned || words.is_empty() || words.contains("::") {
+            if !is_aligned || comment.is_empty() || comment.contains("::") {
                 break;
             }
-            paragraph = format!("{paragraph} {words}");
+            paragraph = format!("{paragraph} {comment}");
         }
         paragraph
     }

@@ -64,7 +64,7 @@ impl MemberDeclaration {
 pub(super) fn declarations(
     view: &FileView<'_>,
     members: &FxHashSet<SymbolId>,
-    initial: &InitialValues<'_>,
+    initial_values: &InitialValues<'_>,
 ) -> Vec<MemberDeclaration> {
     let (tree, resolved) = (view.tree(), view.names());
     let (mut comments, mut has_size_header) = (None, None);
@@ -78,7 +78,7 @@ pub(super) fn declarations(
                 (Some(structure), _) => (format!("{structure}%{name}"), initializer(entity)),
                 (None, Some(symbol)) if members.contains(&symbol) || is_module_variable(view, symbol) => {
                     let Some(key) = EntityKey::for_symbol(view, symbol) else { continue };
-                    (key.name, initial.variable_value(symbol).map(|(_, value)| value))
+                    (key.name, initial_values.variable_value(symbol).map(|(_, value)| value))
                 }
                 (None, _) => continue,
             };

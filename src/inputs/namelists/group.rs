@@ -31,7 +31,9 @@ impl NamelistGroup {
     pub fn member(&self, path: &[&str]) -> Option<&GroupMember> {
         let (first, components) = path.split_first()?;
         let variable = self.members.iter().find(|member| member.name == *first)?;
-        components.iter().try_fold(variable, |member, name| member.components.iter().find(|part| part.name == *name))
+        components
+            .iter()
+            .try_fold(variable, |member, name| member.components.iter().find(|component| component.name == *name))
     }
 
     /// Adds the members that this group has in another preprocessor branch, or in a scope that extends the group.
@@ -141,11 +143,15 @@ impl GroupMember {
         if self.bounds.len() != other.bounds.len() || names(self) != names(other) {
             (self.data_type, self.components) = (None, Vec::new());
         }
-        self.data_type = self.data_type.zip(other.data_type).and_then(|(own, other)| common_type(own, other));
+        self.data_type =
+            self.data_type.zip(other.data_type).and_then(|(own_type, other_type)| common_type(own_type, other_type));
         for (bounds, other_bounds) in self.bounds.iter_mut().zip(&other.bounds) {
             *bounds = bounds.zip(*other_bounds).map(|(left, right)| (left.0.min(right.0), left.1.max(right.1)));
         }
-        self.components.iter_mut().zip(&other.components).for_each(|(own, other)| own.merge(other));
+        self.components
+            .iter_mut()
+            .zip(&other.components)
+            .for_each(|(component, other_component)| component.merge(other_component));
         self.is_unaliased &= other.is_unaliased;
     }
 }

@@ -83,12 +83,12 @@ impl FileMessages<'_> {
         self,
         catalogue: &Catalogue,
         group: &NamelistGroup,
-        entry: &OutlineAssignment,
+        assignment: &OutlineAssignment,
     ) -> Finding {
-        let path = entry.path();
+        let path = assignment.path();
         let known_length = (1..path.len()).take_while(|&length| group.member(&path[..length]).is_some()).count();
-        let (unknown, parent) = (&entry.names[known_length], group.member(&path[..known_length]));
-        let range = entry.range.start..unknown.range.end;
+        let (unknown_name, parent) = (&assignment.names[known_length], group.member(&path[..known_length]));
+        let range = assignment.range.start..unknown_name.range.end;
         let (rule, message) =
             fault_message(&DataFaultKind::UnknownName(group.name.clone(), None), &self.source_text(&range));
         let mut finding = Finding::new(rule, self.location(&range), message);
@@ -103,16 +103,23 @@ impl FileMessages<'_> {
             finding.add_remark(format!("It belongs to {} other groups, such as {}", owners.len(), owners[0]));
         } else if !owners.is_empty() {
             finding.add_remark(format!("It belongs to the group {}", owners.join(" or ")));
-        } else if let Some(name) = nearest_name(&unknown.text, &mut siblings.iter().map(|member| &*member.spelling)) {
-            finding.propose_replacement(self.location(&unknown.range), name);
+        } else if let Some(name) =
+            nearest_name(&unknown_name.text, &mut siblings.iter().map(|member| &*member.spelling))
+        {
+            finding.propose_replacement(self.location(&unknown_name.range), name);
         }
         finding.add_remark(format!("The group is declared at {}", group.declaration));
         with_read_location(finding, group)
     }
 
     /// Reports a string without a closing quote. The finding is an error if the string makes the READ fail.
-    pub(super) fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, is_fatal: bool) -> Finding {
-        let name = entry.path().join("%");
+    pub(super) fn unclosed_string(
+        self,
+        assignment: &OutlineAssignment,
+        string: &Range<usize>,
+        is_fatal: bool,
+    ) -> Finding {
+        let name = assignment.path().join("%");
         let message = format!("The string for '{name}' has no closing quote");
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
         finding.add_subject(&name);
@@ -124,8 +131,8 @@ impl FileMessages<'_> {
     }
 
     /// Reports a `/` that ends the group although it is meant as part of a value, as in `1/3`.
-    pub(super) fn slash_in_value(self, entry: &OutlineAssignment, slash: &Range<usize>) -> Finding {
-        let name = entry.path().join("%");
+    pub(super) fn slash_in_value(self, assignment: &OutlineAssignment, slash: &Range<usize>) -> Finding {
+        let name = assignment.path().join("%");
         let message = format!("The '/' in the value of '{name}' ends the group");
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(slash), message);
         finding.add_subject(&name);
@@ -152,7 +159,9 @@ impl FileMessages<'_> {
         let message = format!("No READ statement uses the namelist group '{}'", group.name.text);
         let mut finding = Finding::new(&rules::UNKNOWN_NAMELIST_GROUP, location.clone(), message);
         finding.add_subject(&group.name.text);
-        if let Some(name) = nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|known| &*known.name)) {
+        if let Some(name) =
+            nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|candidate| &*candidate.name))
+        {
             finding.propose_replacement(location, name);
         }
         finding

@@ -3,13 +3,13 @@
 use camfort_semantics::flow::Jumps;
 use camfort_syntax::{ConstructId, StatementId, StatementKind, Tree, jump};
 
-/// Returns whether `inner` lies, at any depth, in the block that directly contains `outer`. The opening statement of a
-/// construct belongs to the block around the construct.
-pub(super) fn is_in_block_of(tree: &Tree, inner: StatementId, outer: StatementId) -> bool {
-    let Some(construct) = enclosing_construct(tree, outer) else { return true };
+/// Returns whether `statement` lies, at any depth, in the block that directly contains `anchor`. The opening statement
+/// of a construct belongs to the block around the construct.
+pub(super) fn is_in_block_of(tree: &Tree, statement: StatementId, anchor: StatementId) -> bool {
+    let Some(construct) = enclosing_construct(tree, anchor) else { return true };
     let construct = &tree.constructs[construct];
     let block = |id: StatementId| construct.headers.partition_point(|&header| header < id);
-    inner <= construct.last && block(inner) == block(outer) && !construct.headers[1..].contains(&outer)
+    statement <= construct.last && block(statement) == block(anchor) && !construct.headers[1..].contains(&anchor)
 }
 
 fn enclosing_construct(tree: &Tree, id: StatementId) -> Option<ConstructId> {
@@ -27,10 +27,10 @@ pub(super) fn certainly_executed_from(tree: &Tree, first: StatementId) -> Vec<St
     let statements = (first.index()..=tree.units[unit].last.index()).map(StatementId::new);
     let statements: Vec<StatementId> = statements.filter(|&id| tree.unit_of[id] == Some(unit)).collect();
     let (jumps, is_nested) = (Jumps::new(tree, &statements), enclosing_construct(tree, first).is_some());
-    let (mut certain, mut skipped_until) = (Vec::new(), first);
+    let (mut certain_uses, mut skipped_until) = (Vec::new(), first);
     for id in statements {
         if id >= skipped_until && is_in_block_of(tree, first, id) {
-            certain.push(id);
+            certain_uses.push(id);
         }
         let kind = tree.statements[id].kind.executed_statement();
         let may_leave =
@@ -43,5 +43,5 @@ pub(super) fn certainly_executed_from(tree: &Tree, first: StatementId) -> Vec<St
             skipped_until = jumps.targets(id).fold(skipped_until, Ord::max);
         }
     }
-    certain
+    certain_uses
 }

@@ -92,8 +92,8 @@ impl OutlineScanner<'_> {
     }
 
     /// Returns the offset of the first byte from `offset` on that fails a test, or the end of the text.
-    fn skip_while(self, offset: usize, test: fn(u8) -> bool) -> usize {
-        offset + self.text.iter().skip(offset).take_while(|&&byte| test(byte)).count()
+    fn skip_while(self, offset: usize, predicate: fn(u8) -> bool) -> usize {
+        offset + self.text.iter().skip(offset).take_while(|&&byte| predicate(byte)).count()
     }
 
     fn skip_blanks(self, offset: usize) -> usize {
@@ -176,8 +176,8 @@ impl OutlineScanner<'_> {
             offset = self.skip_blanks(name.range.end);
             names.push(name);
             while self.byte(offset) == Some(b'(') {
-                let closing = self.skip_while(offset, |byte| !matches!(byte, b')' | b'=' | b'\n'));
-                offset = self.skip_blanks(closing + usize::from(self.byte(closing) == Some(b')')));
+                let closing_offset = self.skip_while(offset, |byte| !matches!(byte, b')' | b'=' | b'\n'));
+                offset = self.skip_blanks(closing_offset + usize::from(self.byte(closing_offset) == Some(b')')));
             }
             if self.byte(offset) != Some(b'%') {
                 let sign = self.skip_while(offset, |byte| byte.is_ascii_whitespace());
@@ -192,7 +192,7 @@ impl OutlineScanner<'_> {
     fn value_end(self, offset: usize) -> (usize, Option<Range<usize>>) {
         let digits_end = self.skip_while(offset, |byte| byte.is_ascii_digit());
         let start = if digits_end > offset && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { offset };
-        let word_end = |from| self.skip_while(from, |byte| !ends_word(byte));
+        let word_end = |position| self.skip_while(position, |byte| !ends_word(byte));
         match self.byte(start) {
             Some(quote @ (b'\'' | b'"')) => match self.string_end(start, quote) {
                 Some(end) => (end, None),
@@ -210,20 +210,20 @@ impl OutlineScanner<'_> {
 
     /// Returns the offset after a string. Returns `None` if the next quote is missing or seems to open another string.
     fn string_end(self, start: usize, quote: u8) -> Option<usize> {
-        let mut closing = start + 1;
+        let mut closing_offset = start + 1;
         loop {
-            closing += memchr::memchr(quote, self.text.get(closing..)?)?;
-            if self.byte(closing + 1) != Some(quote) {
+            closing_offset += memchr::memchr(quote, self.text.get(closing_offset..)?)?;
+            if self.byte(closing_offset + 1) != Some(quote) {
                 break;
             }
-            closing += 2;
+            closing_offset += 2;
         }
         // A string may continue over several lines, but hardly over a line that begins like an entry of a namelist.
-        let swallows_entry = memchr::memchr_iter(b'\n', &self.text[start..closing]).any(|line_feed| {
+        let swallows_entry = memchr::memchr_iter(b'\n', &self.text[start..closing_offset]).any(|line_feed| {
             let first = self.skip_blanks(start + line_feed + 1);
             self.designator(first).is_some() || self.group_name(first).is_some()
         });
-        (!swallows_entry && self.byte(closing + 1).is_none_or(ends_word)).then_some(closing + 1)
+        (!swallows_entry && self.byte(closing_offset + 1).is_none_or(ends_word)).then_some(closing_offset + 1)
     }
 }
 

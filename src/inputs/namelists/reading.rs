@@ -48,10 +48,10 @@ pub(super) struct GroupMatch<'m> {
 impl GroupMatch<'_> {
     pub(super) fn read(&self) -> GroupReading {
         let variables = self.declaration.variables();
-        let mut reading = GroupReading::default();
+        let mut interpretation = GroupReading::default();
         let mut copy = self.filtered_copy();
         for assignment in self.occurrence.assignments.iter().filter(|assignment| !self.is_checkable(assignment)) {
-            reading.skipped_values += assignment.values.len();
+            interpretation.skipped_values += assignment.values.len();
             self.blank_out(&mut copy, &assignment.range);
         }
         let mut closed_later = None;
@@ -60,7 +60,7 @@ impl GroupMatch<'_> {
             // The next quote may happen to close the string in a way that the runtime accepts.
             let outcome = self.scan(&copy, &variables, &mut |_| {});
             let is_fatal = outcome.io_condition.is_some() || outcome.end != GroupEnd::Complete;
-            reading.faults.push((Some(index), self.messages.unclosed_string(assignment, string, is_fatal)));
+            interpretation.faults.push((Some(index), self.messages.unclosed_string(assignment, string, is_fatal)));
             self.blank_out(&mut copy, &assignment.range);
             closed_later = closed_later.or((!is_fatal).then_some(index));
         }
@@ -70,13 +70,13 @@ impl GroupMatch<'_> {
             let line_start = line_starts.get(position.line as usize - 1).map_or(copy.len(), |start| *start);
             (self.occurrence.range.start + line_start + position.column as usize - 1).min(self.occurrence.range.end)
         };
-        self.scan(&copy, &variables, &mut |event| self.record_event(&event, &variables, &offset, &mut reading));
+        self.scan(&copy, &variables, &mut |event| self.record_event(&event, &variables, &offset, &mut interpretation));
         // If the runtime accepts the string, the assignments after it may be part of the string.
         let is_inside_string = |index: Option<usize>| closed_later.is_some() && index > closed_later;
-        for (_, finding) in reading.faults.iter_mut().filter(|(index, _)| is_inside_string(*index)) {
+        for (_, finding) in interpretation.faults.iter_mut().filter(|(index, _)| is_inside_string(*index)) {
             finding.lower_severity(InputReason::InsideString);
         }
-        reading
+        interpretation
     }
 
     fn scan(&self, copy: &[u8], variables: &[NamelistVariable], on_event: &mut dyn FnMut(NamelistEvent)) -> GroupRead {
@@ -119,7 +119,7 @@ impl GroupMatch<'_> {
         event: &NamelistEvent,
         variables: &[NamelistVariable],
         offset: &dyn Fn(DataPosition) -> usize,
-        reading: &mut GroupReading,
+        interpretation: &mut GroupReading,
     ) {
         let assignments = &self.occurrence.assignments;
         let assignment_at = |file_offset: usize| {
@@ -142,26 +142,27 @@ impl GroupMatch<'_> {
                     self.messages.unknown_variable(self.catalogue, self.declaration, assignment)
                 }
                 (DataFaultKind::Subscript(_, true), Some(OutlineAssignment { values, .. })) if text.is_empty() => {
-                    let repeated = values.iter().rfind(|value| value.start < fault_offset);
-                    let repeated = repeated.map_or(fault_offset..fault_offset, Range::clone);
-                    self.messages.fault(self.declaration, &kind, &repeated, Some(&text))
+                    let repeated_value = values.iter().rfind(|value| value.start < fault_offset);
+                    let range = repeated_value.map_or(fault_offset..fault_offset, Range::clone);
+                    self.messages.fault(self.declaration, &kind, &range, Some(&text))
                 }
                 _ => self.messages.fault(self.declaration, &kind, &range_at(fault_offset, text.len()), Some(&text)),
             };
-            reading.faults.push((index, finding));
+            interpretation.faults.push((index, finding));
         } else if let NamelistEvent::Ignored(variable, fault) = event {
             let range = range_at(offset(fault.position), fault.text.len());
             let finding = self.messages.ignored_value(self.declaration, &variables[*variable], &range);
-            reading.faults.push((assignment_at(range.start), finding));
+            interpretation.faults.push((assignment_at(range.start), finding));
         } else if let NamelistEvent::Value(element, Scanned::Value(field)) = event {
             let (variable, range) = (&variables[element.variable], range_at(offset(field.position), 0));
             let index = assignment_at(range.start);
             let position = self.messages.position(range.start);
-            if field.loss.is_some() && reading.values.last().is_none_or(|previous| previous.position != position) {
+            if field.loss.is_some() && interpretation.values.last().is_none_or(|previous| previous.position != position)
+            {
                 let kind = DataFaultKind::Overflows(variable.name.clone(), Some(variable.data_type), false);
-                reading.faults.push((index, self.messages.fault(self.declaration, &kind, &range, None)));
+                interpretation.faults.push((index, self.messages.fault(self.declaration, &kind, &range, None)));
             }
-            reading.values.push(SuppliedValue {
+            interpretation.values.push(SuppliedValue {
                 name: variable.name.clone(),
                 element_index: element.element_index,
                 substring: element.substring,

@@ -31,11 +31,11 @@ pub fn reference_schema(catalogue: &Catalogue) -> Value {
 }
 
 fn group_schema(group: &NamelistGroup) -> Value {
-    let required = group.members.iter().filter(|member| member.required_by.is_some());
+    let required_members = group.members.iter().filter(|member| member.required_by.is_some());
     let mut schema = object_schema(&group.members);
     schema["description"] = capitalised(&origin_text(group)).into();
     schema["additionalProperties"] = group.may_be_incomplete.into();
-    schema["required"] = required.map(|member| member.name.as_str()).collect();
+    schema["required"] = required_members.map(|member| member.name.as_str()).collect();
     schema
 }
 

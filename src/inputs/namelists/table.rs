@@ -26,9 +26,9 @@ pub fn reference_text(catalogue: &Catalogue) -> String {
             let widths = rows.iter().map(|row| row.cells[column].chars().count());
             widths.filter(|&width| width <= MAX_COLUMN_WIDTH).max().unwrap_or(0)
         };
-        let (names, types, defaults) = (width(0), width(1), width(2));
+        let (names, type_width, default_width) = (width(0), width(1), width(2));
         for ReferenceRow { cells: [name, type_, default], member } in &rows {
-            let line = format!("  {name:names$}  {type_:types$}  {default:defaults$}  {}", member.comment);
+            let line = format!("  {name:names$}  {type_:type_width$}  {default:default_width$}  {}", member.comment);
             let _ = writeln!(text, "{}", line.trim_end().replace(char::is_control, " "));
             for condition in &member.conditions {
                 let _ = writeln!(text, "  {:names$}  requires {condition}", "");
@@ -40,14 +40,14 @@ pub fn reference_text(catalogue: &Catalogue) -> String {
 
 /// Formats the namelist groups of a project as a Markdown page, with one table for each group.
 pub fn reference_markdown(catalogue: &Catalogue) -> String {
-    let escaped = |text: &str| text.replace('|', "\\|").replace(char::is_control, " ");
-    let code = |text: &String| if text.is_empty() { String::new() } else { format!("`{}`", escaped(text)) };
+    let escape = |text: &str| text.replace('|', "\\|").replace(char::is_control, " ");
+    let code = |text: &String| if text.is_empty() { String::new() } else { format!("`{}`", escape(text)) };
     let mut text = "# Namelist groups\n".to_owned();
     for group in catalogue.groups() {
         let _ = writeln!(text, "\n## `&{}`\n\nThis group is {}.\n", group.name, origin_text(group));
         text.push_str("| variable | type | default | description | conditions |\n|---|---|---|---|---|\n");
         for ReferenceRow { cells, member } in rows(group) {
-            let comment = escaped(&member.comment).replace('<', "\\<").replace('*', "\\*");
+            let comment = escape(&member.comment).replace('<', "\\<").replace('*', "\\*");
             let conditions: Vec<String> = member.conditions.iter().map(code).collect();
             let cells = cells.each_ref().map(code).join(" | ");
             let _ = writeln!(text, "| {cells} | {comment} | {} |", conditions.join(", "));
@@ -65,8 +65,8 @@ pub(super) fn origin_text(group: &NamelistGroup) -> String {
 fn rows(group: &NamelistGroup) -> Vec<ReferenceRow<'_>> {
     fn add_rows<'m>(prefix: &str, member: &'m GroupMember, rows: &mut Vec<ReferenceRow<'m>>) {
         let name = format!("{prefix}{}", member.spelling);
-        let required = member.required_by.as_ref().map(|_| "(required)".to_owned());
-        let default = member.default.clone().or(required).unwrap_or_default();
+        let marker = member.required_by.as_ref().map(|_| "(required)".to_owned());
+        let default = member.default.clone().or(marker).unwrap_or_default();
         rows.push(ReferenceRow { cells: [name.clone(), member.full_type(), default], member });
         member.components.iter().for_each(|component| add_rows(&format!("{name}%"), component, rows));
     }

@@ -110,8 +110,8 @@ impl<'f> ProgramUsage<'f> {
         if [variable.name.as_str(), variable.last_name()].iter().any(|name| self.defined_variables.contains(name)) {
             return None;
         }
-        let nearest = after_read.iter().find(|(name, _)| *name == variable.name).map(|(_, range)| range);
-        nearest.or(self.first_uses.get(variable.name.as_str()).copied()).cloned()
+        let nearest_use = after_read.iter().find(|(name, _)| *name == variable.name).map(|(_, range)| range);
+        nearest_use.or(self.first_uses.get(variable.name.as_str()).copied()).cloned()
     }
 }
 
@@ -173,18 +173,18 @@ fn unconditional_callee(view: &FileView<'_>, id: StatementId) -> Option<String> 
 
 /// Adds the variables that a statement may define. Any procedure is assumed to define its arguments. A broadcast is an
 /// exception, because it only copies the value that was read.
-fn add_definitions(view: &FileView<'_>, id: StatementId, defined: &mut FxHashSet<SymbolId>) {
+fn add_definitions(view: &FileView<'_>, id: StatementId, definitions: &mut FxHashSet<SymbolId>) {
     let (tree, resolved) = (view.tree(), view.names());
     let kind = &tree.statements[id].kind;
     if let StatementKind::TypeDeclaration(declaration) = kind {
-        let initialised = declaration.entities.iter().filter(|entity| entity.initial.is_some());
-        defined.extend(initialised.filter_map(|entity| resolved.symbol_at(id, entity.name.name)));
+        let entities = declaration.entities.iter().filter(|entity| entity.initial.is_some());
+        definitions.extend(entities.filter_map(|entity| resolved.symbol_at(id, entity.name.name)));
     }
     let is_broadcast = matches!(kind.executed_statement(), StatementKind::Call { procedure } if {
         let name = tree.names.text(procedure.parts[0].name.name);
         name.contains("bcast") || name.contains("broadcast")
     });
-    let mut define = |reference: &Reference| defined.extend(resolved.symbol_at(id, reference.parts[0].name.name));
+    let mut define = |reference: &Reference| definitions.extend(resolved.symbol_at(id, reference.parts[0].name.name));
     walk_references(&tree.names, kind, &mut |reference, access| {
         let may_define = access.requires_variable() || matches!(access, Access::OutputUnit | Access::Selector);
         if (may_define && access != Access::Allocated) || (access == Access::Argument && !is_broadcast) {

@@ -28,7 +28,10 @@ fn mark_expression(expression: &DataExpression, live: &mut RelevantVariables) {
 fn mark_steps(steps: &[Step], live: &mut RelevantVariables) -> bool {
     let mut is_needed = false;
     for step in steps.iter().rev() {
-        let has_parts = step.nested_steps().into_iter().fold(false, |any, part| mark_steps(part, live) | any);
+        let has_parts = step
+            .nested_steps()
+            .into_iter()
+            .fold(false, |has_needed, nested_steps| mark_steps(nested_steps, live) | has_needed);
         is_needed |= mark_step(step, has_parts, live);
     }
     is_needed
@@ -87,30 +90,32 @@ fn retain_relevant(steps: &mut Vec<Step>, live: &mut RelevantVariables) {
         match step {
             // Each iteration can follow any other.
             Step::Repeat(repeat) => loop {
-                let before = live.len();
+                let old_count = live.len();
                 mark_steps(&repeat.of, live);
-                if live.len() == before {
+                if live.len() == old_count {
                     break;
                 }
             },
             Step::Forget(variables) => variables.retain(|variable| live.contains(variable)),
             _ => {}
         }
-        step.nested_steps_mut().into_iter().for_each(|part| retain_relevant(part, live));
-        mark_step(step, step.nested_steps().iter().any(|part| !part.is_empty()), live)
+        step.nested_steps_mut().into_iter().for_each(|nested_steps| retain_relevant(nested_steps, live));
+        mark_step(step, step.nested_steps().iter().any(|nested_steps| !nested_steps.is_empty()), live)
     });
     steps.reverse();
 }
 
 /// Removes from each `Step::Forget` the variables that are already unknown.
-fn remove_repeated_forgets(steps: &mut Vec<Step>, known: &mut RelevantVariables) {
+fn remove_repeated_forgets(steps: &mut Vec<Step>, known_variables: &mut RelevantVariables) {
     steps.retain_mut(|step| {
         if let Step::Forget(variables) = step {
-            variables.retain(|variable| known.remove(variable));
+            variables.retain(|variable| known_variables.remove(variable));
             return !variables.is_empty();
         }
-        add_defined(step, known);
-        step.nested_steps_mut().into_iter().for_each(|part| remove_repeated_forgets(part, &mut known.clone()));
+        add_defined(step, known_variables);
+        step.nested_steps_mut()
+            .into_iter()
+            .for_each(|nested_steps| remove_repeated_forgets(nested_steps, &mut known_variables.clone()));
         true
     });
 }
@@ -132,8 +137,8 @@ fn as_conditional_jump(step: &Step) -> Option<Step> {
     let Step::Either(branches) = step else { return None };
     let [Branch { when: condition, of: body }] = branches.as_slice() else { return None };
     match body.as_slice() {
-        [Step::Exit(inner, level)] => Some(Step::Exit(condition.clone().and(inner.clone()), *level)),
-        [Step::Cycle(inner, level)] => Some(Step::Cycle(condition.clone().and(inner.clone()), *level)),
+        [Step::Exit(guard, level)] => Some(Step::Exit(condition.clone().and(guard.clone()), *level)),
+        [Step::Cycle(guard, level)] => Some(Step::Cycle(condition.clone().and(guard.clone()), *level)),
         _ => None,
     }
 }

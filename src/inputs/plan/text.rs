@@ -10,7 +10,7 @@ use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, exp
 
 /// Formats a reading plan as text, with one section for each input file.
 pub fn plan_text(plan: &Plan) -> String {
-    let mut out = String::new();
+    let mut output = String::new();
     for (index, file) in plan.files.iter().enumerate() {
         let mut variables = FxHashSet::default();
         add_variables(&plan.steps, index, &mut variables);
@@ -30,31 +30,31 @@ pub fn plan_text(plan: &Plan) -> String {
             "" => "a new unit".to_owned(),
             unit => format!("unit {unit}"),
         };
-        let _ = writeln!(out, "{unit}{name}");
-        out.push_str(&lines.output);
+        let _ = writeln!(output, "{unit}{name}");
+        output.push_str(&lines.output);
     }
-    if out.is_empty() {
-        out = match first_lost_site(&plan.steps) {
+    if output.is_empty() {
+        output = match first_lost_site(&plan.steps) {
             Some(site) => format!("the input is unknown: cannot analyse {}\n", site_text(plan, site)),
             None => "nothing is read\n".to_owned(),
         };
-        write_missing_procedures(plan, &mut out);
+        write_missing_procedures(plan, &mut output);
     }
-    out
+    output
 }
 
 /// The maximum number of missing procedures that the text lists by name.
 const MAX_LISTED_PROCEDURES: usize = 8;
 
 /// Lists the called procedures whose source is not among the analysed files.
-fn write_missing_procedures(plan: &Plan, out: &mut String) {
+fn write_missing_procedures(plan: &Plan, output: &mut String) {
     let (names, count) = (&plan.not_given, plan.not_given.len());
     if count == 0 {
         return;
     }
-    let listed = count.min(MAX_LISTED_PROCEDURES);
-    let suffix = if count > listed { format!(" and {} more", count - listed) } else { String::new() };
-    let _ = writeln!(out, "  procedures without source: {}{suffix}", names[..listed].join(", "));
+    let listed_count = count.min(MAX_LISTED_PROCEDURES);
+    let suffix = if count > listed_count { format!(" and {} more", count - listed_count) } else { String::new() };
+    let _ = writeln!(output, "  procedures without source: {}{suffix}", names[..listed_count].join(", "));
 }
 
 /// Returns whether any step, including nested ones, satisfies a predicate.
@@ -120,14 +120,17 @@ fn first_lost_site(steps: &[Step]) -> Option<PlanSite> {
 /// Returns whether two conditions require different values of the same expression.
 fn are_exclusive(left: &DataExpression, right: &DataExpression) -> bool {
     let values = |condition: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
-        let parts =
-            if let DataExpression::Or(parts) = condition { parts.as_slice() } else { std::slice::from_ref(condition) };
-        let value = |part: &DataExpression| {
-            let DataExpression::Binary(DataOperator::Equal, operand, value) = part else { return None };
+        let disjuncts = if let DataExpression::Or(disjuncts) = condition {
+            disjuncts.as_slice()
+        } else {
+            std::slice::from_ref(condition)
+        };
+        let value = |disjunct: &DataExpression| {
+            let DataExpression::Binary(DataOperator::Equal, operand, value) = disjunct else { return None };
             let DataExpression::Constant(value) = value.as_ref() else { return None };
             Some((operand.as_ref().clone(), value.clone()))
         };
-        parts.iter().map(value).collect()
+        disjuncts.iter().map(value).collect()
     };
     let Some((left_cases, right_cases)) = values(left).zip(values(right)) else { return false };
     left_cases.iter().all(|(operand, value)| {
@@ -186,7 +189,7 @@ impl PlanWriter<'_> {
     /// Prints plan steps. `has_later_input` is true if a later step is relevant to the input file being printed.
     fn write_steps(&mut self, steps: &[Step], has_later_input: bool) {
         let last = steps.iter().rposition(|step| self.concerns_file(std::slice::from_ref(step)));
-        let (mut scan_end, mut skipped) = (0, 0);
+        let (mut scan_end, mut skip_end) = (0, 0);
         for (index, step) in steps.iter().enumerate() {
             let has_later_input = has_later_input || last.is_some_and(|last| index < last);
             if has_later_input && index >= scan_end {
@@ -195,20 +198,20 @@ impl PlanWriter<'_> {
                 scan_end = index + counts.len();
                 if count > MAX_PRINTED_EXITS {
                     let is_jump = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
-                    let word = if any_step(&steps[index..scan_end], &is_jump) { "jump" } else { "end" };
-                    self.write_line(&format!("may {word} ({count} conditions on other values)"));
-                    skipped = scan_end;
+                    let verb = if any_step(&steps[index..scan_end], &is_jump) { "jump" } else { "end" };
+                    self.write_line(&format!("may {verb} ({count} conditions on other values)"));
+                    skip_end = scan_end;
                 }
             }
-            if index < skipped {
+            if index < skip_end {
                 continue;
             }
-            let concerns = self.concerns_file(std::slice::from_ref(step));
+            let concerns_file = self.concerns_file(std::slice::from_ref(step));
             match step {
                 Step::Lost(site) => self
                     .write_line(&format!("further input is unknown: cannot analyse {}", site_text(self.plan, *site))),
                 // For a step that does not read this file, only the loss of information matters.
-                step if !concerns && has_lost_step(std::slice::from_ref(step)) => {
+                step if !concerns_file && has_lost_step(std::slice::from_ref(step)) => {
                     self.write_line_once("further input may be unknown")
                 }
                 Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves_position(step) => {
@@ -216,17 +219,17 @@ impl PlanWriter<'_> {
                 }
                 Step::Read(read) if read.file == self.file => self.write_read(read, has_later_input),
                 Step::Read(read) if self.concerns_file(&read.then) => self.write_steps(&read.then, has_later_input),
-                Step::Repeat(repeat) if concerns => {
+                Step::Repeat(repeat) if concerns_file => {
                     self.may_have_read = true;
                     self.write_loop(repeat);
                 }
-                Step::Block(steps) if concerns => self.write_block("block", steps, has_later_input),
-                Step::Either(branches) if concerns || has_later_input && may_jump(step) => {
+                Step::Block(steps) if concerns_file => self.write_block("block", steps, has_later_input),
+                Step::Either(branches) if concerns_file || has_later_input && may_jump(step) => {
                     self.write_branches(branches, has_later_input)
                 }
                 Step::Exit(condition, level) if has_later_input => {
-                    let word = if *level == 0 { "end".to_owned() } else { jump_text("exit", *level) };
-                    self.write_jump(&word, condition);
+                    let keyword = if *level == 0 { "end".to_owned() } else { jump_text("exit", *level) };
+                    self.write_jump(&keyword, condition);
                 }
                 Step::Cycle(condition, level) if has_later_input => {
                     self.write_jump(&jump_text("cycle", *level), condition)
@@ -254,21 +257,21 @@ impl PlanWriter<'_> {
             Step::Exit(condition, _) | Step::Cycle(condition, _) => is_unrelated(condition).then_some(1),
             Step::Either(branches) => {
                 let steps = branches.iter().flat_map(|branch| &branch.of);
-                let ends = steps.map(|step| self.count_pure_jumps(step)).sum::<Option<usize>>()?;
-                (ends == 0 || branches.iter().all(|branch| is_unrelated(&branch.when))).then_some(ends)
+                let jump_count = steps.map(|step| self.count_pure_jumps(step)).sum::<Option<usize>>()?;
+                (jump_count == 0 || branches.iter().all(|branch| is_unrelated(&branch.when))).then_some(jump_count)
             }
             _ => Some(0),
         }
     }
 
-    fn write_jump(&mut self, word: &str, guard: &DataExpression) {
+    fn write_jump(&mut self, keyword: &str, guard: &DataExpression) {
         let condition =
             if guard.is_logical(true) { String::new() } else { format!(" if {}", self.expression_text(guard)) };
-        self.write_line(&format!("{word}{condition}"));
+        self.write_line(&format!("{keyword}{condition}"));
     }
 
-    fn write_block(&mut self, head: &str, steps: &[Step], has_later_input: bool) {
-        self.write_line(&format!("{head} ["));
+    fn write_block(&mut self, header: &str, steps: &[Step], has_later_input: bool) {
+        self.write_line(&format!("{header} ["));
         self.depth += 1;
         self.write_steps(steps, has_later_input);
         self.depth -= 1;
@@ -300,19 +303,19 @@ impl PlanWriter<'_> {
         };
         // An irrelevant branch is omitted if the later branches are for other values.
         let is_shown = |&(index, branch): &(usize, &Branch)| {
-            let mut later_branches = branches[index + 1..].iter().filter(|later| is_relevant(later));
-            is_relevant(branch) || !later_branches.all(|later| are_exclusive(&branch.when, &later.when))
+            let mut later_branches = branches[index + 1..].iter().filter(|later_branch| is_relevant(later_branch));
+            is_relevant(branch) || !later_branches.all(|later_branch| are_exclusive(&branch.when, &later_branch.when))
         };
         let visible_branches: Vec<&Branch> =
             branches.iter().enumerate().filter(is_shown).map(|entry| entry.1).collect();
         let (start, count) = (self.output.len(), visible_branches.len());
         for (index, branch) in visible_branches.into_iter().enumerate() {
-            let word = if index == 0 { "if" } else { "else if" };
-            let head = match branch.when.is_logical(true) {
+            let keyword = if index == 0 { "if" } else { "else if" };
+            let header = match branch.when.is_logical(true) {
                 true => "else".to_owned(),
-                false => format!("{word} {}", self.expression_text(&branch.when)),
+                false => format!("{keyword} {}", self.expression_text(&branch.when)),
             };
-            self.write_block(&head, &branch.of, has_later_input);
+            self.write_block(&header, &branch.of, has_later_input);
         }
         // The branches are empty.
         if self.output[start..].lines().nth(2 * count).is_none() {
@@ -328,8 +331,8 @@ impl PlanWriter<'_> {
             PlannedForm::Namelist(group, _) => format!("&{group}"),
             PlannedForm::Other(reason) => format!("not analysed: {reason} "),
         };
-        let mut head = format!("{form:<8} {}", site_text(self.plan, read.at));
-        for (word, handler) in [("end", &read.end), ("error", &read.error)] {
+        let mut header = format!("{form:<8} {}", site_text(self.plan, read.at));
+        for (keyword, handler) in [("end", &read.end), ("error", &read.error)] {
             let action = match handler {
                 Some(Caught::Fails(failure)) => self.failure_text(failure),
                 Some(Caught::Perhaps(steps)) => match handler_text(steps, self.concerns_file(&read.then)) {
@@ -340,9 +343,9 @@ impl PlanWriter<'_> {
                 Some(Caught::Steps(steps)) => handler_text(steps, self.concerns_file(&read.then)),
                 None => continue,
             };
-            let _ = write!(head, "  {word}: {action}");
+            let _ = write!(header, "  {keyword}: {action}");
         }
-        self.write_line(&head);
+        self.write_line(&header);
         self.depth += 1;
         read.items.iter().for_each(|item| self.write_item(item));
         if let PlannedForm::Namelist(_, variables) = &read.form {
@@ -353,10 +356,11 @@ impl PlanWriter<'_> {
                 self.write_line(&format!("{:<24} {type_}", format!("{}{shape}", member.name)));
             }
         }
-        for need in &read.needs {
-            let (condition, failure) = (self.expression_text(&need.condition), self.failure_text(&need.failure));
-            let word = if need.is_approximate { "approx." } else { "needs" };
-            self.write_line(&format!("{word} {condition:<40}  {failure}"));
+        for requirement in &read.needs {
+            let (condition, failure) =
+                (self.expression_text(&requirement.condition), self.failure_text(&requirement.failure));
+            let label = if requirement.is_approximate { "approx." } else { "needs" };
+            self.write_line(&format!("{label} {condition:<40}  {failure}"));
         }
         self.depth -= 1;
         if self.concerns_file(&read.then) {
@@ -377,8 +381,8 @@ impl PlanWriter<'_> {
             }
             PlanItem::Loop(.., items) => match items.as_slice() {
                 [PlanItem::Value(reference, data_type)] => {
-                    let (designator, round) = (self.target_text(reference), self.loop_control_text(item));
-                    self.write_line(&format!("{designator:<24} {data_type}  ({round})"));
+                    let (designator, control) = (self.target_text(reference), self.loop_control_text(item));
+                    self.write_line(&format!("{designator:<24} {data_type}  ({control})"));
                 }
                 // The parentheses show which index varies fastest.
                 _ => {
@@ -446,18 +450,18 @@ fn may_jump(step: &Step) -> bool {
 }
 
 /// Formats the keyword of a jump, adding the number of levels if the jump does not refer to the innermost loop.
-fn jump_text(word: &str, level: usize) -> String {
-    if level < 2 { word.to_owned() } else { format!("{word} {level}") }
+fn jump_text(keyword: &str, level: usize) -> String {
+    if level < 2 { keyword.to_owned() } else { format!("{keyword} {level}") }
 }
 
 /// Returns the words that describe how the program handles the end of a file or a read error.
-fn handler_text(steps: &[Step], skips: bool) -> String {
+fn handler_text(steps: &[Step], skips_input: bool) -> String {
     match steps.last() {
         Some(Step::Exit(condition, 0)) if condition.is_logical(true) => "end".to_owned(),
         Some(Step::Exit(condition, level)) if condition.is_logical(true) => jump_text("exit", *level),
         Some(Step::Cycle(condition, level)) if condition.is_logical(true) => jump_text("cycle", *level),
         Some(Step::Lost(_)) => "not known".to_owned(),
-        _ if skips => "skips".to_owned(),
+        _ if skips_input => "skips".to_owned(),
         _ => "goes on".to_owned(),
     }
 }

@@ -148,8 +148,8 @@ impl CauseFinder<'_> {
                 let Some(index) = causes.iter().position(|cause| is_comparison && *cause == [condition]) else {
                     return Some(causes);
                 };
-                let inner = self.causes_of_state(builder, condition, ErrorState::Flag(true))?;
-                Some(Rc::new([&causes[..index], &inner[..], &causes[index + 1..]].concat()))
+                let condition_causes = self.causes_of_state(builder, condition, ErrorState::Flag(true))?;
+                Some(Rc::new([&causes[..index], &condition_causes[..], &causes[index + 1..]].concat()))
             }
             _ => None,
         }

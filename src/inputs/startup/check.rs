@@ -143,23 +143,23 @@ impl<'a> FileEvaluation<'a> {
         let mut pending = vec![value];
         while let Some(&value) = pending.last() {
             let operands = graph.parts(value).map_or(&[][..], |(_, operands)| operands);
-            let waiting = pending.len();
+            let old_count = pending.len();
             pending.extend(operands.iter().filter(|operand| !self.cache.contains_key(operand)));
-            if pending.len() > waiting {
+            if pending.len() > old_count {
                 continue;
             }
             pending.pop();
             if !self.cache.contains_key(&value) {
                 let operands: Vec<&Data> = operands.iter().map(|operand| &self.cache[operand]).collect();
-                let data = self.apply_operation(value, &operands);
-                self.cache.insert(value, if self.promotes_reals { with_promoted_reals(data) } else { data });
+                let result = self.apply_operation(value, &operands);
+                self.cache.insert(value, if self.promotes_reals { with_promoted_reals(result) } else { result });
             }
         }
     }
 
     fn apply_operation(&self, value: SymbolicValue, operands: &[&Data]) -> Data {
-        if let Some(&assumed) = self.assumptions.get(&value) {
-            return Data::Scalar(Some(Value::Logical(assumed)));
+        if let Some(&assumption) = self.assumptions.get(&value) {
+            return Data::Scalar(Some(Value::Logical(assumption)));
         }
         match self.program.graph.parts(value) {
             Some((ValueOperation::Input(input), _)) => {
@@ -213,8 +213,8 @@ impl<'a> FileEvaluation<'a> {
     pub(super) fn doubt_about(&mut self, read: &ExecutedRead) -> Option<InputReason> {
         let path = &read.path_condition[..read.loop_entry.unwrap_or(read.path_condition.len())];
         if self.evaluate_conjunction(path) != Some(false) {
-            let assumed: Vec<_> = path.iter().copied().filter(|test| self.assumptions.contains_key(test)).collect();
-            let switches = self.program.graph.dependencies(&assumed);
+            let assumptions: Vec<_> = path.iter().copied().filter(|test| self.assumptions.contains_key(test)).collect();
+            let switches = self.program.graph.dependencies(&assumptions);
             return switches.into_iter().any(|switch| self.is_unset(switch)).then_some(InputReason::UnsetSwitch);
         }
         // The assumption that another group is read must not be the cause.
@@ -239,7 +239,7 @@ impl<'a> FileEvaluation<'a> {
         let bounds: Vec<(i64, i64)> = pairs.collect::<Option<_>>()?;
         let extent =
             |&(lower, upper): &(i64, i64)| Some((i64::from(i32::try_from(upper).ok()?) + 1).checked_sub(lower)?.max(0));
-        let size = bounds.iter().try_fold(1_i64, |size, pair| size.checked_mul(extent(pair)?))?;
+        let size = bounds.iter().try_fold(1_i64, |size, dimension| size.checked_mul(extent(dimension)?))?;
         (size > 0 && !limits::exceeds!(size, MAX_ALLOCATED)).then_some(bounds)
     }
 
@@ -280,11 +280,11 @@ impl<'a> FileEvaluation<'a> {
         if is_bound && self.evaluate_conjunction(&condition.likely_guards) != Some(true) {
             return None;
         }
-        let default = condition.inputs.iter().copied().find(|&input| self.supplied_values(input).is_some());
-        let default = default.map(|input| (input, None));
-        let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(default)?;
+        let fallback = condition.inputs.iter().copied().find(|&input| self.supplied_values(input).is_some());
+        let fallback = fallback.map(|input| (input, None));
+        let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(fallback)?;
         let (program, (group, _)) = (self.program, self.supplied_values(input)?);
-        let doubt = if condition.consequence == Consequence::NegativeExtent {
+        let reason = if condition.consequence == Consequence::NegativeExtent {
             Some(InputReason::EmptyAllocation)
         } else if is_reached {
             self.layered_groups.contains(group.name.as_str()).then_some(InputReason::MayBeReplaced)
@@ -293,7 +293,7 @@ impl<'a> FileEvaluation<'a> {
         };
         let variable = &program.inputs[input as usize];
         let read_location = &program.reads[variable.read as usize].location;
-        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read_location, doubt })
+        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read_location, doubt: reason })
     }
 
     fn depends_on_unknown_group(&self, value: SymbolicValue) -> bool {
@@ -334,7 +334,7 @@ impl<'a> FileEvaluation<'a> {
 /// Converts reals of kind 4 to kind 8, by way of the shortest decimal numbers that denote them.
 fn with_promoted_reals(data: Data) -> Data {
     map_elements(data, &|value| match value {
-        Value::Real(single, 4) => Some(Value::Real((*single as f32).to_string().parse().ok()?, 8)),
+        Value::Real(number, 4) => Some(Value::Real((*number as f32).to_string().parse().ok()?, 8)),
         unchanged_value => Some(unchanged_value.clone()),
     })
 }

@@ -41,16 +41,16 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
     for procedure in transitive_closure(readers.clone(), &|procedure| callers[procedure].clone()) {
         leads_to_read[procedure] = true;
     }
-    let outermost = procedure_numbers.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
-    let (main_programs, other_roots): (Vec<_>, Vec<_>) =
-        outermost.partition(|&procedure| program.code(procedure).is_main);
-    let mut unread: FxHashSet<ProcedureNumber> = readers.iter().copied().collect();
+    let roots = procedure_numbers.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
+    let (main_programs, other_roots): (Vec<_>, Vec<_>) = roots.partition(|&procedure| program.code(procedure).is_main);
+    let mut unreached_readers: FxHashSet<ProcedureNumber> = readers.iter().copied().collect();
     let (mut conditions, mut flows, mut steps) = (StartupConditions::default(), FlowTable::default(), 0);
-    let mut started = FxHashSet::default();
+    let mut started_entries = FxHashSet::default();
     for entry in [main_programs, other_roots, readers].concat() {
         let procedures = transitive_closure(vec![entry], &|procedure| program.called_procedures(procedure).collect());
-        let is_needed = program.code(entry).is_main || procedures.iter().any(|procedure| unread.contains(procedure));
-        if is_needed && started.insert(entry) && !limits::exceeds!(steps, MAX_STEPS) {
+        let is_needed =
+            program.code(entry).is_main || procedures.iter().any(|procedure| unreached_readers.contains(procedure));
+        if is_needed && started_entries.insert(entry) && !limits::exceeds!(steps, MAX_STEPS) {
             let trace = SymbolicExecutor::new(&program, &procedures, &mut flows, &leads_to_read).run(entry);
             tracing::debug!(
                 entry = program.code(entry).name,
@@ -59,7 +59,7 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
                 "executed"
             );
             steps += trace.steps;
-            unread.retain(|reader| !trace.reading_procedures.contains(reader));
+            unreached_readers.retain(|reader| !trace.reading_procedures.contains(reader));
             conditions.programs.push(derive::derive_conditions(trace));
         }
     }

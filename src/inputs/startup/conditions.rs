@@ -23,9 +23,10 @@ impl StartupConditions {
                 let input = &program.inputs[input as usize];
                 input.name == variable && program.reads[input.read as usize].group == group
             };
-            let listed = program.conditions.iter().filter(|condition| condition.is_listed());
-            for condition in listed.filter(|condition| condition.inputs.iter().any(is_match)) {
-                let is_implied = || program.conditions.iter().any(|other| other.supersedes(condition));
+            let conditions = program.conditions.iter().filter(|condition| condition.is_listed());
+            for condition in conditions.filter(|condition| condition.inputs.iter().any(is_match)) {
+                let is_implied =
+                    || program.conditions.iter().any(|other_condition| other_condition.supersedes(condition));
                 texts.extend(condition.text.clone().filter(|text| !texts.contains(text) && !is_implied()));
             }
         }
@@ -125,8 +126,8 @@ impl StartupCondition {
     /// Returns whether this condition can be shown in place of `other`, because its text omits some alternatives of
     /// the other's text and adds none.
     pub(super) fn supersedes(&self, other: &Self) -> bool {
-        let includes = |superset: &Self, part: &Self| {
-            part.stated_tests().iter().all(|test| superset.stated_tests().contains(test))
+        let includes = |superset: &Self, subset: &Self| {
+            subset.stated_tests().iter().all(|test| superset.stated_tests().contains(test))
         };
         self.is_listed() && self.text.is_some() && includes(other, self) && !includes(self, other)
     }

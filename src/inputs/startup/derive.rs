@@ -12,24 +12,26 @@ use crate::expression::DataOperator;
 /// Returns the conditions that the namelist variables must satisfy to avoid the failures in `trace`.
 pub(super) fn derive_conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
     // The check assumes these to be true if they are unknown.
-    let assumed: FxHashSet<SymbolicValue> =
+    let assumptions: FxHashSet<SymbolicValue> =
         trace.reads.iter().flat_map(|read| conjuncts(&trace.builder, &read.path_condition)).collect();
     let mut failures = std::mem::take(&mut trace.failures);
     // A failure that a later test on something else decides is not a condition on the input.
     failures.retain(|failure| {
         let later_tests = &failure.path[innermost_test(&trace.builder, failure) + 1..];
-        let mut parts = later_tests.iter().flat_map(|test| conjuncts(&trace.builder, &[test.condition]));
-        parts.all(|conjunct| assumed.contains(&conjunct))
+        let mut later_conjuncts = later_tests.iter().flat_map(|test| conjuncts(&trace.builder, &[test.condition]));
+        later_conjuncts.all(|conjunct| assumptions.contains(&conjunct))
     });
     let (mut conditions, mut seen) = (Vec::new(), FxHashSet::default());
-    let (mut finder, mut printed) = (CauseFinder::default(), 0);
+    let (mut finder, mut message_count) = (CauseFinder::default(), 0);
     for failure in &failures {
         // A condition that is tested in several places gets the message of the last test before the failure.
-        finder.messages.extend(trace.messages[printed..failure.preceding_messages].iter().copied());
-        printed = failure.preceding_messages;
+        finder.messages.extend(trace.messages[message_count..failure.preceding_messages].iter().copied());
+        message_count = failure.preceding_messages;
         let test = failure.path[innermost_test(&trace.builder, failure)].condition;
         for cause in finder.causes(&mut trace.builder, test) {
-            let Some(mut condition) = condition_for_cause(&trace.builder, failure, &cause, &assumed) else { continue };
+            let Some(mut condition) = condition_for_cause(&trace.builder, failure, &cause, &assumptions) else {
+                continue;
+            };
             let key = [&condition.tests[..], &condition.guards, &condition.likely_guards].concat();
             if seen.insert(key) {
                 fill_text_and_inputs(&trace, &mut condition);
@@ -87,19 +89,19 @@ fn condition_for_cause(
     builder: &ValueBuilder,
     failure: &ReachedFailure,
     cause: &[SymbolicValue],
-    assumed: &FxHashSet<SymbolicValue>,
+    assumptions: &FxHashSet<SymbolicValue>,
 ) -> Option<StartupCondition> {
-    let innermost = innermost_test(builder, failure);
+    let cause_index = innermost_test(builder, failure);
     let (mut tests, mut guards, mut likely_guards) = (Vec::new(), Vec::new(), Vec::new());
     for (index, PathLiteral { condition, role, depth, .. }) in failure.path.iter().enumerate() {
-        for test in conjuncts(builder, if index == innermost { cause } else { std::slice::from_ref(condition) }) {
-            let is_local_test = *depth == failure.path[innermost].depth && *role == LiteralRole::Test;
+        for test in conjuncts(builder, if index == cause_index { cause } else { std::slice::from_ref(condition) }) {
+            let is_local_test = *depth == failure.path[cause_index].depth && *role == LiteralRole::Test;
             let is_stated =
-                index == innermost || (is_local_test || is_switch(builder, test)) && !assumed.contains(&test);
+                index == cause_index || (is_local_test || is_switch(builder, test)) && !assumptions.contains(&test);
             match role {
                 _ if is_stated && builder.has_input(test) && builder.can_hold(test) => tests.push(test),
                 LiteralRole::Likely => likely_guards.push(test),
-                LiteralRole::Test if builder.can_hold(test) || assumed.contains(&test) => guards.push(test),
+                LiteralRole::Test if builder.can_hold(test) || assumptions.contains(&test) => guards.push(test),
                 LiteralRole::Test => return None,
             }
         }
@@ -137,8 +139,8 @@ fn fill_text_and_inputs(trace: &ExecutionTrace<'_>, condition: &mut StartupCondi
         inputs.retain(is_named);
     }
     // A text whose innermost test names no namelist variable does not tell the user what to change.
-    let (_, innermost) = violated_condition(trace, &condition.tests[..1]);
-    let is_helpful = inputs.iter().any(|&input| innermost.contains(&trace.inputs[input as usize].name));
+    let (_, innermost_names) = violated_condition(trace, &condition.tests[..1]);
+    let is_helpful = inputs.iter().any(|&input| innermost_names.contains(&trace.inputs[input as usize].name));
     (condition.text, condition.inputs) = (text.filter(|_| is_helpful), inputs);
 }
 
@@ -150,7 +152,8 @@ fn choose_message(
     test: SymbolicValue,
     cause: &[SymbolicValue],
 ) {
-    let cause_message = cause.iter().rev().filter(|&&part| part != test).find_map(|part| finder.messages.get(part));
+    let cause_message =
+        cause.iter().rev().filter(|&&conjunct| conjunct != test).find_map(|conjunct| finder.messages.get(conjunct));
     let is_code = !condition.message.contains(char::is_alphabetic);
     let message = cause_message.or_else(|| finder.messages.get(&test).filter(|_| is_code));
     if let Some(&message) = message.filter(|_| condition.consequence == Consequence::Stop) {

@@ -52,7 +52,7 @@ impl StartupConditions {
     pub(crate) fn check(&self, groups: &[SuppliedGroup], path: &Path, text: &[u8]) -> ConditionFindings {
         let verdicts: Vec<ProgramVerdict<'_>> =
             self.programs.iter().filter_map(|program| verdict(program, groups)).collect();
-        let (mut findings, mut reported, mut best_verdicts) = (Vec::new(), FxHashSet::default(), Vec::new());
+        let (mut findings, mut culprits, mut best_verdicts) = (Vec::new(), FxHashSet::default(), Vec::new());
         for verdict in &verdicts {
             let rivals = |group: &str| -> Vec<&ProgramVerdict<'_>> {
                 let readers = verdicts.iter().filter(|rival| rival.groups.contains(group));
@@ -64,16 +64,16 @@ impl StartupConditions {
                 best_verdicts.push(verdict);
             }
             // A value is reported once, and as an error if any of its violations is certain.
-            let (exact, approximate): (Vec<&ViolatedCondition<'_>>, Vec<_>) =
+            let (certain_violations, doubtful_violations): (Vec<&ViolatedCondition<'_>>, Vec<_>) =
                 verdict.violations.iter().partition(|violation| violation.doubt.is_none());
-            for violation in [exact, approximate].concat() {
+            for violation in [certain_violations, doubtful_violations].concat() {
                 let has_same_violation = |rival: &&ProgramVerdict<'_>| {
                     rival.violations.iter().any(|other| culprit(other) == culprit(violation))
                 };
                 let group = &violation.group.name;
                 if is_best_match(group)
                     && rivals(group).iter().all(has_same_violation)
-                    && reported.insert(culprit(violation))
+                    && culprits.insert(culprit(violation))
                 {
                     findings.push(finding(violation, strongest_condition(violation, verdict), path, text));
                 }
@@ -81,7 +81,7 @@ impl StartupConditions {
         }
         let violations = verdicts.iter().flat_map(|verdict| &verdict.violations);
         let failing_positions = violations
-            .filter(|violation| reported.contains(&culprit(violation)))
+            .filter(|violation| culprits.contains(&culprit(violation)))
             .map(|violation| (culprit(violation).0, violation.condition.location.clone()))
             .collect();
         ConditionFindings { findings, failing_positions, coverage: coverage(&best_verdicts) }
@@ -110,11 +110,11 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [SuppliedGroup]) -> O
     if read.is_empty() {
         return None;
     }
-    let [mut evaluation, mut promoted] =
+    let [mut evaluation, mut promoted_evaluation] =
         [false, true].map(|promotes_reals| FileEvaluation::new(program, groups, promotes_reals));
     let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition));
     // Many programs are compiled with an option such as `-fdefault-real-8`, so rounding must not decide a violation.
-    let violations = violations.filter(|violation| promoted.fails(violation.condition)).collect();
+    let violations = violations.filter(|violation| promoted_evaluation.fails(violation.condition)).collect();
     let listed_conditions = program.conditions.iter().filter(|condition| condition.is_listed());
     let conditions =
         listed_conditions.filter_map(|condition| Some((condition, evaluation.is_decided(condition)?))).collect();
@@ -132,19 +132,27 @@ fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
 fn strongest_condition<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramVerdict<'a>) -> &'a StartupCondition {
     let ProgramVerdict { program, violations, .. } = verdict;
     let is_culprit = |&input: &u32| program.inputs[input as usize].name == violation.variable;
-    let colocated = program.conditions.iter().filter(|other| other.location == violation.condition.location);
-    let colocated = colocated.filter(|other| other.inputs.iter().any(is_culprit));
-    let similar =
+    let colocated = program.conditions.iter().filter(|condition| condition.location == violation.condition.location);
+    let colocated = colocated.filter(|condition| condition.inputs.iter().any(is_culprit));
+    let similar_violations =
         violations.iter().filter(|other| culprit(other) == culprit(violation) && other.doubt == violation.doubt);
-    let candidates = colocated.chain(similar.map(|other| other.condition));
-    candidates.fold(violation.condition, |best, candidate| if candidate.supersedes(best) { candidate } else { best })
+    let candidates = colocated.chain(similar_violations.map(|other| other.condition));
+    candidates.fold(
+        violation.condition,
+        |strongest, candidate| if candidate.supersedes(strongest) { candidate } else { strongest },
+    )
 }
 
-/// Reports the failure that a violation causes, and quotes the condition `quoted`.
-fn finding(violation: &ViolatedCondition<'_>, quoted: &StartupCondition, path: &Path, text: &[u8]) -> Finding {
+/// Reports the failure that a violation causes, and quotes the condition `quoted_condition`.
+fn finding(
+    violation: &ViolatedCondition<'_>,
+    quoted_condition: &StartupCondition,
+    path: &Path,
+    text: &[u8],
+) -> Finding {
     let ViolatedCondition { condition, group, value, variable, read_location: read, doubt: reason } = *violation;
     let value_bytes = value.and_then(|value| text.get(value.range.clone()));
-    let violates = match &quoted.text {
+    let complaint = match &quoted_condition.text {
         Some(text) => format!("violates the condition '{text}'"),
         None => "fails one of the program's tests".to_owned(),
     };
@@ -152,9 +160,9 @@ fn finding(violation: &ViolatedCondition<'_>, quoted: &StartupCondition, path: &
         Some(bytes) => {
             let value_text = text_for_message(bytes);
             let quoted_value = if value_text.starts_with(['\'', '"']) { value_text } else { format!("'{value_text}'") };
-            (bytes.len(), format!("{quoted_value} {violates}"))
+            (bytes.len(), format!("{quoted_value} {complaint}"))
         }
-        None => (group.name.len() + 1, format!("'{variable}' is not given, and its default {violates}")),
+        None => (group.name.len() + 1, format!("'{variable}' is not given, and its default {complaint}")),
     };
     let DataPosition { line, column } = culprit(violation).0;
     let end = LineColumn { line, column: column.saturating_add(u32::try_from(length).unwrap_or(u32::MAX)) };
@@ -170,8 +178,8 @@ fn finding(violation: &ViolatedCondition<'_>, quoted: &StartupCondition, path: &
         Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {code_location}"),
     };
     finding.add_remark(format!("{failure}; the value is read at {read}"));
-    if quoted.location != *code_location {
-        finding.add_remark(format!("The quoted condition is required at {}", quoted.location));
+    if quoted_condition.location != *code_location {
+        finding.add_remark(format!("The quoted condition is required at {}", quoted_condition.location));
     }
     if let Some(reason) = reason {
         finding.lower_severity(reason);

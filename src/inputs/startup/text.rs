@@ -52,8 +52,8 @@ impl ConditionWriter<'_> {
         if self.operation_count > MAX_PRINTED_OPERATIONS {
             return DataExpression::Unknown;
         }
-        let expanded = self.operation(value);
-        expanded.or_else(|| self.variable(value).map(DataExpression::Variable)).unwrap_or(DataExpression::Unknown)
+        let expansion = self.operation(value);
+        expansion.or_else(|| self.variable(value).map(DataExpression::Variable)).unwrap_or(DataExpression::Unknown)
     }
 
     /// Converts a symbolic value to the expression that computes it. Returns `None` if Fortran cannot express the
@@ -81,9 +81,9 @@ impl ConditionWriter<'_> {
             }
             (ValueOperation::Convert(_), &[operand]) => self.expression(operand),
             (ValueOperation::Array, _) => DataExpression::Array(self.list(operands)),
-            (ValueOperation::Substring, &[text, from, to]) => {
-                let (text, from) = (self.expression(text), self.expression(from));
-                DataExpression::Substring(Box::new(text), Box::new(from), self.optional_expression(to).map(Box::new))
+            (ValueOperation::Substring, &[text, start, end]) => {
+                let (text, start) = (self.expression(text), self.expression(start));
+                DataExpression::Substring(Box::new(text), Box::new(start), self.optional_expression(end).map(Box::new))
             }
             (ValueOperation::Select(_), &[array, _]) => DataExpression::Variable(self.variable(array)?),
             (ValueOperation::Select(ranges), [array, _, subscripts @ ..]) => {
@@ -106,7 +106,7 @@ impl ConditionWriter<'_> {
         loop {
             let (subscript, rest) = match operands {
                 [first, last, step, rest @ ..] if (ranges >> subscripts.len()) & 1 == 1 => {
-                    let [first, last, step] = [first, last, step].map(|part| self.optional_expression(*part));
+                    let [first, last, step] = [first, last, step].map(|bound| self.optional_expression(*bound));
                     (DataSubscript::Range(first, last, step), rest)
                 }
                 [index, rest @ ..] => (DataSubscript::Index(self.expression(*index)), rest),

@@ -59,7 +59,7 @@ struct BindingConflict<'b, 'c> {
 pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut repeats: FxHashMap<(&str, usize), usize> = FxHashMap::default();
-    let mut consistent = FxHashSet::default();
+    let mut consistent_keys = FxHashSet::default();
     for call in &file.sites.calls {
         let bindings = bindings(file, call);
         let conflicts = conflicts(file, &bindings);
@@ -68,11 +68,12 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
             *repeats.entry(key).or_default() += 1;
             findings.extend(finding(file, call, first, &conflicts).map(|finding| (key, call, finding)));
         } else if !bindings.is_empty() {
-            consistent.extend(alternatives_key(call));
+            consistent_keys.extend(alternatives_key(call));
         }
     }
     findings.retain(|(key, call, _)| {
-        repeats[key] < MIN_CALLS_FOR_CONVENTION && alternatives_key(call).is_none_or(|key| !consistent.contains(&key))
+        repeats[key] < MIN_CALLS_FOR_CONVENTION
+            && alternatives_key(call).is_none_or(|key| !consistent_keys.contains(&key))
     });
     findings.into_iter().map(|(.., finding)| finding).collect()
 }
@@ -92,18 +93,18 @@ fn alternatives_key(call: &CallWithAxes) -> Option<(ConstructId, &str, Vec<usize
 
 /// Tests whether a call confirms the size of a declared dimension: it passes the array, and passes that size as the
 /// bound of the dummy array.
-pub(super) fn is_passed_with_size(file: &AxisFile<'_>, declared: &IndexUse<'_>) -> bool {
+pub(super) fn is_passed_with_size(file: &AxisFile<'_>, declaration: &IndexUse<'_>) -> bool {
     file.sites.calls.iter().any(|call| {
         let dummies = file.model.signature(&call.callee).unwrap_or_default();
         let (mut bounds, mut sizes) = (Vec::new(), Vec::new());
         for argument in &call.arguments {
             let Some(dummy) = dummy_for(dummies, argument.position, argument.keyword.as_deref()) else { continue };
             match &argument.value {
-                PassedValue::Array(array, passed_dimensions) if *array == declared.tuple.array => {
+                PassedValue::Array(array, passed_dimensions) if *array == declaration.tuple.array => {
                     let mut dimensions = passed_dimensions.iter().zip(&dummy.variables);
-                    bounds.extend(dimensions.find(|(dimension, _)| **dimension == declared.dimension));
+                    bounds.extend(dimensions.find(|(dimension, _)| **dimension == declaration.dimension));
                 }
-                PassedValue::Integer(size) if size.set == declared.index().set => sizes.extend(&dummy.variables),
+                PassedValue::Integer(size) if size.set == declaration.index().set => sizes.extend(&dummy.variables),
                 PassedValue::Array(..) | PassedValue::Integer(_) | PassedValue::Element(_) => {}
             }
         }
@@ -169,14 +170,14 @@ fn conflicts<'b, 'c>(file: &AxisFile<'_>, bindings: &'b [AxisBinding<'c>]) -> Ve
         let votes_for = |axis: usize| votes.get(&(binding.formal, axis)).copied().unwrap_or(0);
         // If several arguments agree on another axis and none objects, the callee is more general than it looks.
         let is_overruled = |axis: usize| votes_for(axis) == 0 && rank(winner).0 > 1;
-        let (witness, expected, agreeing) = match binding.formal {
+        let (witness, expected, agreeing_count) = match binding.formal {
             CalleeAxis::Inferred(axis) if binding.formal_variables.iter().any(is_anchored) && !is_overruled(axis) => {
                 (None, binding.formal_variables, votes_for(axis))
             }
             CalleeAxis::Inferred(_) | CalleeAxis::Size(_) => (Some(winner), winner.actual_variables, rank(winner).0),
         };
         let contrast = file.model.contrast(binding.actual_variables, expected)?;
-        Some(BindingConflict { binding, witness, expected, agreeing_arguments: agreeing, contrast })
+        Some(BindingConflict { binding, witness, expected, agreeing_arguments: agreeing_count, contrast })
     };
     bindings.iter().filter_map(conflict).collect()
 }
@@ -217,9 +218,12 @@ fn finding(
     let text = |binding: &AxisBinding<'_>| file.text(call.statement, binding.argument.span);
     let (actual, dummy, callee) = (text(binding), &binding.dummy.name, spelling(&call.callee));
     let partner = mirror.map(|mirror| mirror.binding);
-    let swapped = partner.filter(|other| binding.dimension.is_none() && other.dimension.is_none()).map(text);
-    let message = match (binding.dimension, &swapped) {
-        (Some(_), _) if partner.is_some_and(|other| other.argument.position == binding.argument.position) => {
+    let other_text =
+        partner.filter(|other_binding| binding.dimension.is_none() && other_binding.dimension.is_none()).map(text);
+    let message = match (binding.dimension, &other_text) {
+        (Some(_), _)
+            if partner.is_some_and(|other_binding| other_binding.argument.position == binding.argument.position) =>
+        {
             format!("The dimensions of '{actual}' are in a different order from those of '{dummy}' in '{callee}'")
         }
         (None, Some(other_actual)) => {
@@ -232,7 +236,7 @@ fn finding(
         (None, None) => format!("Argument '{actual}' is on a different axis from '{dummy}' in '{callee}'"),
     };
     let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, reason, message);
-    for subject in [&actual, swapped.as_deref().unwrap_or(dummy), callee] {
+    for subject in [&actual, other_text.as_deref().unwrap_or(dummy), callee] {
         finding.add_subject(subject);
     }
     for group in conflicts.chunk_by(|left, right| left.binding.argument.position == right.binding.argument.position) {

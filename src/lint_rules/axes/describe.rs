@@ -47,7 +47,8 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
     let mut axes: Vec<usize> = (0..file.variables.len()).filter_map(|index| file.axis_of_variable(index)).collect();
     axes.sort_unstable();
     axes.dedup();
-    let has_contrast = |&axis: &usize| axes.iter().any(|&other| model.contrast_of_axes(axis, other).is_some());
+    let has_contrast =
+        |&axis: &usize| axes.iter().any(|&other_axis| model.contrast_of_axes(axis, other_axis).is_some());
     let axes: Vec<usize> = axes.iter().copied().filter(has_contrast).collect();
     let name = |axis: usize| Some(format!("{} ({})", axes.binary_search(&axis).ok()? + 1, model.axes[axis].name));
     let mut text = String::new();
@@ -59,8 +60,12 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
             let Some(contrast) = model.contrast_of_axes(axis, other_axis) else { continue };
             let verb = if contrast == Contrast::Doubtful { "may differ" } else { "differs" };
             let (pair, other_name) = (model.pair(axis, other_axis), name(other_axis).unwrap_or_default());
-            let (separating, mixing) = (counted(pair.separating_procedures, "procedure"), pair.mixing_procedures);
-            let _ = writeln!(text, "  {verb} from axis {other_name}: kept apart in {separating}, mixed in {mixing}");
+            let (separating_text, mixing_count) =
+                (counted(pair.separating_procedures, "procedure"), pair.mixing_procedures);
+            let _ = writeln!(
+                text,
+                "  {verb} from axis {other_name}: kept apart in {separating_text}, mixed in {mixing_count}"
+            );
         }
     }
     for (index, array) in file.sites.arrays.iter().enumerate() {

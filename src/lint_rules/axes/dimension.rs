@@ -61,12 +61,13 @@ pub(super) fn dimension_axes(
                 && usage.variables.iter().any(|&variable| axis_of(&[variable]).is_some())
         };
         let is_suspect = match axis {
-            Some(_) => axes.iter().filter(|&&other| other == axis).count() > 1,
+            Some(_) => axes.iter().filter(|&&other_axis| other_axis == axis).count() > 1,
             None => bounds(dimension).any(is_mixed),
         };
         // Allocations with unrelated bounds show that the array has several layouts.
-        let mut allocated = bounds(dimension).filter(|usage| !is_mixed(usage)).map(|usage| axis_of(&usage.variables));
-        if allocated.next().is_some_and(|first| allocated.any(|other| other != first)) {
+        let mut allocation_axes =
+            bounds(dimension).filter(|usage| !is_mixed(usage)).map(|usage| axis_of(&usage.variables));
+        if allocation_axes.next().is_some_and(|first| allocation_axes.any(|other_axis| other_axis != first)) {
             return None;
         }
         dimension_axis(&dimensions[dimension], axis.zip(bounds(dimension).next()), is_suspect, axis_of)
@@ -78,7 +79,7 @@ pub(super) fn dimension_axes(
 /// the bounds are suspect, that is, if they mix axes or repeat the axis of another dimension.
 fn dimension_axis(
     evidence: &DimensionEvidence,
-    declared: Option<(usize, &DimensionUse)>,
+    declaration: Option<(usize, &DimensionUse)>,
     has_suspect_bounds: bool,
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,
 ) -> Option<DimensionAxis> {
@@ -88,15 +89,15 @@ fn dimension_axis(
     let total: u32 = uses.iter().map(|(_, usage)| usage.count).sum();
     let favourite = uses.iter().copied().max_by_key(|(_, usage)| usage.count);
 
-    let ((axis, witness), basis) = match (declared, favourite) {
-        (Some((declared, _)), Some(favourite @ (axis, _)))
-            if axis != declared
+    let ((axis, witness), basis) = match (declaration, favourite) {
+        (Some((declared_axis, _)), Some(favourite @ (axis, _)))
+            if axis != declared_axis
                 && votes(axis) == total
                 && (has_suspect_bounds || total >= MIN_VOTES_AGAINST_BOUNDS) =>
         {
             (favourite, AxisBasis::SubscriptsAgainstBounds)
         }
-        (Some(declared), _) => (declared, AxisBasis::Bounds),
+        (Some(declaration), _) => (declaration, AxisBasis::Bounds),
         (None, _) => {
             let axis = majority(&uses)?;
             let witness = uses.iter().copied().filter(|vote| vote.0 == axis).max_by_key(|(_, usage)| usage.count)?;

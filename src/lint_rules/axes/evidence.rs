@@ -98,11 +98,11 @@ impl TieWeights {
     /// bounds have no variables, the most frequent subscript takes their place.
     pub(super) fn link_dimensions(&mut self, kind: TieKind, dimensions: &[DimensionEvidence]) {
         for dimension in dimensions {
-            let declared = dimension.bounds.iter().find(|bounds| !bounds.variables.is_empty());
+            let declaration = dimension.bounds.iter().find(|bounds| !bounds.variables.is_empty());
             // A vector of constant or computed size is often a buffer for anything.
             let is_buffer = dimensions.len() == 1 && !dimension.bounds.is_empty();
             let most_used = || dimension.subscripts.iter().max_by_key(|usage| usage.count).filter(|_| !is_buffer);
-            let Some(anchor) = declared.or_else(most_used) else { continue };
+            let Some(anchor) = declaration.or_else(most_used) else { continue };
             for usage in dimension.bounds.iter().chain(&dimension.subscripts) {
                 let count = usage.count - u32::from(std::ptr::eq(usage, anchor));
                 if count > 0 {
@@ -193,9 +193,10 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
             arrays.push((array.key.clone(), dimensions));
         }
     }
-    let copied =
+    let copy_source =
         |value: &IndexSite| sites.sets[value.set].first().copied().filter(|_| value.origin == IndexOrigin::Variable);
-    let mut definitions: Vec<_> = sites.assignments.iter().map(|site| (site.variable, copied(&site.value))).collect();
+    let mut definitions: Vec<_> =
+        sites.assignments.iter().map(|assignment| (assignment.variable, copy_source(&assignment.value))).collect();
     definitions.dedup();
     let calls = call_evidence(&sites);
     let square_uses = square_uses(&sites);
@@ -295,9 +296,10 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
             }
         }
     }
-    for site in &sites.assignments {
-        for &right in &sites.sets[site.value.set] {
-            let tie = Tie { procedure: site.unit.index(), kind: TieKind::Assigned, left: site.variable, right };
+    for assignment in &sites.assignments {
+        for &right in &sites.sets[assignment.value.set] {
+            let tie =
+                Tie { procedure: assignment.unit.index(), kind: TieKind::Assigned, left: assignment.variable, right };
             ties.add(tie, ASSIGNMENT_WEIGHT);
         }
     }

@@ -37,20 +37,22 @@ impl<'a> AxisFile<'a> {
     pub(super) fn new(view: &'a FileView<'_>, model: &'a ProgramAxes) -> Self {
         let sites = read_sites(view);
         let variables: Vec<_> = sites.variables.iter().map(|variable| model.variable(&variable.key)).collect();
-        let renumbered = |set: &[usize]| set.iter().filter_map(|&variable| variables[variable]).collect::<Vec<_>>();
+        let renumber = |variable_set: &[usize]| {
+            variable_set.iter().filter_map(|&variable| variables[variable]).collect::<Vec<_>>()
+        };
         let mut dimensions = Vec::new();
         for (array, evidence) in sites.arrays.iter().zip(dimension_evidence(&sites)) {
-            let shared = array.is_shared.then(|| model.shared_array(&array.key, array.rank)).flatten();
-            let local = || {
-                let mut axes = dimension_axes(&evidence, &|set| model.axis_of(&renumbered(set)));
-                axes.iter_mut().flatten().for_each(|dimension| dimension.witnesses = renumbered(&dimension.witnesses));
+            let shared_axes = array.is_shared.then(|| model.shared_array(&array.key, array.rank)).flatten();
+            let local_axes = || {
+                let mut axes = dimension_axes(&evidence, &|variables| model.axis_of(&renumber(variables)));
+                axes.iter_mut().flatten().for_each(|dimension| dimension.witnesses = renumber(&dimension.witnesses));
                 axes
             };
-            dimensions.push(shared.map_or_else(local, <[_]>::to_vec));
+            dimensions.push(shared_axes.map_or_else(local_axes, <[_]>::to_vec));
         }
         let tuples = sites.tuples.iter().enumerate().rev().filter(|(_, tuple)| tuple.role == TupleRole::Declaration);
         let declarations = tuples.map(|(index, tuple)| (tuple.array, index)).collect();
-        let sets: Vec<_> = sites.sets.iter().map(|set| renumbered(set)).collect();
+        let sets: Vec<_> = sites.sets.iter().map(|variables| renumber(variables)).collect();
         let mut compared_axes: FxHashMap<_, Vec<usize>> = FxHashMap::default();
         for &(unit, left, right) in &sites.comparisons {
             let axes = model.axis_of(&sets[left]).zip(model.axis_of(&sets[right]));
@@ -146,13 +148,13 @@ impl<'a> AxisFile<'a> {
             return finding.add_remark("The configuration states that these are different axes");
         }
         let pair = self.model.pair(left_axis, right_axis);
-        let mixing = if pair.mixing_procedures > 1 {
+        let mixing_text = if pair.mixing_procedures > 1 {
             format!(", and mixed in {}", pair.mixing_procedures)
         } else {
             String::new()
         };
         let procedures = counted(pair.separating_procedures, "procedure");
-        finding.add_remark(format!("The two axes are kept apart in {procedures}{mixing}"));
+        finding.add_remark(format!("The two axes are kept apart in {procedures}{mixing_text}"));
     }
 
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.

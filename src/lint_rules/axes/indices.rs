@@ -150,7 +150,8 @@ impl<'t> IndexReader<'t> {
             (PartClass::Scalar | PartClass::Constant | PartClass::Unknown, None) => String::new(),
             (PartClass::Array { rank: 1 }, None) => "(*)".to_owned(),
             (PartClass::Array { .. }, Some(list)) => {
-                let text = |item: &Argument| self.constant(item).map_or("*".to_owned(), |value| value.to_string());
+                let text =
+                    |subscript: &Argument| self.constant(subscript).map_or("*".to_owned(), |value| value.to_string());
                 format!("({})", list.items.iter().map(text).collect::<Vec<_>>().join(","))
             }
             // `n(1)` is one value, whether the missing declaration makes `n` an array or a function.
@@ -269,8 +270,8 @@ impl<'t> IndexReader<'t> {
             self.sites.sets[index.set].iter().for_each(|&variable| self.sites.variables[variable].is_extent = true);
         }
         if indices.len() == self.sites.arrays[array].rank {
-            let (statement, unit, outer) = (self.statement, self.unit, self.innermost_loop());
-            self.sites.tuples.push(TupleSite { statement, unit, span, array, role, indices, enclosing_loop: outer });
+            let (statement, unit, enclosing_loop) = (self.statement, self.unit, self.innermost_loop());
+            self.sites.tuples.push(TupleSite { statement, unit, span, array, role, indices, enclosing_loop });
         }
     }
 
@@ -299,17 +300,25 @@ impl<'t> IndexReader<'t> {
         Some(())
     }
 
-    fn add_operand(&mut self, reference: &Reference, span: Span, negated: bool, terms: &mut IndexTerms) -> Option<()> {
+    fn add_operand(
+        &mut self,
+        reference: &Reference,
+        span: Span,
+        is_negated: bool,
+        terms: &mut IndexTerms,
+    ) -> Option<()> {
         if let Some(range) = reference.as_name().and_then(|name| self.loop_over(name.name)) {
             terms.counters.push((range, span));
-            terms.subtracted_count += usize::from(negated);
+            terms.subtracted_count += usize::from(is_negated);
             return Some(());
         }
         let variable = match self.intrinsic_name(reference) {
             Some(name @ ("min" | "max" | "min0" | "max0")) => {
                 terms.has_min |= name.starts_with("min");
                 terms.has_max |= name.starts_with("max");
-                return reference.arguments().try_for_each(|item| self.add_terms(item.expression()?, negated, terms));
+                return reference
+                    .arguments()
+                    .try_for_each(|argument| self.add_terms(argument.expression()?, is_negated, terms));
             }
             Some("size" | "lbound" | "ubound") => self.inquiry_variable(reference, span)?,
             Some(_) => return None,
@@ -319,8 +328,8 @@ impl<'t> IndexReader<'t> {
                 variable
             }
         };
-        terms.variables.push(BoundTerm { variable, span, is_negated: negated });
-        terms.subtracted_count += usize::from(negated);
+        terms.variables.push(BoundTerm { variable, span, is_negated });
+        terms.subtracted_count += usize::from(is_negated);
         Some(())
     }
 
@@ -356,12 +365,12 @@ impl<'t> IndexReader<'t> {
         let (Some(argument), None) = (arguments.next(), arguments.next()) else { return };
         let Some(ExpressionKind::Reference(subscript)) = argument.expression().map(|value| &value.kind) else { return };
         let Some(name) = subscript.as_name() else { return };
-        let from = match self.loop_over(name.name) {
+        let subscript_set = match self.loop_over(name.name) {
             Some(range) => self.sites.ranges[range].set,
             None => self.designated_variable(subscript).map_or(NO_VARIABLES, |index| self.intern_set(smallvec![index])),
         };
-        let to = self.intern_set(smallvec![variable]);
-        self.sites.lookups.push((self.unit, to, from));
+        let value_set = self.intern_set(smallvec![variable]);
+        self.sites.lookups.push((self.unit, value_set, subscript_set));
     }
 }
 

@@ -26,10 +26,12 @@ pub type StatedAxes = Vec<(String, Vec<String>)>;
 /// the last part is a name, perhaps with literal subscripts.
 pub fn stated_spelling(text: &str) -> Option<String> {
     let last = text.rsplit('%').next()?.trim().to_ascii_lowercase();
-    let (name, list) = last.split_once('(').map_or((&last[..], None), |(name, list)| (name.trim_end(), Some(list)));
+    let (name, subscripts) =
+        last.split_once('(').map_or((&last[..], None), |(name, subscripts)| (name.trim_end(), Some(subscripts)));
     let is_name = name.starts_with(|first: char| first.is_ascii_alphabetic()) && name.bytes().all(is_name_byte);
-    let is_list = |list: &str| list.split(',').all(|subscript| subscript.trim().parse::<i64>().is_ok());
-    (is_name && list.is_none_or(|list| list.strip_suffix(')').is_some_and(is_list))).then(|| last.replace(' ', ""))
+    let is_list = |subscripts: &str| subscripts.split(',').all(|subscript| subscript.trim().parse::<i64>().is_ok());
+    (is_name && subscripts.is_none_or(|subscripts| subscripts.strip_suffix(')').is_some_and(is_list)))
+        .then(|| last.replace(' ', ""))
 }
 
 /// The grouping of the variables after one round of inference.
@@ -64,12 +66,12 @@ pub(super) fn infer_axes(program: &ProgramEvidence, stated_axes: &StatedAxes) ->
     };
     let second =
         AxisPartition::new(program, &stated_spellings, &is_split, &first.multi_axis_variables(TieKind::Passed));
-    let reused = second.multi_axis_variables(TieKind::Assigned);
+    let reused_variables = second.multi_axis_variables(TieKind::Assigned);
     let axis = |(variable, &node): (usize, &usize)| {
         let is_inferred = second.dissent_percent[node] <= MAX_DISSENT
             && second.groups.mass(second.groups.group(node)) > 0
             && !program.variables[variable].is_incremented
-            && !reused.contains(&variable);
+            && !reused_variables.contains(&variable);
         (is_inferred || second.stated_axes[node].is_some()).then(|| second.groups.group(node))
     };
     let axes = second.nodes.iter().enumerate().map(axis).collect();
@@ -81,7 +83,7 @@ impl AxisPartition {
         program: &ProgramEvidence,
         stated_spellings: &FxHashMap<String, usize>,
         is_split: &dyn Fn(usize) -> bool,
-        polymorphic: &FxHashSet<usize>,
+        polymorphic_variables: &FxHashSet<usize>,
     ) -> Self {
         let (mut stated_axes, mut nodes_by_spelling) = (Vec::new(), FxHashMap::default());
         let mut nodes = Vec::with_capacity(program.variables.len());
@@ -96,7 +98,7 @@ impl AxisPartition {
         let is_used = |tie: &Tie| {
             !(program.variables[tie.left].is_incremented
                 || program.variables[tie.right].is_incremented
-                || tie.kind == TieKind::Passed && polymorphic.contains(&tie.left))
+                || tie.kind == TieKind::Passed && polymorphic_variables.contains(&tie.left))
         };
         let ties = program.ties.iter().filter(|(tie, _)| is_used(tie));
         let ties: Vec<_> = ties.map(|&(tie, weight)| (tie, tie_balance(program, tie, weight))).collect();
@@ -195,5 +197,9 @@ fn shared_widths(edges: &[BalancedEdge], count: usize) -> Vec<bool> {
             to_others[right] = opposition.max(to_others[right]);
         }
     }
-    to_itself.into_iter().zip(to_others).map(|(own, others)| own > 0 && 2 * own >= others).collect()
+    to_itself
+        .into_iter()
+        .zip(to_others)
+        .map(|(self_opposition, other_opposition)| self_opposition > 0 && 2 * self_opposition >= other_opposition)
+        .collect()
 }

@@ -47,7 +47,8 @@ impl FileNumbering {
     fn add_uses(&self, merged_uses: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
         for usage in uses {
             let (procedure, variables) = (self.procedures[usage.procedure], self.program_variables(&usage.variables));
-            let is_duplicate = |other: &&mut DimensionUse| other.procedure == procedure && other.variables == variables;
+            let is_duplicate =
+                |candidate: &&mut DimensionUse| candidate.procedure == procedure && candidate.variables == variables;
             match is_repeated.then(|| merged_uses.iter_mut().rev().find(is_duplicate)).flatten() {
                 Some(duplicate) => duplicate.count = duplicate.count.max(usage.count),
                 None => merged_uses.push(DimensionUse { procedure, variables, count: usage.count }),
@@ -94,9 +95,9 @@ impl ProgramEvidence {
                     numbering.add_uses(&mut merged_evidence.subscripts, &file_evidence.subscripts, is_repeated);
                 }
             }
-            let square =
+            let renumber_use =
                 |&(unit, variable): &(usize, usize)| (numbering.procedures[unit], numbering.variables[variable]);
-            program.square_uses.extend(file.square_uses.iter().map(square));
+            program.square_uses.extend(file.square_uses.iter().map(renumber_use));
             program.add_signatures(file, &numbering);
             numberings.push(numbering);
         }
@@ -128,16 +129,16 @@ impl ProgramEvidence {
             for &(variable, source) in file.definitions.iter().chain(&file.resized_extents) {
                 sources[variables[variable]].push(source.map(|source| variables[source]));
             }
-            let renumbered =
+            let renumber =
                 |&(kind, unit, pair): &LengthFact| (kind, procedures[unit], pair.map(|variable| variables[variable]));
-            facts.extend(file.lengths.iter().map(renumbered));
+            facts.extend(file.lengths.iter().map(renumber));
         }
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == TieKind::Passed) {
             sources[tie.left].push(Some(tie.right));
         }
-        for list in &mut sources {
-            list.sort_unstable();
-            list.dedup();
+        for variable_sources in &mut sources {
+            variable_sources.sort_unstable();
+            variable_sources.dedup();
         }
         ProgramLengths::new(&self.variables, sources, &facts)
     }
@@ -157,11 +158,11 @@ impl ProgramEvidence {
 
     fn add_signatures(&mut self, file: &FileAxes, numbering: &FileNumbering) {
         for unit in file.units.iter().filter(|unit| !unit.dummies.is_empty()) {
-            let renumbered = |dummy: &DummyEvidence| DummyEvidence {
+            let renumber = |dummy: &DummyEvidence| DummyEvidence {
                 variables: dummy.variables.iter().map(|variables| numbering.program_variables(variables)).collect(),
                 ..dummy.clone()
             };
-            let dummies: Vec<DummyEvidence> = unit.dummies.iter().map(renumbered).collect();
+            let dummies: Vec<DummyEvidence> = unit.dummies.iter().map(renumber).collect();
             match self.signatures.get_mut(&unit.key) {
                 Some(signature) => drop(signature.take_if(|earlier_dummies| *earlier_dummies != dummies)),
                 None => drop(self.signatures.insert(unit.key.clone(), Some(dummies))),

@@ -124,8 +124,12 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> P
     let mut mixtures = model.add_ties(&partition);
     for (key, dimensions) in arrays {
         let axes = dimension_axes(&dimensions, &|variables| model.axis_of(variables));
-        for (evidence, decided) in dimensions.iter().zip(&axes) {
-            model.add_mixtures(evidence, decided.as_ref().map(|decided| decided.axis), &mut mixtures);
+        for (evidence, dimension_axis) in dimensions.iter().zip(&axes) {
+            model.add_mixtures(
+                evidence,
+                dimension_axis.as_ref().map(|dimension_axis| dimension_axis.axis),
+                &mut mixtures,
+            );
         }
         model.arrays.insert((key, dimensions.len()), axes);
     }
@@ -167,7 +171,7 @@ impl ProgramAxes {
     /// Adds up the evidence for each axis. Returns the pairs of axes that some procedure uses in place of each other,
     /// ignoring arrays that several files can refer to.
     fn add_ties(&mut self, partition: &AxisPartition) -> Mixtures {
-        let (mut heaviest, mut mixtures) = (FxHashMap::default(), FxHashSet::default());
+        let (mut max_weights, mut mixtures) = (FxHashMap::default(), FxHashSet::default());
         for &(tie, balance) in partition.ties.iter().filter(|(tie, _)| tie.left != tie.right) {
             let (Some(left), Some(right)) = (self.members[tie.left], self.members[tie.right]) else { continue };
             for (variable, mut member, partner, axis) in
@@ -186,13 +190,13 @@ impl ProgramAxes {
             self.sources.extend((tie.kind == TieKind::Assigned).then_some((tie.left, right.axis)));
             let pair = (left.axis.min(right.axis), left.axis.max(right.axis));
             if left.axis != right.axis && balance.opposition > 0 {
-                let weight = heaviest.entry((pair, tie.procedure)).or_insert(0);
+                let weight = max_weights.entry((pair, tie.procedure)).or_insert(0);
                 *weight = balance.opposition.max(*weight);
             } else if left.axis != right.axis && tie.kind == TieKind::Shared {
                 mixtures.insert((pair, tie.procedure));
             }
         }
-        for ((pair, _), weight) in heaviest {
+        for ((pair, _), weight) in max_weights {
             let evidence = self.pairs.entry(pair).or_default();
             evidence.opposition += weight;
             evidence.separating_procedures += 1;
@@ -209,8 +213,11 @@ impl ProgramAxes {
     fn add_mixtures(&self, evidence: &DimensionEvidence, mut usual_axis: Option<usize>, mixtures: &mut Mixtures) {
         for usage in evidence.bounds.iter().chain(&evidence.subscripts) {
             let Some(axis) = self.axis_of(&usage.variables) else { continue };
-            let usual = *usual_axis.get_or_insert(axis);
-            mixtures.extend((axis != usual).then_some(((axis.min(usual), axis.max(usual)), usage.procedure)));
+            let expected_axis = *usual_axis.get_or_insert(axis);
+            mixtures.extend(
+                (axis != expected_axis)
+                    .then_some(((axis.min(expected_axis), axis.max(expected_axis)), usage.procedure)),
+            );
         }
     }
 
@@ -261,12 +268,12 @@ impl ProgramAxes {
 
     /// Returns how certain it is that two axes differ, or `None` if they may well be the same.
     pub(super) fn contrast_of_axes(&self, left: usize, right: usize) -> Option<Contrast> {
-        let AxisPair { opposition, mixing_procedures: mixing, .. } = self.pair(left, right);
+        let AxisPair { opposition, mixing_procedures: mixing_count, .. } = self.pair(left, right);
         let [first @ .., later_cost] = OPPOSITION_PER_MIXTURE;
-        let extra_opposition =
-            first.iter().take(mixing as usize).sum::<u32>() + later_cost * mixing.saturating_sub(first.len() as u32);
+        let extra_opposition = first.iter().take(mixing_count as usize).sum::<u32>()
+            + later_cost * mixing_count.saturating_sub(first.len() as u32);
         let is_certain = opposition >= MIN_OPPOSITION + extra_opposition;
-        let is_likely = opposition >= MIN_OPPOSITION + OPPOSITION_PER_MIXTURE_FOR_NOTE * mixing.saturating_sub(1);
+        let is_likely = opposition >= MIN_OPPOSITION + OPPOSITION_PER_MIXTURE_FOR_NOTE * mixing_count.saturating_sub(1);
         if left == right {
             None
         } else if self.axes[left].is_stated && self.axes[right].is_stated {
@@ -289,19 +296,23 @@ impl ProgramAxes {
         let vector = |variable: &usize| Some(self.variables[*variable].key.split_once('(')?.0);
         let is_one_vector =
             left.iter().chain(right).all(|variable| vector(variable).is_some() && vector(variable) == vector(&left[0]));
-        let best = |variables: &[usize], axis| {
+        let best_contrast = |variables: &[usize], axis| {
             let shares_origin_axis = |&&copy: &&usize| self.axis_of(&[copy]) == self.axis_of(&[self.origins[copy]]);
             let origins = variables.iter().filter(shares_origin_axis).map(|&copy| &self.origins[copy]);
             let candidates = variables.iter().chain(origins);
             candidates.filter_map(|&variable| self.variable_contrast(variable, axis, is_one_vector)).max()
         };
-        let contrast = axis_contrast.min(best(left, right_axis)?).min(best(right, left_axis)?);
+        let contrast = axis_contrast.min(best_contrast(left, right_axis)?).min(best_contrast(right, left_axis)?);
         let contrast = if is_one_vector && contrast == Contrast::Sparse { Contrast::Clear } else { contrast };
-        let small = |variables: &[usize]| match *variables {
+        let small_constant = |variables: &[usize]| match *variables {
             [variable] => self.variables[variable].constant.filter(|&value| value <= MAX_SMALL_CONSTANT),
             _ => None,
         };
-        Some(if small(left).is_some() && small(left) == small(right) { Contrast::Doubtful } else { contrast })
+        Some(if small_constant(left).is_some() && small_constant(left) == small_constant(right) {
+            Contrast::Doubtful
+        } else {
+            contrast
+        })
     }
 
     /// Returns how certain it is that a variable is not on an axis. A variable can join a large axis through one weak

@@ -64,8 +64,9 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
                 .filter(|&axis| ends.contains(&Some(axis)));
         }
         ends.into_iter().flatten().rev().max_by_key(|&axis| {
-            let is_outer =
-                range.enclosing_loop.is_some_and(|outer| file.axis(file.sites.ranges[outer].set) == Some(axis));
+            let is_outer = range
+                .enclosing_loop
+                .is_some_and(|outer_loop| file.axis(file.sites.ranges[outer_loop].set) == Some(axis));
             let has_repair = self.off_axis_terms(range, axis).any(|term| self.replacement(range, term, axis).is_some());
             (!is_outer, Reverse(self.off_axis_terms(range, axis).count()), has_repair)
         })
@@ -77,8 +78,8 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let wrong_terms: Vec<BoundTerm> = self.off_axis_terms(range, expected).collect();
         let is_wrong = |term: BoundTerm| wrong_terms.iter().any(|wrong_term| wrong_term.variable == term.variable);
         let variables = |wants_wrong: bool| -> Vec<usize> {
-            let chosen = terms(range).filter(|&(_, term)| is_wrong(term) == wants_wrong);
-            chosen.filter_map(|(_, term)| file.variables[term.variable]).collect()
+            let chosen_terms = terms(range).filter(|&(_, term)| is_wrong(term) == wants_wrong);
+            chosen_terms.filter_map(|(_, term)| file.variables[term.variable]).collect()
         };
         let (wrong_variables, correct_variables) = (variables(true), variables(false));
         let contrast = file.model.contrast(&wrong_variables, &correct_variables)?;
@@ -116,11 +117,12 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     /// Such a lower bound is valid for every axis.
     fn is_plain_start(&self, range: &RangeSite, term: BoundTerm) -> bool {
         let sites = &self.file.sites;
-        let mut assignments = sites.assignments.iter().filter(|site| site.variable == term.variable).peekable();
+        let mut assignments =
+            sites.assignments.iter().filter(|assignment| assignment.variable == term.variable).peekable();
         range.ends[0].iter().any(|lower_term| lower_term.span == term.span)
             && sites.variables[term.variable].is_local
             && assignments.peek().is_some()
-            && assignments.all(|site| site.value.set == NO_VARIABLES)
+            && assignments.all(|assignment| assignment.value.set == NO_VARIABLES)
     }
 
     /// Finds a range that is on one axis but is used only to index dimensions of another axis.
@@ -157,11 +159,11 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             ),
         };
         let mut foreign_terms = self.off_axis_terms(range, expected);
-        let foreign = foreign_terms.next().filter(|_| foreign_terms.next().is_none());
-        let reason = reason.or_else(|| self.size_doubt(range, first, foreign));
+        let foreign_term = foreign_terms.next().filter(|_| foreign_terms.next().is_none());
+        let reason = reason.or_else(|| self.size_doubt(range, first, foreign_term));
         let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, reason, message);
         subjects.into_iter().for_each(|subject| finding.add_subject(subject));
-        finding.blame(file.location(foreign.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
+        finding.blame(file.location(foreign_term.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
         if range.counter.is_some() {
             cite_use(file, &mut finding, first);
         }
@@ -172,20 +174,26 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             cite_dimension(file, &mut finding, first);
         }
         file.explain_contrast(&mut finding, actual_variables, expected_variables);
-        if let Some((term, text)) = foreign.and_then(|term| Some((term, self.replacement(range, term, expected)?))) {
+        if let Some((term, text)) = foreign_term.and_then(|term| Some((term, self.replacement(range, term, expected)?)))
+        {
             file.suggest(&mut finding, range.statement, term.span, text);
         }
         Some(finding)
     }
 
     /// Returns the reason why a range may have a size that is unrelated to the axis of the dimension in `usage`.
-    /// `foreign` is the variable that is on another axis, if the range has exactly one.
-    fn size_doubt(&self, range: &RangeSite, usage: &IndexUse<'_>, foreign: Option<BoundTerm>) -> Option<AxisReason> {
+    /// `foreign_term` is the variable that is on another axis, if the range has exactly one.
+    fn size_doubt(
+        &self,
+        range: &RangeSite,
+        usage: &IndexUse<'_>,
+        foreign_term: Option<BoundTerm>,
+    ) -> Option<AxisReason> {
         if usage.tuple.role == TupleRole::Declaration {
             // An array is often declared with a maximum size in a unit that does not know the exact size.
             let knows_size =
                 |term: BoundTerm| self.fillers().contains_key(&self.pattern(range, term.span, usage.expected.axis));
-            if !foreign.is_some_and(knows_size) || is_growing_list(self.file, usage) {
+            if !foreign_term.is_some_and(knows_size) || is_growing_list(self.file, usage) {
                 return Some(AxisReason::Capacity);
             }
             return is_passed_with_size(self.file, usage).then_some(AxisReason::SizeOfDummy);
@@ -198,7 +206,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     /// Returns the variables of a range that are on a different axis from the given one.
     fn off_axis_terms(&self, range: &RangeSite, axis: usize) -> impl Iterator<Item = BoundTerm> {
         let terms = terms(range).map(|(_, term)| term);
-        terms.filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|other| other != axis))
+        terms.filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|term_axis| term_axis != axis))
     }
 
     /// Returns the variable of `axis` that similar ranges in the same unit use instead of `wrong_term`, if there is
@@ -237,10 +245,10 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
 }
 
 /// Tests whether a counter that a loop advances by hand, as in `n = n + 1`, indexes a declared dimension.
-fn is_growing_list(file: &AxisFile<'_>, declared: &IndexUse<'_>) -> bool {
+fn is_growing_list(file: &AxisFile<'_>, declaration: &IndexUse<'_>) -> bool {
     let sites = &file.sites;
-    let tuples = sites.tuples.iter().filter(|tuple| tuple.array == declared.tuple.array);
-    let indices = tuples.map(|tuple| tuple.indices[declared.dimension]);
+    let tuples = sites.tuples.iter().filter(|tuple| tuple.array == declaration.tuple.array);
+    let indices = tuples.map(|tuple| tuple.indices[declaration.dimension]);
     let variables = indices.filter(|index| index.origin == IndexOrigin::Variable);
     variables.flat_map(|index| &sites.sets[index.set]).any(|&variable| sites.variables[variable].is_incremented)
 }

@@ -164,7 +164,7 @@ impl<'t> SiteReader<'t> {
         while let Some(expression) = pending.pop() {
             match &expression.kind {
                 ExpressionKind::Binary(operations) => pending.extend(operations.operands()),
-                ExpressionKind::Parenthesised(inner) => pending.push(inner),
+                ExpressionKind::Parenthesised(operand) => pending.push(operand),
                 ExpressionKind::Reference(name) => {
                     counters.extend(name.as_name().and_then(|identifier| self.0.loop_over(identifier.name)))
                 }
@@ -186,15 +186,15 @@ impl<'t> SiteReader<'t> {
             return None;
         };
         let counter = |argument: &Argument| self.0.loop_over(argument.reference()?.as_name()?.name);
-        let mut exchanged = left.arguments().zip(right.arguments()).filter_map(|(left_argument, right_argument)| {
+        let mut exchanges = left.arguments().zip(right.arguments()).filter_map(|(left_argument, right_argument)| {
             Some((counter(left_argument)?, counter(right_argument)?)).filter(|(first, second)| first != second)
         });
-        if let Some((left_loop, right_loop)) = exchanged.next() {
-            let is_symmetry = exchanged.next() == Some((right_loop, left_loop))
+        if let Some((left_loop, right_loop)) = exchanges.next() {
+            let is_symmetry = exchanges.next() == Some((right_loop, left_loop))
                 && left.parts[0].name.name == right.parts[0].name.name;
             return is_symmetry.then(|| (self.0.sites.ranges[left_loop].set, self.0.sites.ranges[right_loop].set));
         }
-        drop(exchanged);
+        drop(exchanges);
         let [left, right] = [left, right].map(|operand| {
             let is_counter = operand.as_name().is_some_and(|name| self.0.loop_over(name.name).is_some());
             let variable = self.0.designated_variable(operand).filter(|_| !is_counter)?;
@@ -230,8 +230,8 @@ impl<'t> SiteReader<'t> {
         }
     }
 
-    fn read_subscript(&mut self, item: &Argument, role: TupleRole) -> IndexSite {
-        match &item.value {
+    fn read_subscript(&mut self, subscript: &Argument, role: TupleRole) -> IndexSite {
+        match &subscript.value {
             ArgumentValue::Section(section) => {
                 self.0.read_range([section.lower.as_deref(), section.upper.as_deref()], None)
             }
@@ -240,7 +240,7 @@ impl<'t> SiteReader<'t> {
             }
             ArgumentValue::Expression(index) => self.0.read_index(index),
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => {
-                opaque_index(item.span)
+                opaque_index(subscript.span)
             }
         }
     }
@@ -256,7 +256,7 @@ impl<'t> SiteReader<'t> {
                 _ => TupleRole::Reference,
             };
             let array = self.0.intern_array(entity, rank as usize);
-            let indices = list.items.iter().map(|item| self.read_subscript(item, role)).collect();
+            let indices = list.items.iter().map(|subscript| self.read_subscript(subscript, role)).collect();
             let start = reference.parts[0].name.span.start;
             self.0.add_tuple(array, role, Span::new(start, list.span.end.max(start)), indices);
         }
@@ -315,11 +315,11 @@ impl<'t> Visitor<'t> for SiteReader<'t> {
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         let depth = self.0.loops.len();
-        if let ExpressionKind::ImpliedDo(implied) = &expression.kind {
-            self.open_loop(implied.variable, Some(&implied.lower), &implied.upper);
-        } else if let ExpressionKind::Binary(test) = &expression.kind
-            && let [(BinaryOperator::Equal | BinaryOperator::NotEqual, second)] = &test.rest[..]
-            && let Some((left, right)) = self.compared_sets(&test.first, second)
+        if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
+            self.open_loop(implied_do.variable, Some(&implied_do.lower), &implied_do.upper);
+        } else if let ExpressionKind::Binary(comparison) = &expression.kind
+            && let [(BinaryOperator::Equal | BinaryOperator::NotEqual, second)] = &comparison.rest[..]
+            && let Some((left, right)) = self.compared_sets(&comparison.first, second)
         {
             self.0.sites.comparisons.push((self.0.unit, left, right));
         }

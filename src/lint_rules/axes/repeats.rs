@@ -102,9 +102,9 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
             dimension_pairs(tuple).filter(|&(first, second)| !is_storage && (is_open(first) || is_open(second)))
         {
             let (left, right) = (&tuple.indices[first], &tuple.indices[second]);
-            let (diagonal, crosses_axes) = counts.entry((tuple.array, first, second)).or_default();
+            let (diagonal_count, crosses_axes) = counts.entry((tuple.array, first, second)).or_default();
             if let Some(range) = left.counter_range().filter(|&range| right.counter_range() == Some(range)) {
-                *diagonal += 1;
+                *diagonal_count += 1;
                 diagonals.push((position, first, second, range));
             } else {
                 *crosses_axes = *crosses_axes || is_clear(left.set, right.set);
@@ -116,22 +116,24 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
         let tuple = &tuples[position];
         let uses_counter =
             |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| index.counter_range() == Some(range));
-        let nearby = tuples[position.saturating_sub(MAX_NEIGHBOURS)..].iter().take(2 * MAX_NEIGHBOURS);
-        let siblings = nearby.filter(|neighbour| {
+        let neighbours = tuples[position.saturating_sub(MAX_NEIGHBOURS)..].iter().take(2 * MAX_NEIGHBOURS);
+        let siblings = neighbours.filter(|neighbour| {
             neighbour.statement == tuple.statement && neighbour.array != tuple.array && uses_counter(neighbour, range)
         });
-        let omitted = siblings.flat_map(|sibling| &sibling.indices).find(|index| {
+        let omitted_index = siblings.flat_map(|sibling| &sibling.indices).find(|index| {
             index.counter_range().is_some_and(|other_range| !uses_counter(tuple, other_range))
                 && is_clear(index.set, tuple.indices[first].set)
         });
-        let Some(omitted) = omitted.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else { continue };
+        let Some(omitted_index) = omitted_index.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else {
+            continue;
+        };
         let array = file.array_name(tuple);
         let message = format!("Subscripts {} and {} of '{array}' use the same loop variable", first + 1, second + 1);
         let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, None, message);
         finding.add_subject(&array);
         let (start, end) = (tuple.indices[first].span.start, tuple.indices[second].span.end);
         finding.blame(file.location(Span::new(start, end.max(start))), "on the diagonal");
-        finding.cite(file.location(omitted.span), "this loop variable is missing from the reference");
+        finding.cite(file.location(omitted_index.span), "this loop variable is missing from the reference");
         finding.add_remark(format!("Elsewhere, '{array}' has two different loop variables in these subscripts"));
         findings.push(finding);
     }

@@ -11,16 +11,16 @@ use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
 use super::uses::{IndexSource, IndexUse, IndexUses, SuspectIndex};
 
-/// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `reported`
+/// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `reported_ranges`
 /// already have a finding.
-pub(super) fn findings(file: &AxisFile<'_>, uses: &IndexUses<'_>, reported: &FxHashSet<usize>) -> Vec<Finding> {
+pub(super) fn findings(file: &AxisFile<'_>, uses: &IndexUses<'_>, reported_ranges: &FxHashSet<usize>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for tuple_uses in uses.uses.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
         let is_open = |usage: &&IndexUse<'_>| {
             usage.tuple.role == TupleRole::Reference
                 && !matches!(usage.index().origin, IndexOrigin::Range(_))
                 && !uses.is_deliberate_deviation(usage.source())
-                && !matches!(usage.source(), IndexSource::Range(range) if reported.contains(&range))
+                && !matches!(usage.source(), IndexSource::Range(range) if reported_ranges.contains(&range))
         };
         let suspect = uses.strongest_suspect(&mut tuple_uses.iter().filter(is_open));
         findings.extend(suspect.map(|suspect| finding(file, suspect)));
@@ -36,8 +36,8 @@ fn finding(file: &AxisFile<'_>, suspect: SuspectIndex<'_>) -> Finding {
     let partner = exchanged_with(file, usage);
     let text = file.text(tuple.statement, index.span);
     let message = match partner {
-        Some(other) => {
-            let (first, second) = (number.min(other + 1), number.max(other + 1));
+        Some(other_dimension) => {
+            let (first, second) = (number.min(other_dimension + 1), number.max(other_dimension + 1));
             format!("Subscripts {first} and {second} of '{array}' seem to be exchanged")
         }
         None => {
@@ -50,19 +50,25 @@ fn finding(file: &AxisFile<'_>, suspect: SuspectIndex<'_>) -> Finding {
     if partner.is_none() {
         finding.add_subject(&text);
     }
-    for index in std::iter::once(index).chain(partner.map(|other| tuple.indices[other])) {
+    for index in std::iter::once(index).chain(partner.map(|other_dimension| tuple.indices[other_dimension])) {
         finding.blame(file.location(index.span), format!("on {}", file.axis_phrase(&file.sets[index.set])));
     }
     cite_dimension(file, &mut finding, usage);
     file.explain_contrast(&mut finding, &file.sets[index.set], &usage.expected.witnesses);
-    if let Some(other) = partner {
-        let [left, right] =
-            [usage.dimension.min(other), usage.dimension.max(other)].map(|dimension| tuple.indices[dimension].span);
-        let (both, text) = (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
-        let location = file.location(both);
+    if let Some(other_dimension) = partner {
+        let [left, right] = [usage.dimension.min(other_dimension), usage.dimension.max(other_dimension)]
+            .map(|dimension| tuple.indices[dimension].span);
+        let (combined_span, text) =
+            (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
+        let location = file.location(combined_span);
         if location.start.line == location.end.line && left.end <= right.start {
-            let between = String::from_utf8_lossy(file.tree().source.texts.bytes(Span::new(left.end, right.start)));
-            file.suggest(&mut finding, tuple.statement, both, format!("{}{between}{}", text(right), text(left)));
+            let separator = String::from_utf8_lossy(file.tree().source.texts.bytes(Span::new(left.end, right.start)));
+            file.suggest(
+                &mut finding,
+                tuple.statement,
+                combined_span,
+                format!("{}{separator}{}", text(right), text(left)),
+            );
         }
     } else if let IndexOrigin::Counter(_, name) = index.origin
         && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, usage)
@@ -85,7 +91,7 @@ fn is_repeated(usage: &IndexUse<'_>) -> bool {
 /// neither the enclosing loops nor the other subscripts in the loop are on the axis of the dimension.
 fn is_diagonal(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
     let (sites, tuple) = (&file.sites, usage.tuple);
-    let loops = std::iter::successors(tuple.enclosing_loop, |&outer| sites.ranges[outer].enclosing_loop)
+    let loops = std::iter::successors(tuple.enclosing_loop, |&outer_loop| sites.ranges[outer_loop].enclosing_loop)
         .map(|range| sites.ranges[range].set);
     let in_loop = sites.tuples.iter().filter(|neighbour| neighbour.enclosing_loop == tuple.enclosing_loop);
     let mut sets = loops.chain(in_loop.flat_map(|neighbour| &neighbour.indices).map(|index| index.set));
@@ -117,18 +123,18 @@ pub(super) fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, usage: 
 /// Tests whether the subscript that belongs in this dimension appears in another dimension of the same reference.
 pub(super) fn is_permuted(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
     let (tuple, axis) = (usage.tuple, usage.expected.axis);
-    (0..tuple.indices.len()).any(|other| {
-        file.axis(tuple.indices[other].set) == Some(axis)
-            && file.dimension(tuple.array, other).is_none_or(|expected| expected.axis != axis)
+    (0..tuple.indices.len()).any(|other_dimension| {
+        file.axis(tuple.indices[other_dimension].set) == Some(axis)
+            && file.dimension(tuple.array, other_dimension).is_none_or(|expected| expected.axis != axis)
     })
 }
 
 /// Returns the other dimension if two subscripts are swapped, so that each is on the axis of the other's dimension.
 pub(super) fn exchanged_with(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> Option<usize> {
     let (tuple, actual_axis) = (usage.tuple, file.axis(usage.index().set)?);
-    (0..tuple.indices.len()).find(|&other| {
-        file.axis(tuple.indices[other].set) == Some(usage.expected.axis)
-            && file.dimension(tuple.array, other).is_some_and(|expected| expected.axis == actual_axis)
+    (0..tuple.indices.len()).find(|&other_dimension| {
+        file.axis(tuple.indices[other_dimension].set) == Some(usage.expected.axis)
+            && file.dimension(tuple.array, other_dimension).is_some_and(|expected| expected.axis == actual_axis)
     })
 }
 

@@ -95,7 +95,9 @@ impl<'f> IndexUses<'f> {
     pub(super) fn new(file: &'f AxisFile<'f>) -> Self {
         let (by_source, deviations, rotations) = Default::default();
         let lookups = file.sites.lookups.iter();
-        let translations = lookups.filter_map(|&(unit, to, from)| Some((unit, from, file.axis(to)?))).collect();
+        let translations = lookups
+            .filter_map(|&(unit, value_set, subscript_set)| Some((unit, subscript_set, file.axis(value_set)?)))
+            .collect();
         let reused_variables = reused_variables(file);
         let mut uses =
             IndexUses { file, uses: Vec::new(), by_source, deviations, rotations, reused_variables, translations };
@@ -159,29 +161,30 @@ impl<'f> IndexUses<'f> {
             || self.file.compared_with(usage.tuple.unit, expected.axis).contains(&model.axis_of(index_variables)?)
             || sources >= MIN_DEVIATING_SOURCES
             || self.rotations.contains(&(usage.tuple.unit, usage.tuple.array));
-        let SourceUses { confirming_count: confirming, deviating_count: deviating, .. } =
+        let SourceUses { confirming_count: confirmations, deviating_count: deviations, .. } =
             self.by_source[&usage.source()];
         // A variable other than a loop variable gets its axis only from its uses.
-        let is_confirmed = confirming >= deviating;
+        let is_confirmed = confirmations >= deviations;
         let is_reused = self.file.sites.sets[index.set].iter().any(|variable| self.reused_variables.contains(variable));
         let is_variable = matches!(usage.source(), IndexSource::Variables(..));
         if is_convention || is_variable && (is_reused || !is_confirmed) {
             return None;
         }
-        let unsettled = self.dimension_doubt(usage);
+        let doubt = self.dimension_doubt(usage);
         let has_extents = model.has_extent(&expected.witnesses)
             && if is_variable { is_confirmed } else { model.has_extent(index_variables) };
         // All statements of a loop already count as one.
-        let copies = if matches!(index.origin, IndexOrigin::Counter(..)) { 1 } else { MAX_DEVIATIONS_PER_MISTAKE };
-        let is_one_slip = expected.deviating_count <= copies && expected.deviating_procedures <= 1;
-        let is_isolated = unsettled.is_none() && has_extents && is_one_slip;
+        let max_deviations =
+            if matches!(index.origin, IndexOrigin::Counter(..)) { 1 } else { MAX_DEVIATIONS_PER_MISTAKE };
+        let is_one_slip = expected.deviating_count <= max_deviations && expected.deviating_procedures <= 1;
+        let is_isolated = doubt.is_none() && has_extents && is_one_slip;
         // After `p = owner(t)`, the procedure itself shows that `t` must be translated for the arrays of `p`.
         let is_translated = self.translations.contains(&(usage.tuple.unit, index.set, expected.axis));
         let support = expected.agreeing_count
             + u32::from(is_translated)
-            + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
+            + u32::from(confirmations >= AMPLE_CONFIRMATION * deviations);
         let reason = match contrast {
-            Contrast::Clear => unsettled,
+            Contrast::Clear => doubt,
             Contrast::Sparse if is_isolated && support > 0 => {
                 (support < MIN_AGREEING).then_some(AxisReason::ThinEvidence)
             }
@@ -218,14 +221,14 @@ impl<'f> IndexUses<'f> {
 }
 
 fn reused_variables(file: &AxisFile<'_>) -> FxHashSet<usize> {
-    let mut assigned: FxHashMap<usize, (usize, bool)> = FxHashMap::default();
-    for site in &file.sites.assignments {
-        let (count, has_other_value) = assigned.entry(site.variable).or_default();
+    let mut assignments: FxHashMap<usize, (usize, bool)> = FxHashMap::default();
+    for assignment in &file.sites.assignments {
+        let (count, has_other_value) = assignments.entry(assignment.variable).or_default();
         *count += 1;
-        *has_other_value |= file.axis(site.value.set) != file.axis_of_variable(site.variable);
+        *has_other_value |= file.axis(assignment.value.set) != file.axis_of_variable(assignment.variable);
     }
-    assigned.retain(|_, &mut (count, has_other_value)| count > 1 && has_other_value);
-    assigned.into_keys().collect()
+    assignments.retain(|_, &mut (count, has_other_value)| count > 1 && has_other_value);
+    assignments.into_keys().collect()
 }
 
 fn deviation_key(usage: &IndexUse<'_>, actual_axis: usize) -> (UnitId, usize, usize) {

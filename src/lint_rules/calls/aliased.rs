@@ -37,11 +37,11 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
     let pairs = results.iter().flat_map(|&result| inputs.iter().map(move |&input| [result, input]));
     let mut pairs = pairs.filter(|&[result, input]| forms[result] == forms[input]).peekable();
     pairs.peek()?;
-    call.inspect_callee(callee, |body| {
-        let unit = body.accesses();
+    call.inspect_callee(callee, |procedure| {
+        let unit = procedure.accesses();
         let actual_of = |variable| {
             let ValueOrigin::Entry(key) = &unit.value_info(variable).origin else { return None };
-            let name = body.file.tree().names.text(body.file.names().symbol(key.symbol).name);
+            let name = procedure.file.tree().names.text(procedure.file.names().symbol(key.symbol).name);
             actuals[callee.dummy_position(name).filter(|_| key.components.is_empty())?]
         };
         // Dummy arguments that get the same expression share the first of their symbolic variables.
@@ -54,12 +54,13 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
         pairs.find_map(|pair| {
             let [result, input] = pair.map(|position| dummies[position].name.as_str());
             let (write, read, is_decided) =
-                AliasedBody { body, unit, passed_value: &passed_value }.conflict(result, input)?;
+                AliasedBody { body: procedure, unit, passed_value: &passed_value }.conflict(result, input)?;
             let message =
                 format!("'{}' overwrites its input '{input}', which is also passed as '{result}'", callee.name);
             let actual = actuals[pair[0]]?;
             let mut finding = call.finding(&ALIASED_ARGUMENTS, actual.span, "passed twice", message);
-            let [write, read] = [write, read].map(|access| Location::from_span(body.file.view.texts(), access.span));
+            let [write, read] =
+                [write, read].map(|access| Location::from_span(procedure.file.view.texts(), access.span));
             cite_callee(&mut finding, write, "an element is written");
             cite_callee(&mut finding, read, "the element is then read");
             finding.set_help("pass a copy as the input");
@@ -80,7 +81,8 @@ fn is_contiguous(actual: &Expression) -> bool {
         subscript.value == ArgumentValue::Section(Section { lower: None, upper: None, stride: None })
     };
     let mut rest = reference.arguments().skip_while(is_full_range);
-    let is_strided = |item: &Argument| matches!(&item.value, ArgumentValue::Section(range) if range.stride.is_some());
+    let is_strided =
+        |subscript: &Argument| matches!(&subscript.value, ArgumentValue::Section(range) if range.stride.is_some());
     !rest.next().is_some_and(is_strided) && rest.all(|subscript| subscript.expression().is_some())
 }
 
@@ -147,33 +149,36 @@ impl<'f> AliasedBody<'f, '_> {
             Condition::all(counters.iter().filter_map(|counter| counter.range())).substitute(self.passed_value)?;
         // The first and the last element coincide if a size is 1, which is not evidence.
         let bounds = counters.iter().filter_map(|counter| counter.bounds());
-        let long = bounds.filter_map(|(lower, upper)| Condition::less(lower, upper)?.substitute(self.passed_value));
-        let long = Condition::all(long.filter(|is_long| *is_long != Condition::False));
+        let length_conditions =
+            bounds.filter_map(|(lower, upper)| Condition::less(lower, upper)?.substitute(self.passed_value));
+        let length_condition = Condition::all(length_conditions.filter(|is_long| *is_long != Condition::False));
         let mut is_free = |variable| !ranges.mentions(variable);
         // The read is in the same iteration of all common loops, or in a later iteration of one of them.
-        let common = unit.common_loop(write.innermost_loop, read.innermost_loop);
+        let common_loop = unit.common_loop(write.innermost_loop, read.innermost_loop);
         let is_later =
             write.statement < read.statement || write.statement == read.statement && read_trails_write(read, write);
-        let mut orders = Vec::from_iter(is_later.then_some((common, Condition::True)));
-        for carrier in unit.loop_and_ancestors(common).map(|id| &unit.loops[id]) {
+        let mut orders = Vec::from_iter(is_later.then_some((common_loop, Condition::True)));
+        for carrier in unit.loop_and_ancestors(common_loop).map(|id| &unit.loops[id]) {
             let counter = carrier.counter.as_ref()?;
-            let [writing, reading] = [counter.variable, unit.twin(counter.variable)].map(variable_term);
-            let (low, high) = if counter.step? > 0 { (writing, reading) } else { (reading, writing) };
+            let [write_counter, read_counter] = [counter.variable, unit.twin(counter.variable)].map(variable_term);
+            let (low, high) =
+                if counter.step? > 0 { (write_counter, read_counter) } else { (read_counter, write_counter) };
             orders.push((carrier.parent, Condition::less(&low, &high)?));
         }
         let mut cases = Vec::new();
-        for (shared, order) in orders {
-            let later_execution = unit.twin_substitution(shared);
-            let mut parts = vec![
+        for (shared_loop, order) in orders {
+            let later_execution = unit.twin_substitution(shared_loop);
+            let mut conjuncts = vec![
                 order,
-                long.clone(),
+                length_condition.clone(),
                 unit.execution_condition(write),
                 unit.execution_condition(read).substitute(&later_execution)?,
             ];
             for (write_subscript, read_subscript) in write.subscripts.iter().zip(&read.subscripts) {
-                let ([first, last], [from, to]) = (index_range(write_subscript)?, index_range(read_subscript)?);
+                let ([first, last], [read_first, read_last]) =
+                    (index_range(write_subscript)?, index_range(read_subscript)?);
                 let is_shifted = index_distance(read_subscript, write_subscript).is_some();
-                for (write_end, read_end, is_below) in [(first, to, true), (last, from, false)] {
+                for (write_end, read_end, is_below) in [(first, read_last, true), (last, read_first, false)] {
                     let Some((write_bound, read_bound)) = write_end.zip(read_end) else { continue };
                     // An unknown offset, such as a time level or an index array, usually keeps the elements apart.
                     let distance = substitute(&difference(write_bound, read_bound)?, self.passed_value)?;
@@ -188,10 +193,10 @@ impl<'f> AliasedBody<'f, '_> {
                     }
                     let read_bound = &substitute(read_bound, &later_execution)?;
                     let (low, high) = if is_below { (write_bound, read_bound) } else { (read_bound, write_bound) };
-                    parts.push(Condition::at_most(low, high)?);
+                    conjuncts.push(Condition::at_most(low, high)?);
                 }
             }
-            cases.push(Condition::all(parts));
+            cases.push(Condition::all(conjuncts));
         }
         let guards = Condition::all([write.guard.clone(), read.guard.clone()]).substitute(self.passed_value)?;
         Some((Condition::any(cases).substitute(self.passed_value)?, !guards.any_variable(&mut is_free)))

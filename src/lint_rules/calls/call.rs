@@ -97,12 +97,12 @@ impl ResolvedCall<'_, '_> {
             return inspect_body(ProcedureContext { id, ..self.caller });
         }
         let (project, configuration) = (self.caller.file.view.project(), self.caller.file.view.configuration());
-        let open = || {
+        let open_view = || {
             let (view, is_affected) =
                 (project.read(&callee.file).ok()?, project.is_affected(&callee.file, configuration));
             Some(if is_affected { view.in_configuration(configuration.clone()) } else { view })
         };
-        let view = self.file.opened_files.borrow_mut().entry(callee.file.clone()).or_insert_with(open).clone()?;
+        let view = self.file.opened_files.borrow_mut().entry(callee.file.clone()).or_insert_with(open_view).clone()?;
         let file = &FileContext::new(&view);
         let (procedures, text) = (file.accesses().procedures.public_procedures(), |name| view.tree().names.text(name));
         let qualified_name = (callee.module.as_deref(), callee.name.as_str());

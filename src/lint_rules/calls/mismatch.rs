@@ -24,9 +24,10 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
     let (mut finding, view) = (mismatch(call, callee)?, call.caller.file.view);
     // The collected configurations of the callee need not include the caller's combination of macros.
     if view.project().is_affected(&callee.file, view.configuration()) {
-        let exact =
-            call.inspect_callee(callee, |body| Some(Signature::for_procedure(body, &FileTypes::new(body.file))))?;
-        finding = mismatch(call, exact.first()?)?;
+        let signatures = call.inspect_callee(callee, |procedure| {
+            Some(Signature::for_procedure(procedure, &FileTypes::new(procedure.file)))
+        })?;
+        finding = mismatch(call, signatures.first()?)?;
     }
     finding.add_remark(format!("'{name}' is defined in {}", paths::text(&callee.file)));
     let has_rival =
@@ -42,18 +43,18 @@ fn mismatch(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> 
     let arguments = site.arguments.iter().zip(&callee.dummies).filter_map(|(actual, dummy)| {
         wrong_type(call, actual.expression()?, dummy).or_else(|| scalar_for_array(call, actual.expression()?, dummy))
     });
-    let worst = arguments.chain(wrong_result(call, callee)).min_by_key(|finding| Reverse(finding.severity));
+    let worst_finding = arguments.chain(wrong_result(call, callee)).min_by_key(|finding| Reverse(finding.severity));
     let (actual_count, expected) =
         (site.interface.map_or(site.arguments.len(), |interface| interface.dummies.len()), callee.dummies.len());
     if actual_count == expected {
-        return worst;
+        return worst_finding;
     }
     let message = format!("'{}' is called with {}, but takes {expected}", site.name, counted(actual_count, "argument"));
     let missing_dummy = callee.dummies.iter().skip(actual_count).find(|dummy| dummy.usage != DummyUsage::Unused);
     let label = missing_dummy.map_or("called here".to_owned(), |dummy| format!("gets nothing for '{}'", dummy.name));
     let mut finding = call.finding(&ARGUMENT_COUNT, site.span, &label, message);
-    if let Some(shifted) = worst.filter(|worst| worst.severity > Severity::Note) {
-        finding.add_remark(shifted.message);
+    if let Some(mismatch_finding) = worst_finding.filter(|finding| finding.severity > Severity::Note) {
+        finding.add_remark(mismatch_finding.message);
     } else if missing_dummy.is_none() {
         let is_surplus = actual_count > expected;
         finding.lower_severity(if is_surplus { CallReason::SurplusArguments } else { CallReason::UnusedArgument });

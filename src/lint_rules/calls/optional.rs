@@ -83,18 +83,18 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
 
 /// Returns the uses of optional arguments that only a call can show to be wrong.
 pub(super) fn unguarded_uses(procedure: ProcedureContext<'_, '_>) -> Vec<OptionalUse> {
-    let body = OptionalBody::new(procedure);
+    let body = OptionalUsage::new(procedure);
     let candidates = body.uses.iter().filter(|&&(id, name)| !body.has_mistaken_guard(id, name));
     // In MERGE or a conditional expression, a test in the same statement selects the value.
-    let untested = candidates.filter(|&&(id, name)| {
+    let untested_uses = candidates.filter(|&&(id, name)| {
         body.is_in_action(id, name) || body.presence_tests.iter().all(|&(test_statement, _)| test_statement != id)
     });
-    untested.filter_map(|&(id, name)| body.describe_use(id, name)).collect()
+    untested_uses.filter_map(|&(id, name)| body.describe_use(id, name)).collect()
 }
 
 /// Returns the findings on PRESENT tests that do not protect a use.
 pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> {
-    let (body, tree) = (OptionalBody::new(procedure), procedure.file.tree());
+    let (body, tree) = (OptionalUsage::new(procedure), procedure.file.tree());
     let locate = |span| Location::from_span(&tree.source.texts, span);
     let mut findings = Vec::from_iter(body.uses.iter().filter_map(|&(id, name)| {
         let (tested_name, dummy) = (tree.names.text(body.wrong_guard(id, name)?), body.describe_use(id, name)?.dummy);
@@ -118,7 +118,7 @@ pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> 
 }
 
 /// The references of a procedure to its optional arguments.
-struct OptionalBody<'f, 't> {
+struct OptionalUsage<'f, 't> {
     procedure: ProcedureContext<'f, 't>,
     tree: &'t Tree,
     /// All references, in source order.
@@ -129,11 +129,11 @@ struct OptionalBody<'f, 't> {
     uses: Vec<(StatementId, Identifier)>,
 }
 
-impl<'f, 't> OptionalBody<'f, 't> {
+impl<'f, 't> OptionalUsage<'f, 't> {
     fn new(procedure: ProcedureContext<'f, 't>) -> Self {
         let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
         let mut body =
-            OptionalBody { procedure, tree, references: Vec::new(), presence_tests: Vec::new(), uses: Vec::new() };
+            OptionalUsage { procedure, tree, references: Vec::new(), presence_tests: Vec::new(), uses: Vec::new() };
         let is_optional =
             |id, name| resolved.symbol_at(id, name).is_some_and(|symbol| resolved.symbol(symbol).is_optional);
         let mut dummies = tree.subprogram(procedure.id).into_iter().flat_map(|subprogram| &subprogram.dummies);
@@ -231,7 +231,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
 
     /// Returns the argument of a PRESENT test that is meant to protect a use, but does not.
     fn wrong_guard(&self, id: StatementId, name: Identifier) -> Option<Name> {
-        let excludes = |operand: &Expression| {
+        let tests_absence = |operand: &Expression| {
             let ExpressionKind::Unary(UnaryOperator::Not, test) = &unparenthesised(operand).kind else { return false };
             self.requires_presence(test, name.name)
         };
@@ -239,16 +239,16 @@ impl<'f, 't> OptionalBody<'f, 't> {
         walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |expression| {
             is_beside_test |= expression.span.encloses(name.span)
                 && (self.requires_presence(expression, name.name)
-                    || operands(expression, BinaryOperator::Or).any(excludes));
+                    || operands(expression, BinaryOperator::Or).any(tests_absence));
         });
         if is_beside_test {
             return Some(name.name);
         }
         let (condition, header, last) = self.enclosing_branches(id, name).next()?;
         let in_branch = self.references.iter().filter(|(statement, _)| (header..=last).contains(statement));
-        let others = in_branch.filter(|(_, other)| *other != name.name);
+        let other_references = in_branch.filter(|(_, argument)| *argument != name.name);
         self.tested_argument(as_reference(condition)?)
-            .filter(|_| last <= header + MAX_BRANCH_LENGTH && others.count() == 1)
+            .filter(|_| last <= header + MAX_BRANCH_LENGTH && other_references.count() == 1)
     }
 
     /// Tests whether the wrong guard of a use is evidently a slip: it is in the same expression, or repeats a test.
@@ -284,28 +284,28 @@ impl<'f, 't> OptionalBody<'f, 't> {
             (is_presence || is_value).then(|| CallInput { variable, dummy: name.to_owned(), is_presence })
         };
         let dummy = tree.names.text(name.name).to_owned();
-        let absent =
+        let assume_absent =
             |variable| input(variable).filter(|input| input.dummy == dummy && input.is_presence).map(|_| constant(0));
         // A branch that reacts to the absence with a call or a message may end the program.
         let may_stop = unit.possible_stops.iter().filter_map(|(statement, guard)| (*statement < id).then_some(guard));
-        let handlers = may_stop.filter(|guard| guard.any_variable(&mut |variable| absent(variable).is_some()));
+        let handlers = may_stop.filter(|guard| guard.any_variable(&mut |variable| assume_absent(variable).is_some()));
         let reach_condition = Condition::all(handlers.map(Condition::not).chain([unit.execution_condition(access)]))
-            .substitute(&absent)?;
+            .substitute(&assume_absent)?;
         if reach_condition == Condition::False {
             return None;
         }
-        let earlier = self.procedure.statements().iter().take_while(|&&statement| statement < id);
-        let stops = earlier.filter(|&&statement| {
+        let predecessors = self.procedure.statements().iter().take_while(|&&statement| statement < id);
+        let stops = predecessors.filter(|&&statement| {
             matches!(tree.statements[statement].kind.executed_statement(), StatementKind::Stop { .. })
         });
-        let survived = stops.filter_map(|&stop| Some(unit.points(stop).last()?.guard.not()));
+        let survival_conditions = stops.filter_map(|&stop| Some(unit.points(stop).last()?.guard.not()));
         // A caller that omits an array often passes zero as its length.
         let bounds = unit.loop_and_ancestors(access.innermost_loop).map(|id| unit.loops[id].counter.as_ref()?.bounds());
         let is_empty =
             bounds.map(|range| range.and_then(|(low, high)| Condition::less(high, low)).unwrap_or(Condition::True));
         let is_skipped = if access.is_masked && !access.is_whole { Condition::True } else { access.guard.not() };
-        let avoid_condition =
-            Condition::all(survived.chain([Condition::any(is_empty.chain([is_skipped]))])).substitute(&absent)?;
+        let avoid_condition = Condition::all(survival_conditions.chain([Condition::any(is_empty.chain([is_skipped]))]))
+            .substitute(&assume_absent)?;
         let mut inputs = Vec::new();
         for condition in [&reach_condition, &avoid_condition] {
             condition.for_each_variable(|variable| inputs.extend(input(variable)));

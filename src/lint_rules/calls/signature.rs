@@ -81,9 +81,9 @@ impl Signature {
             Some(new(name.name, dummies, suffix, Vec::new()))
         });
         let header = tree.subprogram(procedure.id);
-        let main =
+        let main_signature =
             header.map(|header| new(header.name.name, &header.dummies, &header.suffix, unguarded_uses(procedure)));
-        main.into_iter().chain(entries).collect()
+        main_signature.into_iter().chain(entries).collect()
     }
 
     pub(super) fn dummy_position(&self, name: &str) -> Option<usize> {
@@ -94,12 +94,12 @@ impl Signature {
 fn describe_dummies(
     procedure: ProcedureContext<'_, '_>,
     types: &FileTypes<'_>,
-    list: &[DummyArgument],
+    arguments: &[DummyArgument],
 ) -> Vec<SignatureDummy> {
     let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
     let unit = &tree.units[procedure.id];
-    let (mut dummies, mut positions) = (vec![SignatureDummy::default(); list.len()], FxHashMap::default());
-    for (position, (dummy, argument)) in dummies.iter_mut().zip(list).enumerate() {
+    let (mut dummies, mut positions) = (vec![SignatureDummy::default(); arguments.len()], FxHashMap::default());
+    for (position, (dummy, argument)) in dummies.iter_mut().zip(arguments).enumerate() {
         let DummyArgument::Name(name) = argument else { continue };
         let Some(symbol) = resolved.symbol_at(unit.last, name.name).map(|id| resolved.symbol(id)) else { continue };
         positions.insert(name.name, position);
@@ -109,7 +109,7 @@ fn describe_dummies(
         let bounds = symbol.shape.as_ref().and_then(|shape| shape.bounds.first());
         dummy.extent = bounds.and_then(|bounds| bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1));
     }
-    let (mut branch_end, count) = (None, if list.is_empty() { 0 } else { unit.last.index() });
+    let (mut branch_end, count) = (None, if arguments.is_empty() { 0 } else { unit.last.index() });
     for id in (unit.first.index()..count).map(StatementId::new) {
         let kind = &tree.statements[id].kind;
         let is_in_branch = Some(id) <= branch_end;
@@ -123,8 +123,8 @@ fn describe_dummies(
             };
             dummy.is_assigned |= access.requires_variable();
             let is_in_action = kind.action().is_some_and(|action| action.span.encloses(reference.parts[0].name.span));
-            let direct = if is_in_branch || is_in_action { DummyUsage::InBranch } else { DummyUsage::Always };
-            dummy.usage = dummy.usage.max(if access == Access::Argument { DummyUsage::PassedOn } else { direct });
+            let direct_usage = if is_in_branch || is_in_action { DummyUsage::InBranch } else { DummyUsage::Always };
+            dummy.usage = dummy.usage.max(if access == Access::Argument { DummyUsage::PassedOn } else { direct_usage });
         });
         for (entity, shape) in kind.shapes() {
             if let Some(&position) = positions.get(&entity.name.name).filter(|_| tree.unit_of[id] == Some(procedure.id))
@@ -145,8 +145,8 @@ impl FileSignatures {
     /// Extracts the signatures from one preprocessor configuration of a file.
     pub(super) fn collect(view: &FileView<'_>) -> Self {
         let file = &FileContext::new(view);
-        let (types, public) = (FileTypes::new(file), file.accesses().procedures.public_procedures().into_iter());
-        Self(public.flat_map(|(id, ..)| Signature::for_procedure(ProcedureContext { file, id }, &types)).collect())
+        let (types, procedures) = (FileTypes::new(file), file.accesses().procedures.public_procedures().into_iter());
+        Self(procedures.flat_map(|(id, ..)| Signature::for_procedure(ProcedureContext { file, id }, &types)).collect())
     }
 }
 
@@ -163,15 +163,15 @@ impl ProgramSignatures {
         let mut by_name: FxHashMap<String, Vec<Signature>> = FxHashMap::default();
         for signature in files.iter().flat_map(|(_, file)| &file.0) {
             let definitions = by_name.entry(signature.name.clone()).or_default();
-            let mut in_same_file = definitions.iter().rev().take_while(|other| other.file == signature.file);
-            if !in_same_file.any(|other| other == signature) {
+            let mut in_same_file = definitions.iter().rev().take_while(|definition| definition.file == signature.file);
+            if !in_same_file.any(|definition| definition == signature) {
                 definitions.push(signature.clone());
             }
         }
         let types = by_name.values().flatten().flat_map(|signature| &signature.dummies).filter_map(|dummy| dummy.type_);
         let real_types = types.filter(|type_| type_.category == TypeCategory::Real);
-        let defaults = real_types.clone().filter(|type_| type_.kind == TypeKind::Default).count();
-        ProgramSignatures { may_promote_reals: defaults * PROMOTION_RATIO > real_types.count(), by_name }
+        let default_count = real_types.clone().filter(|type_| type_.kind == TypeKind::Default).count();
+        ProgramSignatures { may_promote_reals: default_count * PROMOTION_RATIO > real_types.count(), by_name }
     }
 
     /// Returns the cache for results that may also depend on the signatures.

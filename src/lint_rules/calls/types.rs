@@ -50,8 +50,8 @@ impl<'t> FileTypes<'t> {
     pub(super) fn expression_type(&self, statement: StatementId, value: &Expression) -> Option<ExpressionType> {
         let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement };
         context.type_assuming(value, &|reference| {
-            let declared = context.declared_type(reference)?;
-            let [part] = reference.parts.as_slice() else { return declared.intrinsic() };
+            let declared_type = context.declared_type(reference)?;
+            let [part] = reference.parts.as_slice() else { return declared_type.intrinsic() };
             self.symbol_type(self.resolved.symbol(self.resolved.symbol_at(statement, part.name.name)?))
         })
     }

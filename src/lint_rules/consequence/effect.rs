@@ -49,17 +49,17 @@ impl<'a, 't> ValueTrace<'a, 't> {
     /// Traces the values of some wrong expressions.
     pub(super) fn trace_values(&mut self, sites: &[FaultSite]) -> Option<Harmless> {
         let is_infeasible = self.is_infeasible;
-        let mut feasible = sites.iter().filter(|site| !is_infeasible(site));
-        feasible.try_fold(Harmless::InfeasiblePath, |reason, site| Some(reason.max(self.trace_operand(site)?)))
+        let mut feasible_sites = sites.iter().filter(|site| !is_infeasible(site));
+        feasible_sites.try_fold(Harmless::InfeasiblePath, |reason, site| Some(reason.max(self.trace_operand(site)?)))
     }
 
     /// Traces a variable whose reads yield wrong values, or whose writes leave a wrong value for all its reads.
-    pub(super) fn trace_variable(&mut self, faulty: &[&DataAccess]) -> Option<Harmless> {
-        let first = faulty.first()?;
-        if faulty.iter().all(|access| (self.is_infeasible)(&FaultSite::from_access(self.tree, access))) {
+    pub(super) fn trace_variable(&mut self, accesses: &[&DataAccess]) -> Option<Harmless> {
+        let first = accesses.first()?;
+        if accesses.iter().all(|access| (self.is_infeasible)(&FaultSite::from_access(self.tree, access))) {
             Some(Harmless::InfeasiblePath)
         } else if first.kind.may_read() {
-            self.trace_reads(faulty)
+            self.trace_reads(accesses)
         } else if self.file.is_confined(self.unit_id, first.variable.symbol) {
             self.trace_reads(&self.accesses_of(first.variable.symbol))
         } else {
@@ -111,10 +111,10 @@ impl<'a, 't> ValueTrace<'a, 't> {
     /// Tests whether an expression passes a site to a function that is not intrinsic.
     fn passes_to_function(&self, site: &FaultSite, expression: &Expression) -> bool {
         let mut is_passed = false;
-        walk_subexpressions(expression, &mut |inner| {
-            if let ExpressionKind::Reference(reference) = &inner.kind {
+        walk_subexpressions(expression, &mut |subexpression| {
+            if let ExpressionKind::Reference(reference) = &subexpression.kind {
                 let classes = self.file.procedures.resolved.classify(self.tree, site.statement, reference);
-                is_passed |= classes.iter().any(may_be_call) && site.is_within(self.tree, inner.span);
+                is_passed |= classes.iter().any(may_be_call) && site.is_within(self.tree, subexpression.span);
             }
         });
         is_passed
@@ -139,13 +139,13 @@ impl<'a, 't> ValueTrace<'a, 't> {
             return None;
         }
         let later_accesses = &accesses[accesses.partition_point(|access| access.statement <= id)..];
-        let replaces = |next: &&DataAccess| {
+        let is_overwrite = |next: &&DataAccess| {
             overwrites(next)
                 && next.innermost_loop == store.innermost_loop
                 && store.guard.evidently_implies(&next.guard)
         };
         let has_alias = variable.is_pointer || variable.is_target || variable.is_equivalenced;
-        if let Some(end) = later_accesses.iter().position(replaces)
+        if let Some(end) = later_accesses.iter().position(is_overwrite)
             && (is_confined || !has_alias && !self.has_call(id, later_accesses[end].statement))
             && !self.file.has_unlisted_use(self.unit_id, symbol, [id, later_accesses[end].statement])
         {
@@ -172,10 +172,11 @@ impl<'a, 't> ValueTrace<'a, 't> {
     /// to a log with a label, it is a warning or serves debugging, or it reports an error.
     fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
         let tree = self.tree;
-        let control = |position: usize, keyword: &str| {
-            let is_named = |item: &&IoControl| item.keyword.is_some_and(|key| tree.names.text(key.name) == keyword);
-            let positional = output.control.get(position).filter(|item| item.keyword.is_none());
-            positional.or_else(|| output.control.iter().find(is_named))?.value.as_ref()
+        let specifier_value = |position: usize, keyword: &str| {
+            let is_named =
+                |specifier: &&IoControl| specifier.keyword.is_some_and(|key| tree.names.text(key.name) == keyword);
+            let positional_specifier = output.control.get(position).filter(|specifier| specifier.keyword.is_none());
+            positional_specifier.or_else(|| output.control.iter().find(is_named))?.value.as_ref()
         };
         let resolved = self.file.procedures.resolved;
         let type_of = |name| resolved.symbol(resolved.symbol_at(id, name)?).type_;
@@ -185,8 +186,8 @@ impl<'a, 't> ValueTrace<'a, 't> {
                 || resolved.integer_constant(tree, id, unit) == Some(ERROR_UNIT)
         };
         let (is_logged, format) = match output.operation {
-            IoOperation::Print => (false, control(0, "fmt")),
-            IoOperation::Write => (control(0, "unit").is_some_and(is_log), control(1, "fmt")),
+            IoOperation::Print => (false, specifier_value(0, "fmt")),
+            IoOperation::Write => (specifier_value(0, "unit").is_some_and(is_log), specifier_value(1, "fmt")),
             _ => return false,
         };
         let mut texts = Vec::from_iter(output.items.iter().flat_map(|item| literals(tree, item)));
@@ -212,11 +213,11 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let ends = [construct.branch_header(id).unwrap_or(id) + 1, construct.branch_end(id)];
         let [start, end] = ends.map(|end| statements.partition_point(|&statement| statement < end));
         let Some(branch @ &[.., last]) = statements.get(start..end) else { return false };
-        let stops = ends_program(tree, self.file.procedures.resolved, last, &tree.statements[last].kind);
+        let ends_run = ends_program(tree, self.file.procedures.resolved, last, &tree.statements[last].kind);
         matches!(construct.kind, ConstructKind::If | ConstructKind::SelectCase)
             && branch.len() <= MAX_ERROR_BRANCH_LENGTH
             && (reports_error(&opening_message(tree, branch))
-                || stops && StopReport::new(tree, statements, last).may_be_failure())
+                || ends_run && StopReport::new(tree, statements, last).may_be_failure())
     }
 
     /// Returns the text of a format that is a character literal or the label of a FORMAT statement.
@@ -226,8 +227,12 @@ impl<'a, 't> ValueTrace<'a, 't> {
             return literal_text(tree, format);
         };
         let mut statements = procedures.statements(self.unit_id).iter().map(|&statement| &tree.statements[statement]);
-        let labelled = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
-        if let StatementKind::Format(text) = labelled.kind { Some(tree.names.text(text).to_owned()) } else { None }
+        let format_statement = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
+        if let StatementKind::Format(text) = format_statement.kind {
+            Some(tree.names.text(text).to_owned())
+        } else {
+            None
+        }
     }
 }
 
@@ -265,17 +270,17 @@ fn nullified_if_associated(file: &FileAccesses<'_>, id: StatementId) -> Option<S
     (tested_names.eq([Some(name)]) && !HiddenText::new(tree).may_hide(name, id, last)).then_some(symbol)
 }
 
-/// Tests whether a word of a lower-case text begins or ends with one of `parts`.
-fn has_word(text: &str, parts: &[&str]) -> bool {
+/// Tests whether a word of a lower-case text begins or ends with one of `affixes`.
+fn has_word(text: &str, affixes: &[&str]) -> bool {
     let mut words = text.split(|character: char| !character.is_ascii_alphabetic());
-    words.any(|word| parts.iter().any(|&part| word.starts_with(part) || word.ends_with(part)))
+    words.any(|word| affixes.iter().any(|&affix| word.starts_with(affix) || word.ends_with(affix)))
 }
 
 /// Tests whether a text reports an error. In "maximum error" and "error =", the error is a computed result.
 fn reports_error(text: &str) -> bool {
     let mut text = text.to_ascii_lowercase();
-    if let Some((before, after)) = text.split_once("error")
-        && (before.trim_end().ends_with(char::is_alphanumeric) || after.trim_start().starts_with('='))
+    if let Some((prefix, suffix)) = text.split_once("error")
+        && (prefix.trim_end().ends_with(char::is_alphanumeric) || suffix.trim_start().starts_with('='))
     {
         text = text.replace("error", "");
     }
@@ -296,6 +301,6 @@ fn is_error_text(tree: &Tree, expression: &Expression) -> bool {
 /// Returns the character literals in an expression.
 fn literals(tree: &Tree, expression: &Expression) -> Vec<String> {
     let mut texts = Vec::new();
-    walk_subexpressions(expression, &mut |inner| texts.extend(literal_text(tree, inner)));
+    walk_subexpressions(expression, &mut |subexpression| texts.extend(literal_text(tree, subexpression)));
     texts
 }

@@ -90,16 +90,16 @@ impl<'a, 't> Feasibility<'a, 't> {
         Some(UnitPaths { unit_id: id, unit, assigned_values })
     }
 
-    /// Returns the facts about the variables of a condition. `copies` counts the assignments that have been used.
-    fn value_facts(&self, paths: &UnitPaths, condition: &Condition, copies: &mut u32) -> Condition {
+    /// Returns the facts about the variables of a condition. `copy_count` counts the assignments that have been used.
+    fn value_facts(&self, paths: &UnitPaths, condition: &Condition, copy_count: &mut u32) -> Condition {
         let mut variables = Vec::new();
         condition.collect_variables(&mut variables);
         variables.sort_unstable();
         variables.dedup();
-        Condition::all(variables.into_iter().filter_map(|variable| self.variable_facts(paths, variable, copies)))
+        Condition::all(variables.into_iter().filter_map(|variable| self.variable_facts(paths, variable, copy_count)))
     }
 
-    fn variable_facts(&self, paths: &UnitPaths, variable: SymbolicVariable, copies: &mut u32) -> Option<Condition> {
+    fn variable_facts(&self, paths: &UnitPaths, variable: SymbolicVariable, copy_count: &mut u32) -> Option<Condition> {
         let info = paths.unit.value_info(variable);
         let (ValueOrigin::Entry(_) | ValueOrigin::Changed, [key]) = (&info.origin, &info.operands[..]) else {
             return None;
@@ -121,15 +121,15 @@ impl<'a, 't> Feasibility<'a, 't> {
         let uses_ranges = writes.iter().any(|write| write.innermost_loop.is_none());
         let mut alternatives = Vec::new();
         for write in writes {
-            *copies += 1;
-            if write.is_by_callee || limits::exceeds!(*copies, MAX_ASSIGNMENTS) {
+            *copy_count += 1;
+            if write.is_by_callee || limits::exceeds!(*copy_count, MAX_ASSIGNMENTS) {
                 return None;
             }
             let ranges = if uses_ranges { paths.loop_ranges(write.innermost_loop) } else { Condition::True };
-            let (value, operands) = paths.stored_value_condition(write, variable, &ranges, *copies)?;
+            let (value, operands) = paths.stored_value_condition(write, variable, &ranges, *copy_count)?;
             let operands =
                 operands.into_iter().filter(|&operand| paths.unit.value_info(operand).operands != info.operands);
-            let facts = operands.filter_map(|operand| self.variable_facts(paths, operand, copies));
+            let facts = operands.filter_map(|operand| self.variable_facts(paths, operand, copy_count));
             alternatives.push(Condition::all(facts.chain([value])));
         }
         Some(Condition::any(alternatives))
@@ -165,8 +165,8 @@ fn fixed_flag(tree: &Tree, name: &str, (statement, value): (StatementId, &Expres
 
 impl UnitPaths {
     /// Returns the condition that the counters of a loop and of the loops around it are in their ranges.
-    fn loop_ranges(&self, innermost: Option<AccessLoopId>) -> Condition {
-        let loops = self.unit.loop_and_ancestors(innermost);
+    fn loop_ranges(&self, innermost_loop: Option<AccessLoopId>) -> Condition {
+        let loops = self.unit.loop_and_ancestors(innermost_loop);
         Condition::all(loops.filter_map(|id| self.unit.loops[id].counter.as_ref()?.range()))
     }
 
@@ -197,15 +197,16 @@ impl UnitPaths {
         let loops = self.unit.loops.iter().filter(|do_loop| do_loop.header == write.statement);
         let mut counters = loops.flat_map(|do_loop| &do_loop.counter);
         let counter = counters.find(|counter| counter.symbol == write.variable.symbol);
-        let stored = counter.map(|counter| &counter.first).or_else(|| self.assigned_values.get(&write.statement))?;
-        let (value, stored) = (variable_term(variable), substitute(stored, &rename)?);
+        let stored_value =
+            counter.map(|counter| &counter.first).or_else(|| self.assigned_values.get(&write.statement))?;
+        let (value, stored_value) = (variable_term(variable), substitute(stored_value, &rename)?);
         let relation = match counter {
-            None => Condition::equal(&value, &stored)?,
-            Some(counter) if counter.step? > 0 => Condition::at_most(&stored, &value)?,
-            Some(_) => Condition::at_most(&value, &stored)?,
+            None => Condition::equal(&value, &stored_value)?,
+            Some(counter) if counter.step? > 0 => Condition::at_most(&stored_value, &value)?,
+            Some(_) => Condition::at_most(&value, &stored_value)?,
         };
         let mut operands = Vec::new();
-        collect_variables(&stored, &mut operands);
+        collect_variables(&stored_value, &mut operands);
         Some((Condition::all([relation, ranges.substitute(&rename)?]), operands))
     }
 }

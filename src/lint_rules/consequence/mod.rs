@@ -36,15 +36,15 @@ pub fn lower_harmless(file: &FileContext<'_>, program: Option<&ProgramModel>, fi
     let in_any_build = LazyCell::new(|| Some(Feasibility::new(view.project(), accesses.as_ref()?)));
     let in_this_build = Feasibility::new(view.project(), file.accesses());
     let is_infeasible = |site: &FaultSite| {
-        in_this_build.rules_out(site) && in_any_build.as_ref().is_none_or(|general| general.rules_out(site))
+        in_this_build.rules_out(site) && in_any_build.as_ref().is_none_or(|feasibility| feasibility.rules_out(site))
     };
     let mut statements = Vec::from_iter(tree.statements.indices());
     statements.sort_by_key(|&id| tree.statements[id].span.start);
-    let judge = Consequences { file, program, statements, is_infeasible: &is_infeasible };
+    let consequences = Consequences { file, program, statements, is_infeasible: &is_infeasible };
     for finding in findings.iter_mut().filter(|finding| is_ranked(finding)) {
         // A file that is included twice has two statements at one location, and both must be harmless.
         let reasons: Option<Vec<_>> =
-            judge.sites(&finding.location).map(|site| judge.harmless_reason(finding, &site)).collect();
+            consequences.sites(&finding.location).map(|site| consequences.harmless_reason(finding, &site)).collect();
         if let Some(reason) = reasons.into_iter().flatten().max() {
             finding.lower_severity(reason);
         }
@@ -92,33 +92,34 @@ impl Consequences<'_, '_> {
         })
     }
 
-    /// Returns the reason why a finding on the statement of `main` is harmless, if there is one.
-    fn harmless_reason(&self, finding: &Finding, main: &FaultSite) -> Option<Harmless> {
+    /// Returns the reason why a finding on the statement of `main_site` is harmless, if there is one.
+    fn harmless_reason(&self, finding: &Finding, main_site: &FaultSite) -> Option<Harmless> {
         let tree = self.file.tree();
-        let (unit, statement) = (tree.unit_of[main.statement]?, &tree.statements[main.statement]);
-        let unreachable = |unit| self.program?.unreachable_reason(self.file.view, unit);
+        let (unit, statement) = (tree.unit_of[main_site.statement]?, &tree.statements[main_site.statement]);
+        let unreachable_reason = |unit| self.program?.unreachable_reason(self.file.view, unit);
         if matches!(statement.kind, declarative!()) {
             // Other files share a declaration that is included.
-            return unreachable(unit).filter(|_| tree.source.texts.is_in_root(statement.span));
+            return unreachable_reason(unit).filter(|_| tree.source.texts.is_in_root(statement.span));
         }
         let mut trace = ValueTrace::new(self.file.accesses(), unit, self.is_infeasible);
         if finding.rule.harm == Harm::Variable {
-            let Some(blamed) = self.blamed_access(finding, unit) else { return unreachable(unit) };
-            if self.other_readers(unit, blamed).any(|reader| unreachable(reader).is_none()) {
+            let Some(faulty_access) = self.blamed_access(finding, unit) else { return unreachable_reason(unit) };
+            if self.other_readers(unit, faulty_access).any(|reader| unreachable_reason(reader).is_none()) {
                 return None;
             }
-            return unreachable(unit).or_else(|| trace.trace_variable(&self.similar_accesses(unit, blamed)));
+            return unreachable_reason(unit)
+                .or_else(|| trace.trace_variable(&self.similar_accesses(unit, faulty_access)));
         }
         // The labels after a fault may show further places that have it, or a twin that may be the wrong one.
         let marks = finding.marks.iter().filter(|mark| mark.is_primary || mark.location.start > finding.location.end);
         let locations = marks.map(|mark| &mark.location).chain(&finding.repeats).chain([finding.suspect_location()]);
         let sites = locations.flat_map(|location| self.sites(location));
         let sites = Vec::from_iter(sites.filter(|site| tree.unit_of[site.statement] == Some(unit)));
-        unreachable(unit).or_else(|| match finding.rule.harm {
+        unreachable_reason(unit).or_else(|| match finding.rule.harm {
             _ if sites.is_empty() => None,
             Harm::Value => trace.trace_values(&sites),
-            Harm::Element if !self.may_access_wrong_memory(unit, main.statement) => trace.trace_values(&sites),
-            Harm::Allocation if only_nullifies(self.file.accesses(), main.statement) => Some(Harmless::NoEffect),
+            Harm::Element if !self.may_access_wrong_memory(unit, main_site.statement) => trace.trace_values(&sites),
+            Harm::Allocation if only_nullifies(self.file.accesses(), main_site.statement) => Some(Harmless::NoEffect),
             Harm::Allocation if self.is_used_unallocated(unit, self.blamed_access(finding, unit)?) => None,
             _ => sites.iter().all(self.is_infeasible).then_some(Harmless::InfeasiblePath),
         })
@@ -132,15 +133,15 @@ impl Consequences<'_, '_> {
     }
 
     /// Tests whether a feasible access lies between a blamed one and the next ALLOCATE of its variable.
-    fn is_used_unallocated(&self, unit: UnitId, blamed: &DataAccess) -> bool {
-        let later = self.accesses_from(unit, blamed).into_iter();
-        let mut accesses = later.take_while(|access| access.kind != AccessKind::Allocate);
+    fn is_used_unallocated(&self, unit: UnitId, faulty_access: &DataAccess) -> bool {
+        let later_accesses = self.accesses_from(unit, faulty_access).into_iter();
+        let mut accesses = later_accesses.take_while(|access| access.kind != AccessKind::Allocate);
         accesses.any(|access| !(self.is_infeasible)(&FaultSite::from_access(self.file.tree(), access)))
     }
 
     /// Returns the accesses to the variable of a blamed access, from its statement on.
-    fn accesses_from(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
-        let (symbol, first) = (blamed.variable.symbol, blamed.statement);
+    fn accesses_from(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
+        let (symbol, first) = (faulty_access.variable.symbol, faulty_access.statement);
         let is_later = |access: &&DataAccess| access.variable.symbol == symbol && access.statement >= first;
         self.file.accesses().unit(unit).accesses.iter().filter(is_later).collect()
     }
@@ -154,28 +155,30 @@ impl Consequences<'_, '_> {
     }
 
     /// Returns the other procedures that read the variable of a blamed read.
-    fn other_readers(&self, unit: UnitId, blamed: &DataAccess) -> impl Iterator<Item = UnitId> {
-        let (file, symbol) = (self.file.accesses(), blamed.variable.symbol);
-        let candidates = match blamed.kind.may_read() {
+    fn other_readers(&self, unit: UnitId, faulty_access: &DataAccess) -> impl Iterator<Item = UnitId> {
+        let (file, symbol) = (self.file.accesses(), faulty_access.variable.symbol);
+        let candidates = match faulty_access.kind.may_read() {
             true if file.procedures.is_local(unit, self.file.names().symbol(symbol)) => file.contained(unit).to_vec(),
             true => self.file.tree().executable_units(),
             false => Vec::new(),
         };
         let is_read = move |access: &DataAccess| access.variable.symbol == symbol && access.kind.may_read();
-        candidates.into_iter().filter(move |&other| other != unit && file.unit(other).accesses.iter().any(is_read))
+        candidates
+            .into_iter()
+            .filter(move |&candidate| candidate != unit && file.unit(candidate).accesses.iter().any(is_read))
     }
 
     /// Returns the accesses that may have the same fault as a blamed one: all later writes for a write, and otherwise
     /// the other uses until the variable is certainly defined.
-    fn similar_accesses(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
-        let later_accesses = self.accesses_from(unit, blamed).into_iter();
-        if blamed.kind.may_write() {
+    fn similar_accesses(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
+        let later_accesses = self.accesses_from(unit, faulty_access).into_iter();
+        if faulty_access.kind.may_write() {
             return later_accesses.filter(|access| access.kind.may_write()).collect();
         }
-        let defines = |access: &DataAccess| {
+        let is_definition = |access: &DataAccess| {
             overwrites(access) && access.guard == Condition::True && access.innermost_loop.is_none()
         };
-        later_accesses.take_while(|access| !defines(access)).filter(|access| access.kind.may_read()).collect()
+        later_accesses.take_while(|access| !is_definition(access)).filter(|access| access.kind.may_read()).collect()
     }
 }
 

@@ -180,8 +180,8 @@ impl<'t> Visitor<'t> for MentionCollector<'t> {
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         let symbol = reference.parts.first().and_then(|first| self.resolved.symbol_at(self.id, first.name.name));
         let Some(symbol) = symbol.map(|symbol| canonical_symbol(self.resolved, symbol)) else { return };
-        let outer = self.context;
-        self.mentions.push(Mention { position: self.position, reference, symbol, access, context: outer });
+        let outer_context = self.context;
+        self.mentions.push(Mention { position: self.position, reference, symbol, access, context: outer_context });
         if reference.parts.iter().all(|part| part.all_lists().next().is_none()) {
             return;
         }
@@ -193,24 +193,30 @@ impl<'t> Visitor<'t> for MentionCollector<'t> {
         {
             return;
         }
-        for (part, (reference_part, class)) in reference.parts.iter().zip(classes).enumerate() {
-            let is_called = access == Access::Called && part + 1 == reference.parts.len();
-            for (list, items) in reference_part.all_lists().map(|list| &list.items).enumerate() {
-                for (index, item) in items.iter().enumerate() {
+        for (part_index, (reference_part, class)) in reference.parts.iter().zip(classes).enumerate() {
+            let is_called = access == Access::Called && part_index + 1 == reference.parts.len();
+            for (list_index, arguments) in reference_part.all_lists().map(|list| &list.items).enumerate() {
+                for (index, argument) in arguments.iter().enumerate() {
                     let is_procedure = is_called || matches!(class, PartClass::Function | PartClass::Unknown);
-                    self.context = if is_procedure && item.expression().and_then(as_reference).is_some() {
+                    self.context = if is_procedure && argument.expression().and_then(as_reference).is_some() {
                         MentionContext::Argument { procedure: reference, index }
-                    } else if list == 0 && matches!(class, PartClass::Array { .. }) {
-                        let site = SubscriptSite { array: reference, symbol, part, dimension: index, subscript: item };
+                    } else if list_index == 0 && matches!(class, PartClass::Array { .. }) {
+                        let site = SubscriptSite {
+                            array: reference,
+                            symbol,
+                            part: part_index,
+                            dimension: index,
+                            subscript: argument,
+                        };
                         MentionContext::Subscript(site)
                     } else {
                         MentionContext::Value
                     };
-                    walk_argument(self, item, if is_called { Access::Argument } else { Access::Read });
+                    walk_argument(self, argument, if is_called { Access::Argument } else { Access::Read });
                 }
             }
         }
-        self.context = outer;
+        self.context = outer_context;
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {

@@ -31,9 +31,9 @@ pub(crate) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<
 }
 
 /// Returns the number of iterations of an implied DO with constant bounds and no step.
-pub(super) fn trip_count(context: ExpressionContext<'_>, implied: &ImpliedDo) -> Option<i64> {
-    extent(context.integer_constant(&implied.lower), context.integer_constant(&implied.upper))
-        .filter(|_| implied.step.is_none())
+pub(super) fn trip_count(context: ExpressionContext<'_>, implied_do: &ImpliedDo) -> Option<i64> {
+    extent(context.integer_constant(&implied_do.lower), context.integer_constant(&implied_do.upper))
+        .filter(|_| implied_do.step.is_none())
 }
 
 /// Returns the size of the first operand that may be an array. The other operands conform with it.
@@ -44,9 +44,9 @@ fn elemental_size<'e>(context: ExpressionContext<'_>, operands: impl Iterator<It
 fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Option<i64> {
     let ExpressionContext { tree, resolved, statement } = context;
     let symbol = resolved.symbol(resolved.symbol_at(statement, reference.parts[0].name.name)?);
-    let mut elements = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)).then_some(1_i64)?;
-    let bound = |explicit_bound: Option<&Expression>, declared| {
-        explicit_bound.map_or(declared, |bound| context.integer_constant(bound))
+    let mut count = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)).then_some(1_i64)?;
+    let bound = |explicit_bound: Option<&Expression>, declared_bound| {
+        explicit_bound.map_or(declared_bound, |bound| context.integer_constant(bound))
     };
     for (part, shape) in reference.parts.iter().zip(resolved.part_shapes(tree, statement, reference)) {
         if shape.is_none() && part.lists.iter().all(|list| list.is_range()) {
@@ -54,7 +54,7 @@ fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Opt
         }
         for dimension in 0..usize::from(shape?.rank) {
             let Bounds { lower, upper } = shape?.bounds.get(dimension).copied().unwrap_or_default();
-            let selected = match part.lists.first().and_then(|list| Some(&list.items.get(dimension)?.value)) {
+            let selected_count = match part.lists.first().and_then(|list| Some(&list.items.get(dimension)?.value)) {
                 None => extent(lower, upper)?,
                 Some(ArgumentValue::Expression(subscript)) => size(context, subscript)?,
                 Some(ArgumentValue::Section(section)) if section.stride.is_none() => {
@@ -62,10 +62,10 @@ fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Opt
                 }
                 Some(_) => return None,
             };
-            elements = elements.checked_mul(selected)?;
+            count = count.checked_mul(selected_count)?;
         }
     }
-    Some(elements)
+    Some(count)
 }
 
 fn extent(lower: Option<i64>, upper: Option<i64>) -> Option<i64> {

@@ -67,7 +67,7 @@ impl Family for Formats {
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
         let (tree, names) = (file.tree(), file.names());
-        let labelled = FxHashMap::from_iter(tree.statements.iter_enumerated().filter_map(|(id, statement)| {
+        let formats = FxHashMap::from_iter(tree.statements.iter_enumerated().filter_map(|(id, statement)| {
             let StatementKind::Format(text) = statement.kind else { return None };
             Some(((tree.unit_of[id], i64::from(statement.label?)), (text, statement.span)))
         }));
@@ -87,7 +87,7 @@ impl Family for Formats {
             let (text, span) = if let ExpressionKind::Literal(literal) = &format.kind
                 && let LiteralKind::Integer(label) = literal.kind
             {
-                let &(text, span) = labelled.get(&(tree.unit_of[id], label?))?;
+                let &(text, span) = formats.get(&(tree.unit_of[id], label?))?;
                 (format!("({})", tree.names.text(text)), span)
             } else {
                 (constant_text(tree, format, &|name| value_of(id, name))?, format.span)
@@ -96,17 +96,17 @@ impl Family for Formats {
                 (FormatSpecification::parse(&text)?, ExpressionContext { tree, resolved: names, statement: id });
             let mismatch =
                 |is_strict| FormatControl::new(&format, context, is_strict).transfer_list(&transfer.items, [0].into());
-            let strict = mismatch(true).err()?;
-            let Mismatch { item, type_, letter } = mismatch(false).err().unwrap_or(strict);
-            let quoted = expression_text(item, &tree.names, Style::Fortran);
+            let strict_mismatch = mismatch(true).err()?;
+            let Mismatch { item, type_, letter } = mismatch(false).err().unwrap_or(strict_mismatch);
+            let item_text = expression_text(item, &tree.names, Style::Fortran);
             let descriptor =
                 letter.map_or("missing".to_owned(), |letter| char::from(letter).to_uppercase().to_string());
             let message =
-                format!("'{}' is {type_}, but its edit descriptor is {descriptor}", quoted.trim_matches('\''));
+                format!("'{}' is {type_}, but its edit descriptor is {descriptor}", item_text.trim_matches('\''));
             let mut finding = Finding::new(&FORMAT_MISMATCH, location(tree.statements[id].span), message);
             finding.blame(location(item.span), format!("this is {type_}"));
             finding.cite(location(span), "the format");
-            finding.add_subject(&quoted);
+            finding.add_subject(&item_text);
             if mismatch(false).is_ok() {
                 let is_logical = letter == Some(b'l');
                 let reason = if is_logical { FormatReason::IntegerAsLogical } else { FormatReason::TextInNumber };
@@ -121,8 +121,8 @@ impl Family for Formats {
 /// Returns the format of a READ, WRITE or PRINT statement that has items.
 fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Option<&'t Expression> {
     let is_transfer = matches!(transfer.operation, IoOperation::Read | IoOperation::Write | IoOperation::Print);
-    let (_, format) = transfer.control.iter().enumerate().find(|(position, control)| {
-        control.keyword.map_or(*position == usize::from(transfer.is_parenthesised), |keyword| {
+    let (_, format) = transfer.control.iter().enumerate().find(|(position, specifier)| {
+        specifier.keyword.map_or(*position == usize::from(transfer.is_parenthesised), |keyword| {
             file.tree().names.text(keyword.name) == "fmt"
         })
     })?;
@@ -175,9 +175,11 @@ struct FormatControl<'t> {
 impl<'t> FormatControl<'t> {
     fn new(format: &FormatSpecification, context: ExpressionContext<'t>, is_strict: bool) -> Self {
         // Control never leaves an unlimited group.
-        let unlimited = format.items.iter().position(|item| item.repeat.is_none());
-        let mut letters = descriptor_letters(&format.items[..unlimited.map_or(format.items.len(), |index| index + 1)]);
-        let mut reversion = descriptor_letters(&format.items[..unlimited.unwrap_or(format.reversion_index())]).len();
+        let unlimited_index = format.items.iter().position(|item| item.repeat.is_none());
+        let mut letters =
+            descriptor_letters(&format.items[..unlimited_index.map_or(format.items.len(), |index| index + 1)]);
+        let mut reversion =
+            descriptor_letters(&format.items[..unlimited_index.unwrap_or(format.reversion_index())]).len();
         if limits::exceeds!(letters.len(), MAX_DESCRIPTORS) {
             // G fits every type, so it stands for the rest of the format.
             (letters[MAX_DESCRIPTORS], reversion) = (b'g', MAX_DESCRIPTORS);
@@ -187,16 +189,18 @@ impl<'t> FormatControl<'t> {
 
     fn transfer_list(&mut self, items: &'t [Expression], start: NextDescriptors) -> Progress<'t> {
         items.iter().map(unparenthesised).try_fold(start, |positions, item| {
-            if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                let trips = items::trip_count(self.context, implied);
-                return self.repeat(trips, positions, &|control, from| control.transfer_list(&implied.items, from));
+            if let ExpressionKind::ImpliedDo(implied_do) = &item.kind {
+                let trips = items::trip_count(self.context, implied_do);
+                return self.repeat(trips, positions, &|control, positions| {
+                    control.transfer_list(&implied_do.items, positions)
+                });
             }
             let (type_, size) =
                 (self.context.type_of(item).map(|type_| type_.category), items::size(self.context, item));
             // An item of unknown type may be a structure with any number of values.
             let values_per_element = type_.map(|type_| 1 + i64::from(type_ == TypeCategory::Complex));
             let count = values_per_element.and_then(|values| size?.checked_mul(values));
-            self.repeat(count, positions, &|control, from| control.edit_value(item, type_, &from))
+            self.repeat(count, positions, &|control, positions| control.edit_value(item, type_, &positions))
         })
     }
 
@@ -207,30 +211,35 @@ impl<'t> FormatControl<'t> {
         mut all_positions: NextDescriptors,
         step: &dyn Fn(&mut Self, NextDescriptors) -> Progress<'t>,
     ) -> Progress<'t> {
-        let mut latest = all_positions.clone();
+        let mut frontier = all_positions.clone();
         for round in 0..count.unwrap_or(i64::MAX) {
-            self.comparisons += latest.len();
-            if latest.is_empty() || limits::exceeds!(self.comparisons, MAX_COMPARISONS) {
+            self.comparisons += frontier.len();
+            if frontier.is_empty() || limits::exceeds!(self.comparisons, MAX_COMPARISONS) {
                 break;
             }
             let must_succeed = count.is_some() || round == 0;
-            latest = if must_succeed { step(self, latest)? } else { step(self, latest).unwrap_or_default() };
-            latest.retain(|&position| count.is_some() || all_positions.insert(position));
+            frontier = if must_succeed { step(self, frontier)? } else { step(self, frontier).unwrap_or_default() };
+            frontier.retain(|&position| count.is_some() || all_positions.insert(position));
         }
-        let final_positions = if count.is_some() { latest } else { all_positions };
+        let final_positions = if count.is_some() { frontier } else { all_positions };
         Ok(if self.comparisons > MAX_COMPARISONS { NextDescriptors::new() } else { final_positions })
     }
 
     /// Transfers one value of an item.
-    fn edit_value(&self, item: &'t Expression, type_: Option<TypeCategory>, from: &NextDescriptors) -> Progress<'t> {
+    fn edit_value(
+        &self,
+        item: &'t Expression,
+        type_: Option<TypeCategory>,
+        positions: &NextDescriptors,
+    ) -> Progress<'t> {
         let is_tolerated = |letter| letter == b'a' || letter == b'l' && type_ == Some(TypeCategory::Integer);
         let accepts =
             |&letter: &u8| type_.is_none_or(|type_| can_edit(letter, type_)) || !self.is_strict && is_tolerated(letter);
-        let accepting_positions = from.iter().filter(|&&position| self.letters.get(position).is_some_and(accepts));
+        let accepting_positions = positions.iter().filter(|&&position| self.letters.get(position).is_some_and(accepts));
         let successor =
             |&position: &usize| if position + 1 < self.letters.len() { position + 1 } else { self.reversion };
         let next: NextDescriptors = accepting_positions.map(successor).collect();
-        match type_.zip(from.last()).filter(|_| next.is_empty()) {
+        match type_.zip(positions.last()).filter(|_| next.is_empty()) {
             Some((type_, &position)) => Err(Mismatch { item, type_, letter: self.letters.get(position).copied() }),
             None => Ok(next),
         }

@@ -72,8 +72,8 @@ fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
 /// Returns the last derivation that reaches a use, if its loop has ended and its value is probably not meant.
 fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, index: usize) -> Option<FlowPosition> {
     let (flow, position) = (unit.flow, unit.flow.effects.uses[index].position);
-    let reaching = flow.reaching_at_most(index, MAX_DEFINITIONS)?;
-    let origins = reaching.iter().map(|reached| flow.effects.definitions[reached.definition].position);
+    let definitions = flow.reaching_at_most(index, MAX_DEFINITIONS)?;
+    let origins = definitions.iter().map(|reached| flow.effects.definitions[reached.definition].position);
     let last = origins.clone().filter(|&origin| origin < position).max()?;
     let Derivation { target, source_loop: source, is_from_table } = derivations.get(&last)?;
     let is_finished = |origin| {
@@ -95,7 +95,7 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
 /// Tests whether a read outside any new loop selects from an array of the finished loop, as in closing a linked list.
 fn continues_loop(unit: &LoopUnit<'_, '_>, source: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let body = unit.body(source.id);
-    unit.loops_around(read.position).all(|outer| unit.body(outer.id).contains(body.start()))
+    unit.loops_around(read.position).all(|enclosing_loop| unit.body(enclosing_loop.id).contains(body.start()))
         && subscript_site(read).is_some_and(|site| unit.mentions.references_within(&site.key(), body).next().is_some())
 }
 

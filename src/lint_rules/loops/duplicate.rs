@@ -59,11 +59,11 @@ enum DuplicateKind {
 /// Returns the L005 findings on the duplicates of a whole file.
 pub(super) fn findings(file: &LoopFile<'_>, mut duplicates: Vec<Duplicate<'_>>) -> Vec<Finding> {
     for kind in [DuplicateKind::Sum, DuplicateKind::Quotient, DuplicateKind::Extremum] {
-        let similar: Vec<_> = duplicates.iter_mut().filter(|duplicate| duplicate.kind == kind).collect();
-        if similar.len() >= MIN_CONVENTION {
+        let peers: Vec<_> = duplicates.iter_mut().filter(|duplicate| duplicate.kind == kind).collect();
+        if peers.len() >= MIN_CONVENTION {
             let unit = |duplicate: &Duplicate<'_>| file.tree.unit_of[duplicate.statement];
-            let is_widespread = similar.iter().any(|duplicate| unit(duplicate) != unit(similar[0]));
-            let excused = similar.into_iter().filter(|duplicate| is_widespread || duplicate.may_be_special_case);
+            let is_widespread = peers.iter().any(|duplicate| unit(duplicate) != unit(peers[0]));
+            let excused = peers.into_iter().filter(|duplicate| is_widespread || duplicate.may_be_special_case);
             excused.for_each(|duplicate| duplicate.add_doubt(LoopReason::FileConvention));
         }
     }
@@ -129,13 +129,25 @@ struct DuplicateSearch<'f, 't> {
 }
 
 impl<'t> DuplicateSearch<'_, 't> {
-    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, doubt: Option<LoopReason>) -> Duplicate<'t> {
+    fn duplicate(
+        &self,
+        operands: [&'t Expression; 2],
+        kind: DuplicateKind,
+        reason: Option<LoopReason>,
+    ) -> Duplicate<'t> {
         let is_counter = |index: &Option<ShiftedExpression>| {
             index.and_then(|index| index.name).is_some_and(|name| self.unit.is_active_counter(self.position, name))
         };
-        let is_interior = self.is_element(pair[1]) && subscripts_of(pair[1]).iter().all(is_counter);
+        let is_interior = self.is_element(operands[1]) && subscripts_of(operands[1]).iter().all(is_counter);
         let may_be_special_case = !is_interior || self.has_off_diagonal();
-        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt, may_be_special_case }
+        Duplicate {
+            statement: self.statement,
+            first: operands[0],
+            second: operands[1],
+            kind,
+            doubt: reason,
+            may_be_special_case,
+        }
     }
 
     /// Tests whether a nearby statement has a sum of two arrays at one point, such as `(dudy(i) + dvdx(i))`.
@@ -143,17 +155,18 @@ impl<'t> DuplicateSearch<'_, 't> {
         self.has_nearby(&|expression| {
             let ExpressionKind::Parenthesised(sum) = &expression.kind else { return false };
             let [(false, left), (false, right)] = terms(sum)[..] else { return false };
-            let point = subscripts_of(left);
-            array_name(left) != array_name(right) && !point.is_empty() && point == subscripts_of(right)
+            let subscripts = subscripts_of(left);
+            array_name(left) != array_name(right) && !subscripts.is_empty() && subscripts == subscripts_of(right)
         })
     }
 
     /// Tests whether an expression in this statement or a nearby one satisfies `is_wanted`.
     fn has_nearby(&self, is_wanted: &dyn Fn(&Expression) -> bool) -> bool {
         let (tree, index, mut is_found) = (self.file.tree, self.statement.index(), false);
-        let nearby = tree.statements.iter().take(index + PATTERN_DISTANCE).skip(index.saturating_sub(PATTERN_DISTANCE));
-        nearby.for_each(|statement| {
-            walk_expressions(&tree.names, &statement.kind, &mut |inner| is_found |= is_wanted(inner))
+        let neighbours =
+            tree.statements.iter().take(index + PATTERN_DISTANCE).skip(index.saturating_sub(PATTERN_DISTANCE));
+        neighbours.for_each(|statement| {
+            walk_expressions(&tree.names, &statement.kind, &mut |expression| is_found |= is_wanted(expression))
         });
         is_found
     }
@@ -165,12 +178,12 @@ impl<'t> DuplicateSearch<'_, 't> {
         let ExpressionKind::Binary(operations) = &expression.kind else { return None };
         let (operator, second) = operations.rest.first()?;
         let is_pair = operations.rest.len() == 1;
-        let pair = || self.find_repeat(operations.operands()).map(|_| [&operations.first, second]);
+        let find_operands = || self.find_repeat(operations.operands()).map(|_| [&operations.first, second]);
         match operator {
             BinaryOperator::Add | BinaryOperator::Subtract => self.find_in_sum(expression),
             BinaryOperator::And | BinaryOperator::Or => self.find_in_logical(operations),
             BinaryOperator::Divide if is_pair => {
-                let pair = pair()?;
+                let operands = find_operands()?;
                 let reason =
                     if self.file.resolved.rank(self.file.tree, self.statement, second).is_some_and(|rank| rank > 0) {
                         Some(LoopReason::ArrayOfOnes)
@@ -179,17 +192,17 @@ impl<'t> DuplicateSearch<'_, 't> {
                     } else {
                         self.is_common_divisor(second).then_some(LoopReason::CommonDivisor)
                     };
-                Some(self.duplicate(pair, DuplicateKind::Quotient, reason))
+                Some(self.duplicate(operands, DuplicateKind::Quotient, reason))
             }
             BinaryOperator::Less | BinaryOperator::Greater if is_pair => {
-                Some(self.duplicate(pair()?, DuplicateKind::Comparison, None))
+                Some(self.duplicate(find_operands()?, DuplicateKind::Comparison, None))
             }
             // For real values, these comparisons test for NaN. So does `/=`, which generic code applies to all types.
             BinaryOperator::Equal | BinaryOperator::LessEqual | BinaryOperator::GreaterEqual if is_pair => {
-                let pair = pair()?;
+                let operands = find_operands()?;
                 let type_ = self.file.resolved.type_of(self.file.tree, self.statement, as_reference(second)?)?;
                 matches!(type_.base, BaseType::Integer | BaseType::Character)
-                    .then(|| self.duplicate(pair, DuplicateKind::Comparison, None))
+                    .then(|| self.duplicate(operands, DuplicateKind::Comparison, None))
             }
             _ => None,
         }
@@ -209,8 +222,8 @@ impl<'t> DuplicateSearch<'_, 't> {
     fn is_written_twice(&self, first: &Expression, second: &Expression) -> bool {
         let (file, context) = (self.file, self.file.context(self.statement));
         let (mut has_variable, mut is_pure) = (false, true);
-        walk_subexpressions(second, &mut |inner| {
-            let ExpressionKind::Reference(reference) = &inner.kind else { return };
+        walk_subexpressions(second, &mut |expression| {
+            let ExpressionKind::Reference(reference) = &expression.kind else { return };
             let classes = file.resolved.classify(file.tree, self.statement, reference);
             let symbol = file.resolved.symbol_at(self.statement, reference.parts[0].name.name);
             has_variable |= symbol.is_some_and(|symbol| {
@@ -229,9 +242,9 @@ impl<'t> DuplicateSearch<'_, 't> {
 
     fn is_element(&self, expression: &Expression) -> bool {
         as_reference(expression).is_some_and(|reference| {
-            last_subscripts(reference).is_some_and(|(part, _)| {
+            last_subscripts(reference).is_some_and(|(part_index, _)| {
                 let classes = self.file.resolved.classify(self.file.tree, self.statement, reference);
-                matches!(classes.get(part), Some(PartClass::Array { .. }))
+                matches!(classes.get(part_index), Some(PartClass::Array { .. }))
             })
         })
     }
@@ -243,16 +256,17 @@ impl<'t> DuplicateSearch<'_, 't> {
     }
 
     fn find_in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
-        let [(before, first), (after, second)] = self.find_repeat(operations.operands())?;
-        let reason = (after > before + 1 && operations.rest.len() >= 4).then_some(LoopReason::LongCondition);
+        let [(first_index, first), (second_index, second)] = self.find_repeat(operations.operands())?;
+        let reason =
+            (second_index > first_index + 1 && operations.rest.len() >= 4).then_some(LoopReason::LongCondition);
         Some(self.duplicate([first, second], DuplicateKind::Logical, reason))
     }
 
     fn find_in_sum(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
         let terms = terms(sum);
-        let [(before, first), (after, second)] = self.find_repeat(terms.iter().map(|&(_, term)| term))?;
-        let pair = [first, second];
-        if terms[before].0 != terms[after].0 {
+        let [(first_index, first), (second_index, second)] = self.find_repeat(terms.iter().map(|&(_, term)| term))?;
+        let operands = [first, second];
+        if terms[first_index].0 != terms[second_index].0 {
             if terms.len() == 2 && (self.is_test_for_nan(sum, second) || self.is_centre_of_table(second)) {
                 return None;
             }
@@ -261,10 +275,14 @@ impl<'t> DuplicateSearch<'_, 't> {
             } else {
                 self.is_constant_on_purpose(sum, second).then_some(LoopReason::DeliberateConstant)
             };
-            return Some(self.duplicate(pair, DuplicateKind::Difference, reason));
+            return Some(self.duplicate(operands, DuplicateKind::Difference, reason));
         }
         if is_square(second) {
-            return Some(self.duplicate(pair, DuplicateKind::Sum, (terms.len() > 3).then_some(LoopReason::LongSum)));
+            return Some(self.duplicate(
+                operands,
+                DuplicateKind::Sum,
+                (terms.len() > 3).then_some(LoopReason::LongSum),
+            ));
         }
         if !terms.iter().all(|&(_, term)| self.is_element(term)) || is_diagonal(second) {
             return None;
@@ -273,7 +291,7 @@ impl<'t> DuplicateSearch<'_, 't> {
         let is_slip =
             if terms.len() == 2 { self.is_halved(sum) || self.has_neighbour_sum() } else { is_broken_stencil(&terms) };
         is_slip.then(|| {
-            self.duplicate(pair, DuplicateKind::Sum, self.is_at_boundary(second).then_some(LoopReason::AtBoundary))
+            self.duplicate(operands, DuplicateKind::Sum, self.is_at_boundary(second).then_some(LoopReason::AtBoundary))
         })
     }
 
@@ -308,10 +326,10 @@ impl<'t> DuplicateSearch<'_, 't> {
         let type_ = as_reference(term).and_then(|term| self.file.resolved.type_of(tree, self.statement, term));
         let may_be_real = type_.is_none_or(|type_| type_.base != BaseType::Integer);
         walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
-            if let ExpressionKind::Binary(test) = &expression.kind
-                && matches!(test.rest.first(), Some((BinaryOperator::Equal | BinaryOperator::NotEqual, _)))
+            if let ExpressionKind::Binary(comparison) = &expression.kind
+                && matches!(comparison.rest.first(), Some((BinaryOperator::Equal | BinaryOperator::NotEqual, _)))
             {
-                is_compared |= test.operands().any(|operand| {
+                is_compared |= comparison.operands().any(|operand| {
                     std::ptr::eq(unparenthesised(operand), difference)
                         || may_be_real && operand.span.encloses(difference.span)
                 });
@@ -389,13 +407,13 @@ impl<'t> DuplicateSearch<'_, 't> {
             };
             Some(condition).filter(|_| !tree.is_from_macro(header))
         });
-        let [(earlier, first), (index, second)] = self.find_repeat(conditions)?;
+        let [(first_index, first), (index, second)] = self.find_repeat(conditions)?;
         let body = |branch: usize| {
             let end = construct.headers.get(branch + 1).copied().or(construct.end).unwrap_or(construct.headers[branch]);
             let statements = tree.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
             statements.map(|statement| statement_text(&statement.kind, &tree.names, Style::Fortran))
         };
-        let reason = if body(earlier).eq(body(index)) {
+        let reason = if body(first_index).eq(body(index)) {
             Some(LoopReason::RedundantBranch)
         } else {
             self.file.leaves_conditional(first.span, second.span).then_some(LoopReason::SeparateConditionals)
@@ -420,8 +438,8 @@ fn array_name(element: &Expression) -> Option<Name> {
 }
 
 fn subscripts_of(element: &Expression) -> Vec<Option<ShiftedExpression>> {
-    let items = as_reference(element).and_then(last_subscripts).map_or(&[][..], |(_, items)| items);
-    items.iter().map(|item| item.expression().map(ShiftedExpression::new)).collect()
+    let subscripts = as_reference(element).and_then(last_subscripts).map_or(&[][..], |(_, subscripts)| subscripts);
+    subscripts.iter().map(|subscript| subscript.expression().map(ShiftedExpression::new)).collect()
 }
 
 /// Tests whether an element has two equal adjacent subscripts, as on the diagonal of a tensor.
@@ -432,10 +450,10 @@ fn is_diagonal(element: &Expression) -> bool {
 /// Tests whether a sum of elements of one array repeats exactly one element. A filter with weights 1, 2, 1 does not
 /// count.
 fn is_broken_stencil(terms: &[(bool, &Expression)]) -> bool {
-    let distinct: FxHashSet<_> = terms.iter().map(|&(_, term)| form(term)).collect();
+    let distinct_terms: FxHashSet<_> = terms.iter().map(|&(_, term)| form(term)).collect();
     let points: Vec<_> = terms.iter().map(|&(_, term)| subscripts_of(term)).collect();
     let is_varying = |dimension: &usize| points.iter().any(|point| point.get(*dimension) != points[0].get(*dimension));
     terms.iter().all(|&(_, term)| array_name(term) == array_name(terms[0].1))
-        && distinct.len() + 1 == terms.len()
+        && distinct_terms.len() + 1 == terms.len()
         && (0..points[0].len()).filter(is_varying).count() > 1
 }

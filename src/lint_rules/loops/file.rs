@@ -42,10 +42,10 @@ pub(super) struct LoopFile<'t> {
 impl<'t> LoopFile<'t> {
     pub(super) fn new(file: &'t FileContext<'_>) -> Self {
         let (tree, resolved) = (file.tree(), file.names());
-        let FileAccesses { procedures, hidden, .. } = file.accesses();
+        let FileAccesses { procedures, hidden: hidden_text, .. } = file.accesses();
         let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
         let bounds = written_bounds(tree, resolved);
-        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, hidden_text: hidden }
+        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, hidden_text }
     }
 
     /// Returns the declared or allocated bounds of one dimension of an array.
@@ -62,7 +62,7 @@ impl<'t> LoopFile<'t> {
     pub(super) fn quote(&self, id: StatementId, span: Span) -> String {
         let text = self.text(id, span);
         match text.char_indices().nth(MAX_QUOTE_LENGTH) {
-            Some((cut, _)) => format!("{}...", &text[..cut]),
+            Some((offset, _)) => format!("{}...", &text[..offset]),
             None => text,
         }
     }

@@ -41,8 +41,8 @@ struct LoopStore<'u, 't> {
 }
 
 pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
-    let assigned = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
-    let stores = assigned.filter_map(|mention| LoopStore::new(unit, mention));
+    let targets = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
+    let stores = targets.filter_map(|mention| LoopStore::new(unit, mention));
     let mut findings: Vec<Finding> =
         stores.filter_map(|store| store.whole_array_finding().or_else(|| store.repeated_element_finding())).collect();
     // The stores that ignore the variable of one loop have one cause.
@@ -81,15 +81,15 @@ impl<'u, 't> LoopStore<'u, 't> {
             return None;
         }
         let classes = file.resolved.classify(file.tree, id, target);
-        let (part, rank) = classes.iter().enumerate().rev().find_map(|(index, class)| {
+        let (part_index, rank) = classes.iter().enumerate().rev().find_map(|(index, class)| {
             if let PartClass::Array { rank } = class { Some((index, *rank as usize)) } else { None }
         })?;
-        if last_subscripts(target).is_some_and(|(last, _)| last > part) || classes.contains(&PartClass::Unknown) {
+        if last_subscripts(target).is_some_and(|(last, _)| last > part_index) || classes.contains(&PartClass::Unknown) {
             return None;
         }
-        let subscripts = target.parts[part].lists.first().map_or(&[][..], |list| &list.items[..]);
-        let array = ArrayKey::new(mention.symbol, &target.parts[..=part]);
-        Some(LoopStore { unit, position, id, target, value, part, array, subscripts, rank })
+        let subscripts = target.parts[part_index].lists.first().map_or(&[][..], |list| &list.items[..]);
+        let array = ArrayKey::new(mention.symbol, &target.parts[..=part_index]);
+        Some(LoopStore { unit, position, id, target, value, part: part_index, array, subscripts, rank })
     }
 
     /// Returns the references in the subscripts on the left side of the assignment.
@@ -107,10 +107,10 @@ impl<'u, 't> LoopStore<'u, 't> {
     fn is_invariant(&self, mention: &Mention<'_>, do_loop: &CountedLoop<'_>) -> bool {
         let unit = self.unit;
         let is_fixed = |operand: &Mention<'_>| !unit.flow.changes_in(do_loop.id, operand.symbol);
-        let mut inner = unit.loops_around(self.position).take_while(|inner| inner.id != do_loop.id);
-        match inner.find(|inner| inner.symbol == mention.symbol) {
-            Some(inner) => {
-                let header = unit.mentions.in_statement(unit.flow.loops.loops[inner.id].first_position);
+        let mut inner_loops = unit.loops_around(self.position).take_while(|inner_loop| inner_loop.id != do_loop.id);
+        match inner_loops.find(|inner_loop| inner_loop.symbol == mention.symbol) {
+            Some(inner_loop) => {
+                let header = unit.mentions.in_statement(unit.flow.loops.loops[inner_loop.id].first_position);
                 header.iter().all(|operand| operand.access == Access::DoVariable || is_fixed(operand))
             }
             None => is_fixed(mention),
@@ -133,9 +133,9 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the other references to the target array in a loop; `None` if there are too many.
     fn other_references(&self, do_loop: &CountedLoop<'_>) -> Option<Vec<&Mention<'t>>> {
         let mentions = self.unit.mentions.references_within(&self.array, self.unit.body(do_loop.id));
-        let others: Vec<_> =
+        let other_mentions: Vec<_> =
             mentions.filter(|mention| !std::ptr::eq(mention.reference, self.target)).take(MAX_REFERENCES).collect();
-        (!limits::reached!(MAX_REFERENCES, others.len() == MAX_REFERENCES)).then_some(others)
+        (!limits::reached!(MAX_REFERENCES, other_mentions.len() == MAX_REFERENCES)).then_some(other_mentions)
     }
 
     /// Tests whether a procedure that a loop calls may read the target.
@@ -148,10 +148,11 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the positions of the statements inside a loop whose conditions guard the assignment.
     fn guards(&self, do_loop: &CountedLoop<'_>) -> Vec<FlowPosition> {
         let tree = self.unit.file.tree;
-        let enclosing = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
-        let constructs = enclosing.map(|id| &tree.constructs[id]);
-        let inner = constructs.take_while(|construct| construct.headers.first() != Some(&do_loop.header));
-        let branches = inner.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));
+        let construct_ids = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
+        let constructs = construct_ids.map(|id| &tree.constructs[id]);
+        let inner_constructs = constructs.take_while(|construct| construct.headers.first() != Some(&do_loop.header));
+        let branches =
+            inner_constructs.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));
         let headers = branches.filter_map(|construct| self.unit.flow.position(*construct.headers.first()?));
         headers.chain(tree.statements[self.id].kind.action().map(|_| self.position)).collect()
     }
@@ -178,9 +179,10 @@ impl<'u, 't> LoopStore<'u, 't> {
         let may_be_array = |mention: &Mention<'_>| {
             let classes = file.resolved.classify(file.tree, self.id, mention.reference);
             mention.reference.parts.iter().zip(classes).any(|(part, class)| match class {
-                PartClass::Array { .. } => {
-                    part.lists.first().is_none_or(|list| list.items.iter().any(|item| item.expression().is_none()))
-                }
+                PartClass::Array { .. } => part
+                    .lists
+                    .first()
+                    .is_none_or(|list| list.items.iter().any(|subscript| subscript.expression().is_none())),
                 PartClass::Intrinsic => intrinsics::function(file.tree.names.text(part.name.name))
                     .is_none_or(|function| function.class == IntrinsicClass::Transformational),
                 PartClass::Function | PartClass::Unknown => true,
@@ -205,30 +207,30 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns `None` if assigning the whole array in each iteration may be intended. Otherwise returns the reasons
     /// that lower the L003 finding.
     fn fill_doubts(&self, do_loop: &CountedLoop<'_>, dimension: usize, has_same_rank: bool) -> Option<Vec<LoopReason>> {
-        let others = self.other_references(do_loop)?;
+        let other_mentions = self.other_references(do_loop)?;
         let is_element = |mention: &&Mention<'_>| self.is_indexed_by_counter(mention, do_loop, dimension);
         let is_same_slip = |mention: &&Mention<'_>| {
             mention.access == Access::Assigned && mention.reference.parts[self.part].lists.is_empty()
         };
         let guards = self.guards(do_loop);
         // A test of the loop variable itself, as in `if (i == 1)`, selects one iteration.
-        let selects = |mention: &Mention<'_>| {
+        let selects_iteration = |mention: &Mention<'_>| {
             let is_in_condition = mention.position != self.position
                 || reference_span(mention.reference).end <= reference_span(self.target).start;
             mention.symbol == do_loop.symbol && is_in_condition && matches!(mention.context, MentionContext::Value)
         };
-        if !others.iter().all(|mention| is_element(mention) || is_same_slip(mention))
-            || others.is_empty() && !has_same_rank && self.may_be_read_by_callee(do_loop)
-            || guards.iter().flat_map(|&guard| self.unit.mentions.in_statement(guard)).any(selects)
+        if !other_mentions.iter().all(|mention| is_element(mention) || is_same_slip(mention))
+            || other_mentions.is_empty() && !has_same_rank && self.may_be_read_by_callee(do_loop)
+            || guards.iter().flat_map(|&guard| self.unit.mentions.in_statement(guard)).any(selects_iteration)
         {
             return None;
         }
-        if self.value_varies(do_loop) || others.iter().any(|mention| guards.contains(&mention.position)) {
+        if self.value_varies(do_loop) || other_mentions.iter().any(|mention| guards.contains(&mention.position)) {
             return Some(Vec::from_iter(self.records_best(do_loop).then_some(LoopReason::SearchResult)));
         }
         // A constant erases the elements of earlier iterations. If the loop reads the array, it is only work space.
-        let is_only_written = others.iter().all(|mention| mention.access == Access::Assigned);
-        (guards.is_empty() && is_only_written && others.iter().any(is_element))
+        let is_only_written = other_mentions.iter().all(|mention| mention.access == Access::Assigned);
+        (guards.is_empty() && is_only_written && other_mentions.iter().any(is_element))
             .then(|| vec![LoopReason::InvariantValue])
     }
 
@@ -258,19 +260,20 @@ impl<'u, 't> LoopStore<'u, 't> {
         let is_open = |&index: &usize| {
             self.subscripts.get(index).is_none_or(|subscript| matches!(subscript.value, ArgumentValue::Section(_)))
         };
-        let open: Vec<usize> = (0..self.rank).filter(is_open).collect();
-        if open.is_empty() || !self.has_scalar_value() {
+        let open_dimensions: Vec<usize> = (0..self.rank).filter(is_open).collect();
+        if open_dimensions.is_empty() || !self.has_scalar_value() {
             return None;
         }
         let loops: Vec<&CountedLoop<'_>> = self.overwriting_loops().collect();
         let loop_over =
             |dimension: usize| loops.iter().copied().find(|do_loop| unit.runs_over(do_loop, &self.array, dimension));
         // An element such as `f(i,j)` that fills an array of the same rank is evidence even without known bounds.
-        let indexing = loops.iter().filter(|do_loop| self.is_subscript_in_value(do_loop)).count();
-        let has_same_rank = open.len() > 1 && indexing == open.len();
-        let matches = open.iter().filter_map(|&dimension| Some((dimension, loop_over(dimension)?)));
-        let matched = matches.max_by_key(|(_, do_loop)| do_loop.id);
-        let (dimension, do_loop) = matched.or_else(|| Some((open[0], *loops.first()?)).filter(|_| has_same_rank))?;
+        let indexing_count = loops.iter().filter(|do_loop| self.is_subscript_in_value(do_loop)).count();
+        let has_same_rank = open_dimensions.len() > 1 && indexing_count == open_dimensions.len();
+        let matches = open_dimensions.iter().filter_map(|&dimension| Some((dimension, loop_over(dimension)?)));
+        let best_match = matches.max_by_key(|(_, do_loop)| do_loop.id);
+        let (dimension, do_loop) =
+            best_match.or_else(|| Some((open_dimensions[0], *loops.first()?)).filter(|_| has_same_rank))?;
         let reasons = self.fill_doubts(do_loop, dimension, has_same_rank)?;
         let span = reference_span(self.target);
         let (target, counter) = (file.quote(self.id, span), file.quote(do_loop.header, do_loop.variable.span));
@@ -293,8 +296,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         let mut subscripts: Vec<String> = Vec::new();
         for dimension in 0..self.rank {
             let mut candidates = loops.iter().filter(|do_loop| self.unit.runs_over(do_loop, &self.array, dimension));
-            let written = self.subscripts.get(dimension).and_then(Argument::expression);
-            let text = match (written, candidates.next(), candidates.next()) {
+            let subscript = self.subscripts.get(dimension).and_then(Argument::expression);
+            let text = match (subscript, candidates.next(), candidates.next()) {
                 (Some(subscript), ..) => file.text(self.id, subscript.span),
                 (None, Some(do_loop), None) => file.text(do_loop.header, do_loop.variable.span),
                 (None, ..) => return None,
@@ -320,8 +323,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         let target = file.quote(self.id, reference_span(self.target));
         let message = format!("Every iteration of the loop over '{counter}' assigns the same element '{target}'");
         let label = &format!("does not depend on '{counter}'");
-        let site = SuspectToken { statement: self.id, span: subscript.span, label };
-        let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, reasons, site, message);
+        let token = SuspectToken { statement: self.id, span: subscript.span, label };
+        let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, reasons, token, message);
         finding.add_subject(&target);
         finding.add_subject(&counter);
         let is_used = unit.uses_counter(do_loop);
@@ -336,13 +339,15 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the dimension of the target that the loop variable should probably index, and the subscript written
     /// there. Returns `None` unless exactly one dimension fits.
     fn displaced_dimension(&self, do_loop: &CountedLoop<'_>) -> Option<(usize, &'t Expression)> {
-        let names = || self.subscripts.iter().filter_map(|item| ShiftedExpression::new(item.expression()?).name);
-        let mut candidates = self.subscripts.iter().enumerate().filter_map(|(dimension, item)| {
-            let subscript = item.expression()?;
+        let names =
+            || self.subscripts.iter().filter_map(|subscript| ShiftedExpression::new(subscript.expression()?).name);
+        let mut candidates = self.subscripts.iter().enumerate().filter_map(|(dimension, argument)| {
+            let subscript = argument.expression()?;
             let index = ShiftedExpression::new(subscript);
             // A dimension that has a loop variable of its own is not displaced, unless that variable occurs twice.
             let has_own_counter = index.name.is_some_and(|name| {
-                self.unit.is_active_counter(self.position, name) && names().filter(|&other| other == name).count() == 1
+                self.unit.is_active_counter(self.position, name)
+                    && names().filter(|&other_name| other_name == name).count() == 1
             });
             let is_bound = as_name(subscript).is_some()
                 && [do_loop.start, do_loop.limit].map(ShiftedExpression::new).contains(&index);
@@ -357,25 +362,25 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// that lower the L002 finding.
     fn repetition_doubts(&self, do_loop: &CountedLoop<'_>, dimension: usize) -> Option<Vec<LoopReason>> {
         let unit = self.unit;
-        let others = self.other_references(do_loop)?;
+        let other_mentions = self.other_references(do_loop)?;
         if self.may_be_read_by_callee(do_loop) {
             return None;
         }
         if !unit.uses_counter(do_loop) {
             // If the body lists the elements of the dimension one by one, the loop is only redundant.
-            let slot = |reference: &Reference| {
+            let subscript_of = |reference: &Reference| {
                 reference.parts[self.part].lists.first()?.items.get(dimension)?.expression().map(ShiftedExpression::new)
             };
             let assigns_same_element = |mention: &&Mention<'_>| {
-                mention.access == Access::Assigned && slot(mention.reference) == slot(self.target)
+                mention.access == Access::Assigned && subscript_of(mention.reference) == subscript_of(self.target)
             };
             let is_idle = !self.value_varies(do_loop) && !unit.has_calls(unit.body(do_loop.id));
-            return (is_idle && others.iter().all(assigns_same_element)).then(Vec::new);
+            return (is_idle && other_mentions.iter().all(assigns_same_element)).then(Vec::new);
         }
         // The value belongs to this iteration, and the next iteration overwrites it before anything reads it.
         let is_lost = self.value_varies(do_loop)
-            && others.iter().all(|mention| self.is_indexed_by_counter(mention, do_loop, dimension));
-        let may_keep_last = !others.is_empty() && !self.is_subscript_in_value(do_loop);
+            && other_mentions.iter().all(|mention| self.is_indexed_by_counter(mention, do_loop, dimension));
+        let may_keep_last = !other_mentions.is_empty() && !self.is_subscript_in_value(do_loop);
         let reason = may_keep_last.then_some(LoopReason::KeepsLastValue);
         (is_lost && self.guards(do_loop).is_empty()).then(|| Vec::from_iter(reason))
     }

@@ -53,7 +53,7 @@ impl Family for Loops {
         let file = LoopFile::new(context);
         let ranges = RangeCounts::new(&file);
         let (mut findings, mut duplicates) = (Vec::new(), Vec::new());
-        let (repeated, new): (Vec<_>, Vec<_>) = context.procedures().partition(|procedure| procedure.repeats_primary());
+        let (repeats, new): (Vec<_>, Vec<_>) = context.procedures().partition(|procedure| procedure.repeats_primary());
         for procedure in new {
             let unit = LoopUnit::new(&file, procedure);
             findings.extend(stale::findings(&unit));
@@ -65,7 +65,7 @@ impl Family for Loops {
         }
         // Whether these slips are a convention depends on the whole file.
         if !duplicates.is_empty() {
-            for unit in repeated.into_iter().map(|procedure| LoopUnit::new(&file, procedure)) {
+            for unit in repeats.into_iter().map(|procedure| LoopUnit::new(&file, procedure)) {
                 duplicates.extend(duplicate::duplicates(&unit));
             }
         }

@@ -19,15 +19,15 @@ const MAX_DISTANCE: usize = 4;
 
 pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let stores = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
-    let pairs: Vec<_> = stores.filter_map(|first| Some((first, overwriting_store(unit, first)?))).collect();
-    let findings = pairs.iter().enumerate().filter_map(|(index, &(first, second))| {
+    let overwrites: Vec<_> = stores.filter_map(|first| Some((first, overwriting_store(unit, first)?))).collect();
+    let findings = overwrites.iter().enumerate().filter_map(|(index, &(first, second))| {
         let first_value = |store: &Mention<'_>| plain_value(unit, store.position).map(form);
         let has_same_fill = |(other_first, other_second): &(&Mention<'_>, &Mention<'_>)| {
             let interleaves = other_first.position < second.position && first.position < other_second.position;
             other_first.symbol == first.symbol && interleaves && first_value(other_first) == first_value(first)
         };
         let mut neighbours =
-            [index.wrapping_sub(1), index + 1].into_iter().filter_map(|neighbour| pairs.get(neighbour));
+            [index.wrapping_sub(1), index + 1].into_iter().filter_map(|neighbour| overwrites.get(neighbour));
         finding(unit, first, second, neighbours.any(has_same_fill))
     });
     findings.collect()
@@ -187,8 +187,8 @@ fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression)
 /// Tests whether the target of an assignment is a whole component or has a constant subscript.
 fn has_fixed_slot(unit: &LoopUnit<'_, '_>, target: &Mention<'_>) -> bool {
     let (file, id) = (unit.file, unit.flow.statements[target.position]);
-    let items = last_subscripts(target.reference).map_or(&[][..], |(_, items)| items);
-    let mut subscripts = items.iter().filter_map(|item| item.expression());
+    let arguments = last_subscripts(target.reference).map_or(&[][..], |(_, arguments)| arguments);
+    let mut subscripts = arguments.iter().filter_map(|subscript| subscript.expression());
     target.reference.parts.len() > 1 && target.reference.arguments().next().is_none()
         || subscripts.any(|subscript| {
             ShiftedExpression::new(subscript).base.is_none()

@@ -70,8 +70,8 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Fin
 
 /// Returns the location of a loop without its DO statement, unless the loop ends in another file.
 fn body_location(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Location> {
-    let ends = [do_loop.header, unit.flow.loops.loops[do_loop.id].last_statement];
-    let [header, last] = ends.map(|id| unit.file.location(unit.file.tree.statements[id].span));
+    let boundaries = [do_loop.header, unit.flow.loops.loops[do_loop.id].last_statement];
+    let [header, last] = boundaries.map(|id| unit.file.location(unit.file.tree.statements[id].span));
     (header.path == last.path).then_some(Location { start: header.end, ..last })
 }
 
@@ -117,14 +117,16 @@ fn reversed_range(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &R
     if step.base.is_some() || is_counter(low) || is_counter(high) {
         return None;
     }
-    let (opposite, same_order_count) = (counts.count(high, low), counts.count(low, high));
+    let (opposite_count, same_order_count) = (counts.count(high, low), counts.count(low, high));
     let reason = match (low.base, high.base) {
         (None, None) if low.offset > high.offset && high.offset > 0 => None,
         _ if low.base == high.base && low.offset > high.offset => Some(LoopReason::DisabledLoop),
         _ if low.base == high.base || low.offset > 0 || high.offset < 0 => return None,
-        (Some(_), None) if high.offset <= MAX_LITERAL_LOWER_BOUND && opposite >= same_order_count => None,
-        (Some(_), None) if high.offset == 1 && low.name.is_some() && opposite == 0 => Some(LoopReason::NoOppositeRange),
-        (Some(_), Some(_)) if opposite >= 3 * same_order_count => None,
+        (Some(_), None) if high.offset <= MAX_LITERAL_LOWER_BOUND && opposite_count >= same_order_count => None,
+        (Some(_), None) if high.offset == 1 && low.name.is_some() && opposite_count == 0 => {
+            Some(LoopReason::NoOppositeRange)
+        }
+        (Some(_), Some(_)) if opposite_count >= 3 * same_order_count => None,
         _ => return None,
     };
     let (start, limit) = (file.text(id, do_loop.start.span), file.text(id, do_loop.limit.span));
@@ -135,8 +137,8 @@ fn reversed_range(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &R
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, reason, site, message);
     finding.add_subject(&start);
     finding.add_subject(&limit);
-    if low.base != high.base && opposite > 0 {
-        let ranges = counted(opposite, "other range");
+    if low.base != high.base && opposite_count > 0 {
+        let ranges = counted(opposite_count, "other range");
         finding.add_remark(format!("These bounds have the opposite order in {ranges} of this file"));
     }
     if do_loop.step.is_none() {
@@ -151,8 +153,10 @@ fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> 
     let stores = |candidate: &CountedLoop<'_>| {
         let (mentions, body) = (unit.mentions.all(), unit.body(candidate.id));
         let first = mentions.partition_point(|mention| mention.position < *body.start());
-        let later = mentions[first..].iter().take(MAX_REFERENCES);
-        Vec::from_iter(later.filter(|mention| body.contains(&mention.position) && mention.access == Access::Assigned))
+        let later_mentions = mentions[first..].iter().take(MAX_REFERENCES);
+        Vec::from_iter(
+            later_mentions.filter(|mention| body.contains(&mention.position) && mention.access == Access::Assigned),
+        )
     };
     let is_copy = |(own_store, other_store): (&&Mention<'_>, &Mention<'_>)| {
         let key = ArrayKey::new(own_store.symbol, &own_store.reference.parts);
@@ -163,8 +167,8 @@ fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> 
     };
     let (own_stores, bound, header) =
         (stores(do_loop), ShiftedExpression::new(do_loop.start), unit.flow.loops.loops[do_loop.id].first_position);
-    let nearby = header.index().saturating_sub(MAX_TWIN_DISTANCE)..header.index() + MAX_TWIN_DISTANCE;
-    nearby.filter_map(|position| unit.loop_at(FlowPosition::new(position))).find(|other_loop| {
+    let window = header.index().saturating_sub(MAX_TWIN_DISTANCE)..header.index() + MAX_TWIN_DISTANCE;
+    window.filter_map(|position| unit.loop_at(FlowPosition::new(position))).find(|other_loop| {
         (ShiftedExpression::new(other_loop.start) == bound) != (ShiftedExpression::new(other_loop.limit) == bound)
             && !own_stores.is_empty()
             && own_stores.len() == stores(other_loop).len()

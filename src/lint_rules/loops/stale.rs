@@ -46,12 +46,12 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
         return Vec::new();
     }
     let counters: FxHashSet<SymbolId> = unit.counted_loops().map(|do_loop| do_loop.symbol).collect();
-    let initialised = initialised_by_data(unit);
+    let data_variables = initialised_by_data(unit);
     let mut groups: BTreeMap<(SymbolId, StaleSource), Vec<Mention<'_>>> = BTreeMap::new();
     for (index, usage) in unit.flow.effects.uses.iter().enumerate() {
         let symbol = unit.flow.effects.variables.symbol(usage.variable);
         let is_candidate = counters.contains(&symbol) || unit.flow.values.value_by_use[index].is_none();
-        if is_candidate && let Some(source) = stale_source(unit, index, symbol, initialised.contains(&symbol)) {
+        if is_candidate && let Some(source) = stale_source(unit, index, symbol, data_variables.contains(&symbol)) {
             let key = ArrayKey { symbol, components: Vec::new() };
             let mentions = unit.mentions.references_within(&key, usage.position..=usage.position);
             groups.entry((symbol, source)).or_default().extend(mentions.filter(|mention| mention.is_read()));
@@ -119,8 +119,8 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
         limits::report!(MAX_DEFINITIONS);
         return None;
     };
-    for reaching in definitions {
-        let definition = flow.effects.definitions[reaching.definition];
+    for reaching_definition in definitions {
+        let definition = flow.effects.definitions[reaching_definition.definition];
         // A procedure must not change the variable of an active loop.
         let is_call = matches!(definition.kind, DefinitionKind::CallArgument | DefinitionKind::FunctionArgument);
         if is_call && unit.is_active_counter(definition.position, variable.name) {
@@ -147,10 +147,10 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
         return None;
     }
     // Inside a loop, a later statement of the previous iteration may have set the variable.
-    let outermost = flow.loops.self_and_ancestors(flow.loops.innermost(position)).last();
-    let end = outermost.map_or(position, |id| flow.loops.loops[id].last_position);
-    let (from, to) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
-    if unit.file.hidden_text.may_hide(variable.name, flow.statements[from], flow.statements[to]) {
+    let outermost_loop = flow.loops.self_and_ancestors(flow.loops.innermost(position)).last();
+    let end = outermost_loop.map_or(position, |id| flow.loops.loops[id].last_position);
+    let (window_start, window_end) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
+    if unit.file.hidden_text.may_hide(variable.name, flow.statements[window_start], flow.statements[window_end]) {
         return None;
     }
     Some(last.map_or(StaleSource::Unset, StaleSource::Loop))
@@ -159,8 +159,8 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
 /// Tests whether a statement before a position may define a variable, other than as a loop variable.
 fn is_assigned_before(unit: &LoopUnit<'_, '_>, symbol: SymbolId, position: FlowPosition) -> bool {
     let key = ArrayKey { symbol, components: Vec::new() };
-    let mut earlier = unit.mentions.references_within(&key, FlowPosition::new(0)..=position);
-    earlier.any(|mention| matches!(mention.access, Access::Assigned | Access::Input | Access::Argument))
+    let mut earlier_mentions = unit.mentions.references_within(&key, FlowPosition::new(0)..=position);
+    earlier_mentions.any(|mention| matches!(mention.access, Access::Assigned | Access::Input | Access::Argument))
 }
 
 pub(super) fn subscript_site<'t>(read: &Mention<'t>) -> Option<SubscriptSite<'t>> {
@@ -186,37 +186,38 @@ fn unset_finding(unit: &LoopUnit<'_, '_>, reads: &[Mention<'_>]) -> Option<Findi
     Some(finding)
 }
 
-fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> Option<Finding> {
-    let step = finished.increment?;
+fn stale_finding(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, reads: &[Mention<'_>]) -> Option<Finding> {
+    let step = finished_loop.increment?;
     // The statement is in a new loop whose variable belongs in this subscript.
-    let is_misplaced =
-        |read: &&Mention<'_>| intended_counter(unit, read).is_some_and(|intended| intended.header > finished.header);
+    let is_misplaced = |read: &&Mention<'_>| {
+        intended_counter(unit, read).is_some_and(|intended_loop| intended_loop.header > finished_loop.header)
+    };
     // `a(k - 1)` after an ascending loop is the element of the last iteration.
     let is_suspect = |read: &&Mention<'_>| match subscript_offset(read) {
         Some(offset) => offset.signum() != -step || is_misplaced(read),
-        None => is_own_limit(unit, read) || replaces_counter(unit, finished, read),
+        None => is_own_limit(unit, read) || replaces_counter(unit, finished_loop, read),
     };
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
     let out_of_bounds =
-        suspects.iter().find(|read| excess_over_bound(unit, finished, read).is_some_and(|excess| excess > 0));
+        suspects.iter().find(|read| excess_over_bound(unit, finished_loop, read).is_some_and(|excess| excess > 0));
     let first = *suspects.first()?;
     let is_evident = out_of_bounds.is_some()
-        || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read));
+        || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished_loop, read));
     let reason = if is_evident {
         None
     } else {
-        epilogue_reason(unit, finished, reads).or_else(|| only_printed_reason(unit, &suspects))
+        epilogue_reason(unit, finished_loop, reads).or_else(|| only_printed_reason(unit, &suspects))
     };
 
     let (file, statement, span) = (unit.file, unit.flow.statements[first.position], reference_span(first.reference));
     let name = file.quote(statement, span);
     let side = if step > 0 { "above" } else { "below" };
-    let label = format!("'{name}' is one {side} '{}' here", file.quote(finished.header, finished.limit.span));
+    let label = format!("'{name}' is one {side} '{}' here", file.quote(finished_loop.header, finished_loop.limit.span));
     let message = format!("Loop variable '{name}' is used after its loop has ended");
     let site = SuspectToken { statement, span, label: &label };
     let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
     finding.add_subject(&name);
-    let header = file.tree.statements[finished.header].span;
+    let header = file.tree.statements[finished_loop.header].span;
     file.add_evidence(&mut finding, header, "this is the last loop that sets the variable");
     if let Some((read, site)) = out_of_bounds.and_then(|read| Some((read, subscript_site(read)?))) {
         let element = file.quote(unit.flow.statements[read.position], reference_span(site.array));
@@ -228,12 +229,16 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
 
 /// Adds labels for the other statements that read the same stale value.
 pub(super) fn cite_other_reads(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
-    let others: Vec<_> = suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
-    for reads in others.iter().take(MAX_CITED_STATEMENTS) {
+    let other_statements: Vec<_> =
+        suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
+    for reads in other_statements.iter().take(MAX_CITED_STATEMENTS) {
         unit.file.add_evidence(finding, reference_span(reads[0].reference), "also used here");
     }
-    if others.len() > MAX_CITED_STATEMENTS {
-        finding.add_remark(format!("{} more statements use the same value", others.len() - MAX_CITED_STATEMENTS));
+    if other_statements.len() > MAX_CITED_STATEMENTS {
+        finding.add_remark(format!(
+            "{} more statements use the same value",
+            other_statements.len() - MAX_CITED_STATEMENTS
+        ));
     }
 }
 
@@ -260,17 +265,19 @@ fn intended_counter<'u, 't>(unit: &'u LoopUnit<'_, 't>, read: &Mention<'_>) -> O
 }
 
 fn has_subscript(site: &SubscriptSite<'_>, name: Name) -> bool {
-    let items = site.array.parts[site.part].lists.iter().flat_map(|list| &list.items);
-    items.filter_map(|item| item.expression()).any(|subscript| ShiftedExpression::new(subscript).name == Some(name))
+    let subscripts = site.array.parts[site.part].lists.iter().flat_map(|list| &list.items);
+    subscripts
+        .filter_map(|subscript| subscript.expression())
+        .any(|subscript| ShiftedExpression::new(subscript).name == Some(name))
 }
 
 /// Returns the distance by which a subscript exceeds its array's declared bound when it uses the variable of a finished
 /// loop.
-fn excess_over_bound(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> Option<i64> {
+fn excess_over_bound(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, read: &Mention<'_>) -> Option<i64> {
     let (site, offset, limit) =
-        (subscript_site(read)?, subscript_offset(read)?, ShiftedExpression::new(finished.limit));
+        (subscript_site(read)?, subscript_offset(read)?, ShiftedExpression::new(finished_loop.limit));
     let (lower, upper) = unit.file.bounds(&site.key(), site.dimension)?;
-    let in_last_iteration = if finished.increment? > 0 {
+    let in_last_iteration = if finished_loop.increment? > 0 {
         limit.distance_from(upper)?.checked_add(offset)
     } else {
         lower.distance_from(limit)?.checked_sub(offset)
@@ -284,60 +291,66 @@ fn excess_over_bound(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: 
 /// - a statement assigns the next or the last element, or passes the last element to a procedure;
 /// - a pointer assignment names the next element of an array that the loop has filled;
 /// - or the program uses the final value as a count or a size.
-fn epilogue_reason(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> Option<LoopReason> {
-    let (limit, end) = (ShiftedExpression::new(finished.limit), unit.flow.loops.loops[finished.id].last_position);
-    let stops_short = match finished.increment {
+fn epilogue_reason(
+    unit: &LoopUnit<'_, '_>,
+    finished_loop: &CountedLoop<'_>,
+    reads: &[Mention<'_>],
+) -> Option<LoopReason> {
+    let (limit, end) =
+        (ShiftedExpression::new(finished_loop.limit), unit.flow.loops.loops[finished_loop.id].last_position);
+    let stops_short = match finished_loop.increment {
         Some(1) => limit.base.is_some() && limit.offset < 0,
         _ => limit.offset > i64::from(limit.base.is_none()),
     };
-    let next = ShiftedExpression { offset: limit.offset.saturating_add(finished.increment.unwrap_or(0)), ..limit };
+    let next = ShiftedExpression { offset: limit.offset.saturating_add(finished_loop.increment.unwrap_or(0)), ..limit };
     let is_continuation = |read: &Mention<'_>| {
         let kind = &unit.statement(read.position).kind;
         let is_written_in_loop = |site: &SubscriptSite<'_>| {
             let key = site.key();
-            let mut in_loop = unit.mentions.references_within(&key, unit.body(finished.id));
+            let mut in_loop = unit.mentions.references_within(&key, unit.body(finished_loop.id));
             in_loop.any(|mention| matches!(mention.access, Access::Assigned | Access::PointerAssigned))
         };
         if matches!(kind, StatementKind::PointerAssignment { .. }) {
             return subscript_site(read).is_some_and(|site| is_written_in_loop(&site));
         }
         let StatementKind::Assignment { target, .. } = kind else {
-            return matches!(kind, StatementKind::Call { .. }) && excess_over_bound(unit, finished, read) == Some(0);
+            return matches!(kind, StatementKind::Call { .. })
+                && excess_over_bound(unit, finished_loop, read) == Some(0);
         };
         let is_filled = |site: SubscriptSite<'_>| {
             std::ptr::eq(target, site.array)
-                && (excess_over_bound(unit, finished, read) == Some(0) || is_written_in_loop(&site))
+                && (excess_over_bound(unit, finished_loop, read) == Some(0) || is_written_in_loop(&site))
         };
-        let mut subscripts = target.arguments().filter_map(|item| item.expression());
+        let mut subscripts = target.arguments().filter_map(|subscript| subscript.expression());
         subscript_site(read).is_some_and(is_filled)
             || subscripts.any(|subscript| ShiftedExpression::new(subscript) == next)
     };
     // A statement that assigns an element near the first one works at the other end of the range.
     let is_at_start = |read: &Mention<'_>| {
         let StatementKind::Assignment { target, .. } = &unit.statement(read.position).kind else { return false };
-        let start = ShiftedExpression::new(finished.start);
-        let mut subscripts = target.arguments().filter_map(|item| item.expression());
+        let start = ShiftedExpression::new(finished_loop.start);
+        let mut subscripts = target.arguments().filter_map(|subscript| subscript.expression());
         start.base.is_some() && subscripts.any(|subscript| ShiftedExpression::new(subscript).base == start.base)
     };
-    let mut nearby = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE_DISTANCE);
-    nearby.find_map(|read| {
+    let mut nearby_reads = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE_DISTANCE);
+    nearby_reads.find_map(|read| {
         if stops_short && !is_at_start(read) {
             Some(LoopReason::StopsShort)
         } else if is_continuation(read) {
             Some(LoopReason::ContinuesLoop)
         } else {
-            is_count(unit, finished, read).then_some(LoopReason::UsedAsCount)
+            is_count(unit, finished_loop, read).then_some(LoopReason::UsedAsCount)
         }
     })
 }
 
 /// Tests whether a read uses the variable of a finished loop as a count or a size.
-fn is_count(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
+fn is_count(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     matches!(unit.statement(read.position).kind, StatementKind::Allocate { .. })
         || matches!(read.context, MentionContext::Value)
             && !is_output(unit, read)
             && !is_own_limit(unit, read)
-            && !replaces_counter(unit, finished, read)
+            && !replaces_counter(unit, finished_loop, read)
 }
 
 pub(super) fn only_printed_reason(unit: &LoopUnit<'_, '_>, suspects: &[&Mention<'_>]) -> Option<LoopReason> {
@@ -359,16 +372,16 @@ fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
 /// Tests whether a read of a finished loop's variable was probably meant to be the innermost loop's variable, as `i` in
 /// `y(j) = real(i)*dy`. The innermost loop must start after the finished loop, and its variable must occur only on the
 /// left side of the assignment.
-fn replaces_counter(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
+fn replaces_counter(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
-    let Some(innermost) = unit.loops_around(read.position).next() else { return false };
+    let Some(innermost_loop) = unit.loops_around(read.position).next() else { return false };
     let in_value = |mention: &Mention<'_>| value.span.encloses(reference_span(mention.reference));
     let mentions = unit.mentions.in_statement(read.position).iter();
-    let mut counters = mentions.filter(|mention| mention.symbol == innermost.symbol).peekable();
+    let mut counter_uses = mentions.filter(|mention| mention.symbol == innermost_loop.symbol).peekable();
     matches!(read.context, MentionContext::Value)
-        && innermost.header > finished.header
+        && innermost_loop.header > finished_loop.header
         && in_value(read)
         && as_name(value).is_none()
-        && counters.peek().is_some()
-        && !counters.any(in_value)
+        && counter_uses.peek().is_some()
+        && !counter_uses.any(in_value)
 }

@@ -67,15 +67,17 @@ pub(crate) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<Swappe
     // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.
     let mut matching_arguments = FxHashSet::default();
     for call in &calls {
-        let matching = (0..call.arguments.len()).filter(|&index| call.namesake_positions[index] == Some(index));
-        matching_arguments.extend(matching.map(|index| (call.callee, index)));
+        let matching_positions =
+            (0..call.arguments.len()).filter(|&index| call.namesake_positions[index] == Some(index));
+        matching_arguments.extend(matching_positions.map(|index| (call.callee, index)));
     }
     let report = |call: &NamedCall<'_, '_>| {
         let cycles = cycles(call);
         let &[left, right, ..] = cycles.first()?.as_slice() else { return None };
         let dummies = [left, right].map(|position| call.dummies[position].to_owned());
-        let commutes =
-            |callee| call.resolved.inspect_callee(callee, |body| Some(is_symmetric(body, &dummies))) == Some(true);
+        let commutes = |callee| {
+            call.resolved.inspect_callee(callee, |procedure| Some(is_symmetric(procedure, &dummies))) == Some(true)
+        };
         let is_deliberate =
             matching_arguments.contains(&(call.callee, left)) || call.resolved.callees.iter().copied().any(commutes);
         (!is_deliberate).then(|| SwappedCall { dummies, finding: finding(call, &cycles) })
@@ -86,19 +88,19 @@ pub(crate) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<Swappe
 fn named_call<'f, 't>(resolved: &'f ResolvedCall<'f, 't>) -> Option<NamedCall<'f, 't>> {
     let (site, tree) = (resolved.site, resolved.caller.file.tree());
     let [part] = site.reference?.parts.as_slice() else { return None };
-    let items = &part.lists.first().filter(|list| list.items.len() > 1)?.items;
-    let mut lists =
+    let actuals = &part.lists.first().filter(|list| list.items.len() > 1)?.items;
+    let mut dummy_lists =
         resolved.callees.iter().map(|callee| Vec::from_iter(callee.dummies.iter().map(|dummy| dummy.name.as_str())));
     let dummies: Vec<&str> = match site.interface {
         Some(interface) => interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect(),
-        None => lists.next().filter(|first| lists.all(|list| list == *first))?,
+        None => dummy_lists.next().filter(|first| dummy_lists.all(|list| list == *first))?,
     };
     let is_recursive = site.known_callee().and_then(|callee| callee.unit_in_this_file()) == Some(resolved.caller.id);
-    if is_recursive || items.len() > dummies.len() {
+    if is_recursive || actuals.len() > dummies.len() {
         return None;
     }
     let positions: FxHashMap<&str, usize> = dummies.iter().copied().zip(0..).collect();
-    let arguments: Vec<&Argument> = items.iter().take_while(|item| item.keyword.is_none()).collect();
+    let arguments: Vec<&Argument> = actuals.iter().take_while(|argument| argument.keyword.is_none()).collect();
     let matching_position = |argument: &&Argument| {
         let name = as_reference(argument.expression()?)?.parts.last()?.name.name;
         positions.get(tree.names.text(name)).copied()
@@ -131,16 +133,16 @@ fn cycles(call: &NamedCall<'_, '_>) -> Vec<Vec<usize>> {
 /// Tests whether two names denote roles that a caller may exchange on purpose, such as `nx` and `ny`, `p1` and `p2`, or
 /// `field` and `field_in`. Very short names say too little about their roles.
 fn are_exchangeable(left: &str, right: &str) -> bool {
-    let without_digits = |name: &str| name.replace(|letter: char| letter.is_ascii_digit(), "");
-    let renames = |from: &str, to: &str| {
-        left.match_indices(from)
-            .any(|(offset, _)| right == format!("{}{to}{}", &left[..offset], &left[offset + from.len()..]))
+    let without_digits = |name: &str| name.replace(|character: char| character.is_ascii_digit(), "");
+    let renames = |old: &str, new: &str| {
+        left.match_indices(old)
+            .any(|(offset, _)| right == format!("{}{new}{}", &left[..offset], &left[offset + old.len()..]))
     };
     left.len().max(right.len()) <= 2
         || without_digits(left) == without_digits(right)
         || left.contains(right)
         || right.contains(left)
-        || EXCHANGEABLE_WORDS.iter().any(|words| words.iter().any(|from| words.iter().any(|to| renames(from, to))))
+        || EXCHANGEABLE_WORDS.iter().any(|words| words.iter().any(|old| words.iter().any(|new| renames(old, new))))
 }
 
 /// Tests whether a dummy argument is an output: it has INTENT(OUT) or INTENT(INOUT), or it has no INTENT and is
@@ -157,22 +159,22 @@ fn is_result(call: &NamedCall<'_, '_>, index: usize) -> bool {
 fn is_symmetric(callee: ProcedureContext<'_, '_>, dummies: &[String; 2]) -> bool {
     let file = &LoopFile::new(callee.file);
     let names = &file.tree.names;
-    let pair = dummies.each_ref().map(|dummy| names.get(dummy));
-    let (mut uses, mut commuting) = (0, 0);
+    let dummy_names = dummies.each_ref().map(|dummy| names.get(dummy));
+    let (mut uses, mut commuting_uses) = (0, 0);
     for &id in callee.statements() {
         let kind = &file.tree.statements[id].kind;
         if matches!(kind, declarative!()) {
             continue;
         }
         walk_references(names, kind, &mut |reference, _| {
-            uses += usize::from(pair.contains(&reference.parts.first().map(|part| part.name.name)));
+            uses += usize::from(dummy_names.contains(&reference.parts.first().map(|part| part.name.name)));
         });
         walk_expressions(names, kind, &mut |expression| {
             let operands: Vec<_> = commutative_operands(file, id, expression).into_iter().map(as_name).collect();
-            commuting += if pair.iter().all(|name| operands.contains(name)) { 2 } else { 0 };
+            commuting_uses += if dummy_names.iter().all(|name| operands.contains(name)) { 2 } else { 0 };
         });
     }
-    uses == commuting
+    uses == commuting_uses
 }
 
 /// Returns the operands that may be reordered in a sum, a product, MIN or MAX.
@@ -211,11 +213,16 @@ fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
         let label = format!("passed as '{}'", call.dummies[position]);
         file.add_evidence(&mut finding, call.arguments[position].span, label);
     }
-    let both = Span::new(first.start, second.end);
-    let location = file.location(both);
+    let combined_span = Span::new(first.start, second.end);
+    let location = file.location(combined_span);
     if is_pair && cycles.len() == 1 && location.start.line == location.end.line {
-        let between = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(first.end, second.start)));
-        file.suggest(&mut finding, id, both, format!("{}{between}{}", file.text(id, second), file.text(id, first)));
+        let separator = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(first.end, second.start)));
+        file.suggest(
+            &mut finding,
+            id,
+            combined_span,
+            format!("{}{separator}{}", file.text(id, second), file.text(id, first)),
+        );
     } else {
         finding.set_help("Exchange the arguments, or pass them with keywords if the order is intended");
     }

@@ -155,18 +155,18 @@ impl<'f, 't> LoopUnit<'f, 't> {
     /// bound, apart from a constant offset, or the unit uses the name of the loop variable as a subscript in that
     /// dimension.
     pub(super) fn runs_over(&self, do_loop: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
-        let top = if do_loop.increment.is_some_and(i64::is_negative) { do_loop.start } else { do_loop.limit };
-        let is_near = |upper: ShiftedExpression, top: ShiftedExpression| {
-            upper == top || upper.base.is_some() && upper.base == top.base
+        let top_bound = if do_loop.increment.is_some_and(i64::is_negative) { do_loop.start } else { do_loop.limit };
+        let is_near = |upper: ShiftedExpression, top_bound: ShiftedExpression| {
+            upper == top_bound || upper.base.is_some() && upper.base == top_bound.base
         };
         let subscripts = self.subscripts.get_or_init(|| {
-            let entry = |mention: &Mention<'_>| {
+            let subscript_use = |mention: &Mention<'_>| {
                 let MentionContext::Subscript(site) = mention.context else { return None };
                 Some((site.key(), site.dimension, ShiftedExpression::new(site.subscript.expression()?).name?))
             };
-            self.mentions.all().iter().filter_map(entry).collect()
+            self.mentions.all().iter().filter_map(subscript_use).collect()
         });
-        self.file.bounds(array, dimension).is_some_and(|(_, upper)| is_near(upper, ShiftedExpression::new(top)))
+        self.file.bounds(array, dimension).is_some_and(|(_, upper)| is_near(upper, ShiftedExpression::new(top_bound)))
             || subscripts.contains(&(array.clone(), dimension, do_loop.variable.name))
     }
 }
@@ -198,8 +198,8 @@ fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<
 }
 
 fn reachable_blocks(flow: &UnitFlow) -> FixedBitSet {
-    let mut reachable = FixedBitSet::with_capacity(flow.control.blocks.len());
+    let mut blocks = FixedBitSet::with_capacity(flow.control.blocks.len());
     let from_entry = |&(block, parent): &(BlockId, Option<BlockId>)| block.index() == 0 || parent.is_some();
-    reachable.extend(flow.control.preorder().into_iter().take_while(from_entry).map(|(block, _)| block.index()));
-    reachable
+    blocks.extend(flow.control.preorder().into_iter().take_while(from_entry).map(|(block, _)| block.index()));
+    blocks
 }

@@ -67,11 +67,11 @@ fn with_known_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<Cow<'p, 
     let ranks = graph.reachable_from(flags.into_iter().chain(slots(inquiry, 1, key("rank"))).map(|node| (node, "")));
     Vec::from_iter(procedures.map(|procedure| {
         let mut facts = Cow::Borrowed(procedure);
-        for (_, guarded) in procedure.guards.iter().filter(|(variable, _)| ranks.contains_key(variable)) {
+        for (_, guarded_range) in procedure.guards.iter().filter(|(variable, _)| ranks.contains_key(variable)) {
             let ProcedureFacts { calls, namelist_reads: reads, roles, .. } = facts.to_mut();
-            calls.iter_mut().for_each(|call| call.is_root_only |= guarded.contains(&call.statement));
-            reads.iter_mut().for_each(|read| read.is_root_only |= guarded.contains(&read.statement));
-            roles.retain(|&(_, role), statement| role == VariableRole::Defined || !guarded.contains(statement));
+            calls.iter_mut().for_each(|call| call.is_root_only |= guarded_range.contains(&call.statement));
+            reads.iter_mut().for_each(|read| read.is_root_only |= guarded_range.contains(&read.statement));
+            roles.retain(|&(_, role), statement| role == VariableRole::Defined || !guarded_range.contains(statement));
         }
         facts
     }))
@@ -133,66 +133,72 @@ fn properties<'p>(all_procedures: &[&'p ProcedureFacts], procedures: &[&'p Proce
     let every_call = || all_procedures.iter().flat_map(|&procedure| &procedure.calls);
     let (full_graph, _) = argument_graph(all_procedures, every_call());
     let first = |name: &'p str, keyword: &str| slots(key(name), 0, key(keyword)).map(|slot| (slot, name));
-    let mut broadcast =
+    let mut broadcasts =
         full_graph.reachable_from(["mpi_bcast", "mpi_ibcast"].into_iter().flat_map(|name| first(name, "buffer")));
     // A procedure that is named like a broadcast, but cannot be followed to one, may broadcast any argument.
-    let is_opaque = |call: &Call| call.is_named_broadcast && !call.slots().any(|slot| broadcast.contains_key(&slot));
-    broadcast.extend(full_graph.reachable_from(every_call().filter(|call| is_opaque(call)).flat_map(arguments)));
+    let is_opaque = |call: &Call| call.is_named_broadcast && !call.slots().any(|slot| broadcasts.contains_key(&slot));
+    broadcasts.extend(full_graph.reachable_from(every_call().filter(|call| is_opaque(call)).flat_map(arguments)));
 
-    let mut defined = [first("mpi_get_address", "location"), first("mpi_address", "location")].concat();
+    let mut definitions = [first("mpi_get_address", "location"), first("mpi_address", "location")].concat();
     for (name, transfer) in library_transfers() {
         let Operand::Argument(position, keyword) = transfer.buffer else { continue };
-        defined.extend(slots(name, position, keyword).map(|slot| (slot, "")));
+        definitions.extend(slots(name, position, keyword).map(|slot| (slot, "")));
     }
-    let defined = graph.reachable_from(with_role(VariableRole::Defined).chain(full_graph.reachable_from(defined)));
+    let definitions =
+        graph.reachable_from(with_role(VariableRole::Defined).chain(full_graph.reachable_from(definitions)));
 
     for (variable, role, _) in roles() {
         match role {
-            VariableRole::Feeds(target) if !broadcast.contains_key(&target) => graph.add_edge(target, variable),
+            VariableRole::Feeds(target) if !broadcasts.contains_key(&target) => graph.add_edge(target, variable),
             _ => {}
         }
     }
     let all_slots = |(call, name): (&'p Call, &'p str)| call.slots().map(move |slot| (slot, name));
-    let escaping = calls().filter(|(call, _)| !known_procedures.contains(&call.callee)).flat_map(all_slots);
-    [broadcast, defined, graph.reachable_from(with_role(VariableRole::Used).chain(escaping))]
+    let escapes = calls().filter(|(call, _)| !known_procedures.contains(&call.callee)).flat_map(all_slots);
+    [broadcasts, definitions, graph.reachable_from(with_role(VariableRole::Used).chain(escapes))]
 }
 
 /// Returns the M003 findings of each file that has any.
 pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBuf, Vec<Finding>> {
     let mut findings_by_file = FxHashMap::<PathBuf, Vec<Finding>>::default();
-    let guarded = with_known_ranks(program);
-    let all_procedures = Vec::from_iter(guarded.iter().map(Cow::as_ref));
+    let guarded_facts = with_known_ranks(program);
+    let all_procedures = Vec::from_iter(guarded_facts.iter().map(Cow::as_ref));
     let procedures = procedures_on_all_ranks(&all_procedures);
-    let shared = FxHashSet::from_iter(procedures.iter().map(|procedure| &procedure.name));
+    let shared_names = FxHashSet::from_iter(procedures.iter().map(|procedure| &procedure.name));
     let reads = program.iter().zip(&all_procedures).flat_map(|(&(path, _), procedure)| {
         procedure.namelist_reads.iter().map(move |read| (path, &procedure.name, read))
     });
     let (on_root, on_all): (Vec<_>, Vec<_>) =
-        reads.partition(|(_, name, read)| read.is_root_only || !shared.contains(name));
+        reads.partition(|(_, name, read)| read.is_root_only || !shared_names.contains(name));
     if on_root.is_empty() {
         return findings_by_file;
     }
-    let [broadcast, mut defined, used] = properties(&all_procedures, &procedures);
+    let [broadcasts, mut definitions, used_variables] = properties(&all_procedures, &procedures);
     // The same READ may lack its guard in a serial configuration.
     let mut pending = FxHashSet::from_iter(on_root.iter().map(|(.., read)| &read.location));
-    let unguarded = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
-    defined.extend(unguarded.flat_map(|(.., read)| &read.members).map(|member| (member.key, "")));
+    let unguarded_reads = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
+    definitions.extend(unguarded_reads.flat_map(|(.., read)| &read.members).map(|member| (member.key, "")));
     for (path, _, NamelistRead { location, members, .. }) in on_root {
-        let (sent, mut missing): (Vec<_>, Vec<_>) =
-            members.iter().partition(|member| broadcast.contains_key(&member.key));
-        missing.retain(|member| used.contains_key(&member.key) && !defined.contains_key(&member.key));
-        if missing.is_empty() || missing.len() > sent.len() || !pending.remove(location) {
+        let (sent_members, mut missing_members): (Vec<_>, Vec<_>) =
+            members.iter().partition(|member| broadcasts.contains_key(&member.key));
+        missing_members
+            .retain(|member| used_variables.contains_key(&member.key) && !definitions.contains_key(&member.key));
+        if missing_members.is_empty() || missing_members.len() > sent_members.len() || !pending.remove(location) {
             continue;
         }
-        let list = Vec::from_iter(missing.iter().map(|member| format!("'{}'", member.name))).join(", ");
-        let verb = if missing.len() == 1 { "is" } else { "are" };
-        let message = format!("{list} {verb} read on one rank and never broadcast");
+        let names = Vec::from_iter(missing_members.iter().map(|member| format!("'{}'", member.name))).join(", ");
+        let verb = if missing_members.len() == 1 { "is" } else { "are" };
+        let message = format!("{names} {verb} read on one rank and never broadcast");
         let mut finding = Finding::new(&NOT_BROADCAST, location.clone(), message);
-        finding.add_remark(format!("The program broadcasts {} of the other variables in the group", sent.len()));
-        for member in missing {
-            defined.insert(member.key, "");
+        finding
+            .add_remark(format!("The program broadcasts {} of the other variables in the group", sent_members.len()));
+        for member in missing_members {
+            definitions.insert(member.key, "");
             finding.add_subject(&member.name);
-            finding.cite(member.location.clone(), format!("all ranks use this value in '{}'", used[&member.key]));
+            finding.cite(
+                member.location.clone(),
+                format!("all ranks use this value in '{}'", used_variables[&member.key]),
+            );
         }
         findings_by_file.entry(path.to_path_buf()).or_default().push(finding);
     }

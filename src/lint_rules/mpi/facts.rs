@@ -54,7 +54,9 @@ impl ProcedureFacts {
     /// Returns each variable with a name that it [holds](VariableRole::Holds).
     pub(super) fn copies(&self) -> impl Iterator<Item = (Key, Key)> {
         let roles = self.roles.keys();
-        roles.filter_map(|&(to, role)| if let VariableRole::Holds(from) = role { Some((to, from)) } else { None })
+        roles.filter_map(
+            |&(variable, role)| if let VariableRole::Holds(source) = role { Some((variable, source)) } else { None },
+        )
     }
 }
 
@@ -129,8 +131,8 @@ impl<'t> Keys<'t> {
             } else {
                 let unit = names.scope_kind(symbol.scope);
                 let unit = if let ScopeKind::Unit(unit_id) = unit { tree.unit_name(unit_id) } else { None };
-                let local = || key((self.view.path().as_os_str(), unit.map(|name| tree.names.text(name)), text));
-                symbol.use_associated.then(|| variable_name(tree, names, id)).flatten().map_or_else(local, key)
+                let local_key = || key((self.view.path().as_os_str(), unit.map(|name| tree.names.text(name)), text));
+                symbol.use_associated.then(|| variable_name(tree, names, id)).flatten().map_or_else(local_key, key)
             }
         })
     }
@@ -163,17 +165,17 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
         symbols.any(|symbol| matches!(symbol.kind, SymbolKind::Namelist) || text(symbol.name).starts_with("mpi_"));
     let mut units = vec![ProcedureFacts::default(); tree.units.len()];
     let (keys, mut root_only) = (Keys::new(view), index_vec![false; tree.statements.len()]);
-    walk_guards(tree, &mut |operand, id, guarded| {
+    walk_guards(tree, &mut |operand, id, guarded_range| {
         if is_named_like_rank(tree, operand) {
-            root_only[guarded].raw.fill(true);
+            root_only[guarded_range].raw.fill(true);
         } else if let Some((unit, variable)) =
             tree.unit_of[id].zip(as_name(operand).and_then(|name| keys.name_key(id, name)))
         {
-            units[unit.index()].guards.push((variable, guarded.start.index()..guarded.end.index()));
+            units[unit.index()].guards.push((variable, guarded_range.start.index()..guarded_range.end.index()));
         }
     });
     let reader = FactReader { view, keys, root_only, is_detailed };
-    let (keys, hidden) = (&reader.keys, LazyCell::new(|| HiddenText::new(tree)));
+    let (keys, hidden_text) = (&reader.keys, LazyCell::new(|| HiddenText::new(tree)));
     for (id, statement) in tree.statements.iter_enumerated() {
         let Some(unit) = tree.unit_of[id] else { continue };
         let (facts, kind) = (&mut units[unit.index()], statement.kind.executed_statement());
@@ -188,10 +190,10 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
                 Some((key(text(dummy.name)), keys.name_key(tree.units[unit].last, dummy.name)?))
             }));
         } else if let StatementKind::Use { items, .. } = kind {
-            let renamed =
+            let renames =
                 items.iter().filter_map(|item| Some((item.local.identifier(), item.remote.as_ref()?.identifier())));
             let roles =
-                renamed.map(|(local, remote)| (key(text(local.name)), VariableRole::Holds(key(text(remote.name)))));
+                renames.map(|(local, remote)| (key(text(local.name)), VariableRole::Holds(key(text(remote.name)))));
             facts.roles.extend(roles.map(|role| (role, id.index())));
         } else if let StatementKind::InputOutput(transfer) = kind
             && let Some(group) =
@@ -200,7 +202,7 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
             let members = namelist_members(tree, names, id, group).into_iter().filter_map(|(member, span)| {
                 let symbol = names.symbol(member);
                 let is_aliased = symbol.is_equivalenced || symbol.is_target || symbol.is_pointer || symbol.is_dummy;
-                let is_visible = !is_aliased && !hidden.may_hide(symbol.name, id, tree.units[unit].last);
+                let is_visible = !is_aliased && !hidden_text.may_hide(symbol.name, id, tree.units[unit].last);
                 is_visible.then(|| NamelistMember {
                     key: keys.symbol_key(member),
                     name: text(symbol.name).to_owned(),
@@ -237,15 +239,16 @@ impl FactReader<'_> {
     /// Returns the generic names and initial values of the file, as the facts of a unit without a name.
     fn declaration_facts(&self) -> ProcedureFacts {
         let (tree, names, mut facts) = (self.view.tree(), self.view.names(), ProcedureFacts::default());
-        let initial = if self.is_detailed { InitialValues::new(tree, names) } else { InitialValues::default() };
+        let initial_values = if self.is_detailed { InitialValues::new(tree, names) } else { InitialValues::default() };
         for (id, symbol) in
             self.keys.by_symbol.indices().zip(names.symbols()).filter(|(_, symbol)| symbol.declaration_span.is_some())
         {
             if let SymbolKind::Generic { specifics, .. } = &symbol.kind {
                 facts.generics.extend(specifics.iter().map(|specific| (self.keys.symbol_key(id), key(specific))));
             }
-            let value =
-                initial.variable_value(id).and_then(|(statement, value)| self.keys.variable_key(statement, value));
+            let value = initial_values
+                .variable_value(id)
+                .and_then(|(statement, value)| self.keys.variable_key(statement, value));
             facts.roles.extend(value.map(|value| ((self.keys.symbol_key(id), VariableRole::Holds(value)), 0)));
         }
         facts
@@ -264,12 +267,13 @@ impl FactReader<'_> {
         let (tree, names, is_root_only) = (self.view.tree(), self.view.names(), self.root_only[id]);
         let (kind, targets) = (&tree.statements[id].kind, LazyCell::new(|| self.assigned_variables(id)));
         // `arguments` has the span and the slot of each actual argument so far. That of an inquiry has no slot.
-        let (mut assigned, mut arguments) = (None, Vec::new());
+        let (mut pending_target, mut arguments) = (None, Vec::new());
         walk_references(&tree.names, kind, &mut |reference, access| {
             let name = reference.parts[0].name;
             let Some(symbol_id) = names.symbol_at(id, name.name) else { return };
             let (symbol, text) = (names.symbol(symbol_id), tree.names.text(name.name));
-            let mut spans = reference.arguments().map(|item| item.expression().map_or(name.span, |value| value.span));
+            let mut spans =
+                reference.arguments().map(|argument| argument.expression().map_or(name.span, |value| value.span));
             if access == Access::Called || is_procedure(&symbol.kind) {
                 let call = self.record_call(id, reference, facts);
                 arguments.extend(spans.zip(call.slots().map(Some)));
@@ -283,14 +287,14 @@ impl FactReader<'_> {
             }
             let mut add = |variable, role| _ = facts.roles.insert((self.keys.symbol_key(variable), role), id.index());
             let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_)) || text.starts_with("mpi_");
-            if let Some(target) = assigned.take_if(|target| !is_constant && *target != symbol_id) {
+            if let Some(target) = pending_target.take_if(|target| !is_constant && *target != symbol_id) {
                 add(target, VariableRole::Defined);
             }
             let argument = || arguments.iter().rfind(|(span, _)| (span.start..span.end).contains(&name.span.start));
             match access {
                 _ if !(self.is_detailed || symbol.use_associated || symbol.in_common || symbol.is_dummy) => {}
                 Access::Assigned => {
-                    assigned = Some(symbol_id);
+                    pending_target = Some(symbol_id);
                     let StatementKind::Assignment { value, .. } = kind.executed_statement() else { return };
                     let is_certain = tree.construct_of[id].is_none() && kind.action().is_none();
                     let is_reset = reference.as_name().is_some() && matches!(value.kind, ExpressionKind::Literal(_));
@@ -344,36 +348,36 @@ impl FactReader<'_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may have any effect")]
     fn assigned_variables(&self, id: StatementId) -> Option<Vec<Key>> {
         let (tree, names, mut targets) = (self.view.tree(), self.view.names(), Vec::new());
-        let local = |target: &Reference| {
+        let local_key = |target: &Reference| {
             let symbol = names.symbol_at(id, target.parts[0].name.name).filter(|_| self.is_detailed)?;
             (!names.symbol(symbol).is_dummy && !names.symbol(symbol).is_result).then(|| self.keys.symbol_key(symbol))
         };
         let construct = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
-        let controlled = construct.filter(|construct| construct.headers.binary_search(&id).is_ok());
-        let (mut first, mut last) = (id, controlled.map_or(id, |construct| construct.last));
+        let controlled_construct = construct.filter(|construct| construct.headers.binary_search(&id).is_ok());
+        let (mut first, mut last) = (id, controlled_construct.map_or(id, |construct| construct.last));
         // The test of a search loop controls the whole loop and its variable.
-        let search =
+        let search_loop =
             construct.filter(|_| matches!(tree.statements[id].kind.executed_statement(), StatementKind::Exit(None)));
-        if let Some(search) = search {
-            (first, last) = (*search.headers.first()?, search.last);
+        if let Some(search_loop) = search_loop {
+            (first, last) = (*search_loop.headers.first()?, search_loop.last);
             let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = &tree.statements[first].kind
             else {
                 return None;
             };
-            targets.push(local(variable)?);
+            targets.push(local_key(variable)?);
         }
         let stops = |name| is_named_like_stop(tree.names.text(name));
-        let mut controlled = (first.index()..=last.index()).map(StatementId::new).filter(|&id| !self.root_only[id]);
-        for id in controlled.by_ref().take(MAX_CONTROLLED_STATEMENTS) {
+        let mut statements = (first.index()..=last.index()).map(StatementId::new).filter(|&id| !self.root_only[id]);
+        for id in statements.by_ref().take(MAX_CONTROLLED_STATEMENTS) {
             match tree.statements[id].kind.executed_statement() {
                 StatementKind::Call { procedure } if stops(procedure.parts[0].name.name) => {}
-                StatementKind::Assignment { target, .. } => targets.push(local(target)?),
-                StatementKind::Exit(None) if search.is_some() => {}
+                StatementKind::Assignment { target, .. } => targets.push(local_key(target)?),
+                StatementKind::Exit(None) if search_loop.is_some() => {}
                 StatementKind::InputOutput(transfer) if matches!(transfer.operation, Write | Print | Flush) => {}
                 StatementKind::Stop { .. } | StatementKind::Do { .. } | construct_part!() => {}
                 _ => return None,
             }
         }
-        controlled.next().is_none().then_some(targets)
+        statements.next().is_none().then_some(targets)
     }
 }

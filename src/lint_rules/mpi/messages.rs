@@ -100,24 +100,24 @@ impl<'t> CallSite<'t> {
             variants.extend(program_transfers.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
         }
         let context = ExpressionContext { tree: self.tree, resolved: self.names, statement: self.id };
-        let (type_, elements) = (context.type_of(buffer)?, items::size(context, buffer));
-        Some(Message { buffer, reference, symbol, type_, elements, transfers: variants })
+        let (type_, element_count) = (context.type_of(buffer)?, items::size(context, buffer));
+        Some(Message { buffer, reference, symbol, type_, elements: element_count, transfers: variants })
     }
 
     fn wrong_datatype(self, message: &Message<'_>) -> Option<Finding> {
         let Message { reference, symbol, transfers: ref variants, .. } = *message;
-        let declared = self.names.type_of(self.tree, self.id, reference)?;
+        let declared_type = self.names.type_of(self.tree, self.id, reference)?;
         let (type_, kind) = (message.type_.category, message.type_.kind.stated_bytes());
         // A complex number may be sent as two reals, and two reals as a complex number.
-        let part = |type_| if type_ == Complex { Real } else { type_ };
+        let part_type = |type_| if type_ == Complex { Real } else { type_ };
         let is_compatible = |(name, mpi_type, bytes): Datatype| {
             // By definition, this constant is the kind of MPI_INTEGER.
             let bytes = if name == "mpi_integer" { self.constant("mpi_integer_kind").unwrap_or(bytes) } else { bytes };
-            name == "mpi_byte" || part(mpi_type) == part(type_) && kind.is_none_or(|kind| kind == bytes)
+            name == "mpi_byte" || part_type(mpi_type) == part_type(type_) && kind.is_none_or(|kind| kind == bytes)
         };
         let size = |type_, bytes: i64| if type_ == Complex { bytes.saturating_mul(2) } else { bytes };
         let element_size =
-            size(type_, if type_ == Character { declared.length.unwrap_or(1) } else { kind.unwrap_or(4) });
+            size(type_, if type_ == Character { declared_type.length.unwrap_or(1) } else { kind.unwrap_or(4) });
         let &(transfer, (name, mpi_type, bytes)) = variants.iter().max_by_key(|(_, (.., bytes))| bytes)?;
         // With an explicit interface, the buffer has the type of the dummy argument, so the fault is in the wrapper.
         let is_explicit = transfer.is_type_checked || self.symbol(self.call)?.kind.interface().is_some();
@@ -128,8 +128,10 @@ impl<'t> CallSite<'t> {
         }
         let fault = format!("is {}, but is transferred as {}", message.type_, name.to_uppercase());
         let mut finding = self.finding(&MPI_DATATYPE, message, &fault, transfer.datatype);
-        let (sent, bounds) = (size(mpi_type, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
-        let is_ratio = |factor| self.names.integer_constant(self.tree, self.id, factor) == Some(element_size / sent);
+        let (datatype_size, bounds) =
+            (size(mpi_type, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
+        let is_ratio =
+            |factor| self.names.integer_constant(self.tree, self.id, factor) == Some(element_size / datatype_size);
         let is_scaled = self.argument(transfer.count).is_some_and(|count| match &count.kind {
             ExpressionKind::Binary(product) => product.operands().any(is_ratio),
             _ => is_ratio(count),
@@ -138,12 +140,13 @@ impl<'t> CallSite<'t> {
         let is_external = self.tree.units[self.tree.unit_of[self.id]?].parent.is_none();
         let is_open =
             is_external && symbol.is_dummy && bounds.is_some_and(|last| last.upper.is_none_or(|upper| upper == 1));
-        let is_overlay =
-            symbol.is_equivalenced || symbol.in_common && bounds.is_none() || is_open && part(mpi_type) != part(type_);
-        let is_work_space = is_fixed && sent <= element_size && (bounds.is_some() || type_ == Character);
-        let is_computed = transfer.is_reduced && [type_, mpi_type].map(part).contains(&Real);
-        let may_count_parts = is_overlay || element_size == 1 || sent == 1 || is_scaled && !is_computed;
-        if element_size == sent && !is_computed {
+        let is_overlay = symbol.is_equivalenced
+            || symbol.in_common && bounds.is_none()
+            || is_open && part_type(mpi_type) != part_type(type_);
+        let is_work_space = is_fixed && datatype_size <= element_size && (bounds.is_some() || type_ == Character);
+        let is_computed = transfer.is_reduced && [type_, mpi_type].map(part_type).contains(&Real);
+        let may_count_parts = is_overlay || element_size == 1 || datatype_size == 1 || is_scaled && !is_computed;
+        if element_size == datatype_size && !is_computed {
             finding.lower_severity(MpiReason::EqualSizes);
         } else if is_work_space || count != Some(1) && may_count_parts {
             finding.lower_severity(MpiReason::RawStorage);
@@ -167,11 +170,12 @@ impl<'t> CallSite<'t> {
             (1..length).contains(&count).then(|| format!("has {length} characters, but the count is {count}"))?;
         let mut finding = self.finding(&MPI_COUNT, message, &fault, transfer.count);
         finding.set_help("compute the count with LEN");
-        let part = [message.buffer, self.argument(transfer.count)?].map(|argument| Some(form(argument)));
+        let operands = [message.buffer, self.argument(transfer.count)?].map(|argument| Some(form(argument)));
         let fills_part = |statement: &Statement| {
             let StatementKind::Call { procedure } = &statement.kind else { return false };
-            let passes = |wanted| procedure.arguments().any(|argument| argument.expression().map(form) == wanted);
-            part.into_iter().all(passes)
+            let passes =
+                |expected_form| procedure.arguments().any(|argument| argument.expression().map(form) == expected_form);
+            operands.into_iter().all(passes)
                 && program_transfers.for_procedure(keys.callee_key(self.id, procedure)).is_empty()
         };
         if self.tree.statements[..self.id].iter().rev().take(MAX_FILL_DISTANCE).any(fills_part) {

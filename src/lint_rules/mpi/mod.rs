@@ -64,8 +64,8 @@ impl Family for Mpi {
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
         let Some(findings) = self.findings_by_file.get(file.view.path()) else { return Vec::new() };
-        let active =
+        let active_findings =
             findings.iter().filter(|finding| file.view.is_active(&finding.location.path, finding.location.start.line));
-        active.cloned().chain(messages::findings(file.view, &self.transfers)).collect()
+        active_findings.cloned().chain(messages::findings(file.view, &self.transfers)).collect()
     }
 }

@@ -37,8 +37,8 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last))
         }
         Cycle(_) | Exit(_) => {
-            let enclosing = std::iter::successors(tree.construct_of[jump], |&id| tree.constructs[id].parent);
-            let mut blocks = enclosing.map(|id| &tree.constructs[id]);
+            let construct_ids = std::iter::successors(tree.construct_of[jump], |&id| tree.constructs[id].parent);
+            let mut blocks = construct_ids.map(|id| &tree.constructs[id]);
             blocks.find(|block| block.kind == ConstructKind::Do).map(|block| block.last)
         }
         _ => None,
@@ -76,13 +76,17 @@ pub(super) fn rank_selectors(condition: &Expression, outcome: bool) -> Vec<&Expr
     if let ExpressionKind::Unary(UnaryOperator::Not, operand) = &condition.kind {
         return rank_selectors(operand, !outcome);
     }
-    let ExpressionKind::Binary(chain) = &condition.kind else { return Vec::from_iter(outcome.then_some(condition)) };
-    let (operator, right) = &chain.rest[0];
+    let ExpressionKind::Binary(operations) = &condition.kind else {
+        return Vec::from_iter(outcome.then_some(condition));
+    };
+    let (operator, right) = &operations.rest[0];
     let is_literal_one = || ShiftedExpression::new(right) == ShiftedExpression::literal(1);
     match (operator, outcome) {
-        (And, true) | (Or, false) => chain.operands().flat_map(|operand| rank_selectors(operand, outcome)).collect(),
-        (Equal | LessEqual, true) | (NotEqual | Greater, false) => chain.operands().collect(),
-        (Less, true) | (GreaterEqual, false) if is_literal_one() => chain.operands().collect(),
+        (And, true) | (Or, false) => {
+            operations.operands().flat_map(|operand| rank_selectors(operand, outcome)).collect()
+        }
+        (Equal | LessEqual, true) | (NotEqual | Greater, false) => operations.operands().collect(),
+        (Less, true) | (GreaterEqual, false) if is_literal_one() => operations.operands().collect(),
         _ => Vec::new(),
     }
 }

@@ -85,9 +85,9 @@ pub(super) fn library_transfers() -> Vec<(Key, Transfer)> {
     for (name, dummies) in
         SIGNATURES.iter().flat_map(|(names, dummies)| names.split(' ').map(move |name| (name, dummies)))
     {
-        let operand = |specific_name: &str, shared: &str| {
+        let operand = |specific_name: &str, shared_name: &str| {
             let matching_dummy =
-                dummies.split(' ').enumerate().find(|(_, dummy)| [specific_name, shared].contains(dummy));
+                dummies.split(' ').enumerate().find(|(_, dummy)| [specific_name, shared_name].contains(dummy));
             matching_dummy.map_or(Operand::Unknown, |(position, dummy)| Operand::Argument(position, key(dummy)))
         };
         for (side, _) in dummies.split(' ').filter_map(|dummy| dummy.split_once("buf")) {
@@ -122,16 +122,22 @@ impl Transfers {
                 .for_each(|(name, transfer)| _ = table.by_procedure.entry(name).or_default().insert(transfer));
             for (_, caller) in program {
                 for &(generic, specific) in &caller.generics {
-                    let checked = |transfer| (generic, Transfer { is_type_checked: true, ..transfer });
-                    pending.extend(table.for_procedure(specific).into_iter().map(checked));
+                    let as_checked = |transfer| (generic, Transfer { is_type_checked: true, ..transfer });
+                    pending.extend(table.for_procedure(specific).into_iter().map(as_checked));
                 }
                 for call in &caller.calls {
-                    for inner in table.for_procedure(call.callee) {
-                        let [buffer, count, datatype] = [inner.buffer, inner.count, inner.datatype]
-                            .map(|operand| operand.translate_to_caller(call, caller));
+                    for callee_transfer in table.for_procedure(call.callee) {
+                        let [buffer, count, datatype] =
+                            [callee_transfer.buffer, callee_transfer.count, callee_transfer.datatype]
+                                .map(|operand| operand.translate_to_caller(call, caller));
                         if let Operand::Argument(..) = buffer {
-                            let transfer =
-                                Transfer { buffer, count, datatype, is_type_checked: caller.has_host, ..inner };
+                            let transfer = Transfer {
+                                buffer,
+                                count,
+                                datatype,
+                                is_type_checked: caller.has_host,
+                                ..callee_transfer
+                            };
                             pending.push((key(&caller.name), transfer));
                         }
                     }
@@ -151,8 +157,8 @@ impl Transfers {
         for (_, procedure) in program {
             let mut add = |variable, value| _ = table.values.entry(variable).or_default().insert(value);
             let creations = procedure.calls.iter().filter(|call| creators.contains(&call.callee));
-            let created = creations.flat_map(|call| &call.arguments).filter_map(|&(_, variable)| variable);
-            created.chain(procedure.dummies.iter().map(|&(_, dummy)| dummy)).for_each(|variable| add(variable, None));
+            let handles = creations.flat_map(|call| &call.arguments).filter_map(|&(_, variable)| variable);
+            handles.chain(procedure.dummies.iter().map(|&(_, dummy)| dummy)).for_each(|variable| add(variable, None));
             let copies = procedure.copies().filter(|&(_, value)| value != key("mpi_datatype_null"));
             copies.for_each(|(variable, value)| add(variable, Some(value)));
         }

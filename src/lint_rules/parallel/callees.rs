@@ -57,7 +57,7 @@ pub(super) fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
         directives[directives.partition_point(|directive| directive.next_statement <= bounds.first)..].iter();
     let mut own_directives = later_directives.take_while(|directive| directive.next_statement <= bounds.last);
     let has_library_call = |id: StatementId| {
-        let text = file.tree.source.statements.get(id.index()).map(|logical| file.tree.source.text(logical));
+        let text = file.tree.source.statements.get(id.index()).map(|statement| file.tree.source.text(statement));
         text.is_some_and(|text| {
             ["omp_set_", "omp_get_thread"].iter().any(|start| memchr::memmem::find(text, start.as_bytes()).is_some())
         })
@@ -105,7 +105,8 @@ fn callee_write<'f>(
     access: &'f DataAccess,
     is_always_called: bool,
 ) -> CalleeWrite<'f> {
-    let is_own_read = |other: &DataAccess| other.variable == access.variable && other.kind.may_read();
+    let is_own_read =
+        |other_access: &DataAccess| other_access.variable == access.variable && other_access.kind.may_read();
     let operands = unit.accesses_in(access.statement..=access.statement);
     let is_update = operands.iter().any(is_own_read);
     CalleeWrite {
@@ -115,8 +116,10 @@ fn callee_write<'f>(
         is_update,
         is_from_static_data: !is_update
             && operands.iter().all(|operand| file.is_static(operand.variable.symbol))
-            && unit.accesses.iter().all(|other| {
-                other.variable != access.variable || !other.kind.may_write() || other.statement == access.statement
+            && unit.accesses.iter().all(|other_access| {
+                other_access.variable != access.variable
+                    || !other_access.kind.may_write()
+                    || other_access.statement == access.statement
             }),
     }
 }
@@ -136,15 +139,16 @@ pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Ve
         for access in unit.accesses.iter().filter(|access| is_static_write(file, unit, access)) {
             let is_unconditional = is_always_called && access.guard == Condition::True;
             match writes.iter_mut().find(|write| write.access.variable == access.variable) {
-                Some(earlier) if is_unconditional && !earlier.is_unconditional => {
-                    *earlier = callee_write(file, unit, access, true)
+                Some(earlier_write) if is_unconditional && !earlier_write.is_unconditional => {
+                    *earlier_write = callee_write(file, unit, access, true)
                 }
                 Some(_) => {}
                 None => writes.push(callee_write(file, unit, access, is_always_called)),
             }
         }
         for call in file.accesses.procedures.statements(id).iter().flat_map(|&statement| calls(file, statement)) {
-            if let Some(callee) = call.unit.filter(|&callee| units.iter().all(|&(seen, _)| seen != callee)) {
+            if let Some(callee) = call.unit.filter(|&callee| units.iter().all(|&(known_unit, _)| known_unit != callee))
+            {
                 let is_reached = unit.points(call.statement).last().is_some_and(|point| point.guard == Condition::True);
                 units.push((callee, is_always_called && is_reached));
             }

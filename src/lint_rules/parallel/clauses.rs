@@ -68,10 +68,13 @@ impl From<Finding> for AdvisedFinding {
 /// Findings of one rule and severity that change the same text share one replacement, which covers all their variables.
 /// Separate replacements would overlap, and a merged finding would fix only its first variable. They also share one
 /// `help:` line, which includes the variables whose replacement is withheld.
-pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<AdvisedFinding>) -> Vec<Finding> {
+pub(super) fn with_replacements(
+    effects: &NestEffects<'_, '_, '_>,
+    advised_findings: Vec<AdvisedFinding>,
+) -> Vec<Finding> {
     let (nest, file) = (effects.nest, effects.nest.file);
     let (mut findings, mut groups) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
-    for AdvisedFinding { finding, advice } in advised {
+    for AdvisedFinding { finding, advice } in advised_findings {
         if let Some(advice) = advice {
             let start =
                 DirectiveEdit::new(file, &nest.constructs[advice.construct_index], &advice).map(|edit| edit.span.start);
@@ -85,9 +88,11 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
         let group_advice: Vec<&ClauseAdvice> = members.iter().map(|(_, advice)| advice).collect();
         let obstacles: Vec<_> =
             group_advice.iter().map(|advice| ClauseChange::new(effects, advice).obstacle()).collect();
-        let judged = group_advice.iter().zip(&obstacles);
-        let safe: Vec<_> = judged.filter_map(|(&advice, obstacle)| obstacle.is_none().then_some(advice)).collect();
-        let suggestion = DirectiveEdit::new(file, construct, group_advice[0]).map(|edit| edit.suggestion(file, &safe));
+        let verdicts = group_advice.iter().zip(&obstacles);
+        let safe_advice: Vec<_> =
+            verdicts.filter_map(|(&advice, obstacle)| obstacle.is_none().then_some(advice)).collect();
+        let suggestion =
+            DirectiveEdit::new(file, construct, group_advice[0]).map(|edit| edit.suggestion(file, &safe_advice));
         let help = help(file, construct, &group_advice);
         for (&(index, _), obstacle) in members.iter().zip(obstacles) {
             let finding = &mut findings[index];
@@ -106,8 +111,8 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
 fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
     let target = if construct.directive.is_some() { "directive" } else { "DO statement" };
     let addition = format!("add '{}' to the {target}", new_clauses(file, construct, advice));
-    let moved = advice.iter().filter(|advice| must_leave_clause(construct, advice.symbol));
-    let moved_names: Vec<&str> = moved.map(|advice| &*advice.name).collect();
+    let moved_names = advice.iter().filter(|advice| must_leave_clause(construct, advice.symbol));
+    let moved_names: Vec<&str> = moved_names.map(|advice| &*advice.name).collect();
     match moved_names[..] {
         [] => addition,
         [name] => format!("remove '{name}' from its clause, and {addition}"),
@@ -119,7 +124,7 @@ fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&C
 fn new_clauses(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
     let mut clauses = Vec::new();
     for (position, first) in advice.iter().enumerate() {
-        if advice[..position].iter().all(|earlier| earlier.clause != first.clause) {
+        if advice[..position].iter().all(|earlier_advice| earlier_advice.clause != first.clause) {
             let names: Vec<&str> =
                 advice.iter().filter(|advice| advice.clause == first.clause).map(|advice| &*advice.name).collect();
             clauses.push(first.clause.text(file, construct, names.join(", ")));
@@ -130,7 +135,7 @@ fn new_clauses(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advic
 
 /// Tests whether a variable has to leave a clause that lists it. A data clause of OpenACC stays.
 pub(super) fn must_leave_clause(construct: &ParallelConstruct<'_>, symbol: SymbolId) -> bool {
-    let is_data_clause = |list: &Clause| matches!(list.name, "copy" | "copyout" | "create" | "present");
+    let is_data_clause = |clause: &Clause| matches!(clause.name, "copy" | "copyout" | "create" | "present");
     construct.listed_sharing(symbol).is_some_and(|attribute| !attribute.listing_clause.is_some_and(is_data_clause))
 }
 
@@ -149,7 +154,7 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
     fn new(file: &ParallelFile<'_>, construct: &'c ParallelConstruct<'f>, advice: &ClauseAdvice) -> Option<Self> {
         let old = match construct.listed_sharing(advice.symbol).filter(|_| must_leave_clause(construct, advice.symbol))
         {
-            Some(attribute) => Some(attribute.listing_clause.filter(|list| list.common_blocks.is_empty())?),
+            Some(attribute) => Some(attribute.listing_clause.filter(|clause| clause.common_blocks.is_empty())?),
             None => None,
         };
         let span = old.map_or(Span::new(construct.span.end, construct.span.end), |old| old.span);
@@ -162,8 +167,8 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
     }
 
     fn suggestion(&self, file: &ParallelFile<'_>, advice: &[&ClauseAdvice]) -> Suggestion {
-        let before = self.old_clause.map_or(Some(String::new()), |old| self.remaining_clause(file, old, advice));
-        let clauses: Vec<String> = before.into_iter().chain([new_clauses(file, self.construct, advice)]).collect();
+        let remainder = self.old_clause.map_or(Some(String::new()), |old| self.remaining_clause(file, old, advice));
+        let clauses: Vec<String> = remainder.into_iter().chain([new_clauses(file, self.construct, advice)]).collect();
         Suggestion { location: file.location(self.span), replacement: clauses.join(" ") }
     }
 
@@ -179,11 +184,16 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
 }
 
 /// Suggests the removal of a clause, unless that would leave a stray comma or an empty continuation line.
-pub(super) fn suggest_removal(file: &ParallelFile<'_>, finding: &mut Finding, from: &ParsedDirective, clause: &Clause) {
-    let [line] = from.lines[..] else { return };
-    let before = file.text(Span::new(line.start, clause.span.start));
-    let after = file.text(Span::new(clause.span.end, line.end));
-    if !(from.is_from_macro || before.trim_end().ends_with(',') || after.trim_start().starts_with(',')) {
+pub(super) fn suggest_removal(
+    file: &ParallelFile<'_>,
+    finding: &mut Finding,
+    directive: &ParsedDirective,
+    clause: &Clause,
+) {
+    let [line] = directive.lines[..] else { return };
+    let prefix = file.text(Span::new(line.start, clause.span.start));
+    let suffix = file.text(Span::new(clause.span.end, line.end));
+    if !(directive.is_from_macro || prefix.trim_end().ends_with(',') || suffix.trim_start().starts_with(',')) {
         finding.suggestions = vec![Suggestion { location: file.location(clause.span), replacement: String::new() }];
     }
 }

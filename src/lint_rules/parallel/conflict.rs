@@ -72,30 +72,30 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
     /// iteration of the loops that start before the statement `start`.
     pub(super) fn find(
         &mut self,
-        pair: [ParallelAccess<'_>; 2],
+        accesses: [ParallelAccess<'_>; 2],
         start: StatementId,
         concurrency: Concurrency,
     ) -> Option<ElementConflict> {
-        if concurrency != Concurrency::Any && is_owned_by_iteration(self.invariance.nest.unit, pair) {
+        if concurrency != Concurrency::Any && is_owned_by_iteration(self.invariance.nest.unit, accesses) {
             return None;
         }
         self.examined_pairs += 1;
         if limits::exceeds!(self.examined_pairs, MAX_PAIRS) {
             return None;
         }
-        let may_reverse = concurrency == Concurrency::Different && pair[0].loops == pair[1].loops;
+        let may_reverse = concurrency == Concurrency::Different && accesses[0].loops == accesses[1].loops;
         let directions: &[[bool; 2]] =
             if may_reverse { &[[false, false], [true, false], [false, true], [true, true]] } else { &[[false, false]] };
         for &[first_reversed, second_reversed] in directions {
-            let first = AccessInstance::new(&self.invariance, pair[0], start, false, first_reversed)?;
-            let second = AccessInstance::new(&self.invariance, pair[1], start, true, second_reversed)?;
+            let first = AccessInstance::new(&self.invariance, accesses[0], start, false, first_reversed)?;
+            let second = AccessInstance::new(&self.invariance, accesses[1], start, true, second_reversed)?;
             let Some(same_element) = same_element(&first, &second) else { continue };
             let (first_domain, second_domain) = (first.domain()?, second.domain()?);
             let is_concurrent = concurrency_condition(&first, &second, concurrency)?;
             let condition = Condition::all([first_domain, second_domain, same_element, is_concurrent]);
             let Satisfiable::Model(model) = self.solver.satisfiable(&condition) else { continue };
             let mut iterations = [first.format_iteration(&model), second.format_iteration(&model)];
-            if std::ptr::eq(pair[0].access, pair[1].access) {
+            if std::ptr::eq(accesses[0].access, accesses[1].access) {
                 iterations.sort_by(|left, right| (left.len(), left).cmp(&(right.len(), right)));
             }
             return Some(ElementConflict {
@@ -111,14 +111,14 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
 /// Tests for the usual conflict-free case: both accesses use each parallel loop's variable in the same subscript, as in
 /// `a(i) = a(i) + 1`.
 fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'_>; 2]) -> bool {
-    let owns = |&id: &AccessLoopId| {
+    let owns_element = |&id: &AccessLoopId| {
         let counter = unit.loops[id].counter.as_ref().map(|counter| variable_term(counter.variable));
         first.access.subscripts.iter().zip(&second.access.subscripts).any(|(left, right)| {
             matches!((left, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
                 && left == right
         })
     };
-    first.loops == second.loops && first.loops.iter().all(owns)
+    first.loops == second.loops && first.loops.iter().all(owns_element)
 }
 
 /// One execution of an access. Its subscripts are expressed in the number of iterations that each enclosing loop has
@@ -147,19 +147,19 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     ) -> Option<Self> {
         let unit = invariance.nest.unit;
         let (counters, unbounded_counts, ranges) = Default::default();
-        let mut execution = AccessInstance { invariance, unit, access, is_second, counters, unbounded_counts, ranges };
-        let enclosing = unit.loop_and_ancestors(access.access.innermost_loop);
-        let loops: Vec<AccessLoopId> = enclosing.filter(|&id| unit.loops[id].header >= start).collect();
+        let mut instance = AccessInstance { invariance, unit, access, is_second, counters, unbounded_counts, ranges };
+        let ancestors = unit.loop_and_ancestors(access.access.innermost_loop);
+        let loops: Vec<AccessLoopId> = ancestors.filter(|&id| unit.loops[id].header >= start).collect();
         if !access.loops.iter().all(|id| loops.contains(id) && unit.loops[*id].counter.is_some()) {
             return None;
         }
         for id in loops.into_iter().rev() {
             if let Some(counter) = &unit.loops[id].counter {
                 let is_parallel = access.loops.contains(&id);
-                execution.add_counter(counter, is_parallel, is_parallel && is_reversed)?;
+                instance.add_counter(counter, is_parallel, is_parallel && is_reversed)?;
             }
         }
-        Some(execution)
+        Some(instance)
     }
 
     fn add_counter(&mut self, counter: &LoopCounter, is_parallel: bool, is_reversed: bool) -> Option<()> {
@@ -191,8 +191,8 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
             self.ranges.push(Condition::at_most(&variable_term(own_variable), &constant(MAX_CONFLICT_ITERATION))?);
             // A length such as `min(n, 4)` cannot be large.
             if is_parallel && length.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_))) {
-                let long = constant(LONG_LOOP_ITERATIONS.checked_mul(step.checked_abs()?)?);
-                self.ranges.push(Condition::at_most(&long, &length)?);
+                let long_length = constant(LONG_LOOP_ITERATIONS.checked_mul(step.checked_abs()?)?);
+                self.ranges.push(Condition::at_most(&long_length, &length)?);
             }
         }
         // A limit that each iteration computes may be the size of a block, so at most two iterations are assumed.
@@ -242,9 +242,10 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn domain(&self) -> Option<Condition> {
-        let tests = self.invariance.inner_tests(&self.access.access.guard);
-        let tests: Option<Vec<_>> = tests.map(|test| test.substitute(&|variable| self.value(variable))).collect();
-        Some(Condition::all(tests?.into_iter().chain(self.ranges.iter().cloned())))
+        let conditions = self.invariance.inner_tests(&self.access.access.guard);
+        let conditions: Option<Vec<_>> =
+            conditions.map(|condition| condition.substitute(&|variable| self.value(variable))).collect();
+        Some(Condition::all(conditions?.into_iter().chain(self.ranges.iter().cloned())))
     }
 
     fn is_varying(&self, variable: SymbolicVariable) -> bool {
@@ -252,12 +253,12 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn is_data_dependent(&self) -> bool {
-        let mut tests = self.invariance.inner_tests(&self.access.access.guard);
-        tests.any(|test| test.any_variable(&mut |variable| self.is_varying(variable)))
+        let mut conditions = self.invariance.inner_tests(&self.access.access.guard);
+        conditions.any(|condition| condition.any_variable(&mut |variable| self.is_varying(variable)))
     }
 
     fn is_selective(&self) -> bool {
-        let is_equality = |test: &Condition| match test {
+        let is_equality = |condition: &Condition| match condition {
             Condition::Compare(Relation::Zero, term) => {
                 let is_changing = |variable| self.is_varying(variable) || self.counters.contains_key(&variable);
                 // A comparison with a constant tests for a category, such as a type of surface.
@@ -318,22 +319,25 @@ fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, 
         (left, right) => left.is_none() && right.is_none(),
     };
     let (left, right) = (&first.access.access.subscripts, &second.access.access.subscripts);
-    let mut parts = Vec::new();
+    let mut conditions = Vec::new();
     for (first_subscript, second_subscript) in left.iter().zip(right) {
-        let ([low, high], [from, to]) = (&first.bounds(first_subscript)?, &second.bounds(second_subscript)?);
-        if low.is_none() && high.is_none() || from.is_none() && to.is_none() {
+        let ([first_low, first_high], [second_low, second_high]) =
+            (&first.bounds(first_subscript)?, &second.bounds(second_subscript)?);
+        if first_low.is_none() && first_high.is_none() || second_low.is_none() && second_high.is_none() {
             continue;
         }
-        if !is_decided(low, from) && !is_decided(high, to) {
+        if !is_decided(first_low, second_low) && !is_decided(first_high, second_high) {
             return None;
         }
-        for (lower, upper) in [(low, to), (from, high), (low, high), (from, to)] {
+        for (lower, upper) in
+            [(first_low, second_high), (second_low, first_high), (first_low, first_high), (second_low, second_high)]
+        {
             if let (Some(lower), Some(upper)) = (lower, upper) {
-                parts.push(Condition::at_most(lower, upper)?);
+                conditions.push(Condition::at_most(lower, upper)?);
             }
         }
     }
-    (left.len() == right.len()).then(|| Condition::all(parts))
+    (left.len() == right.len()).then(|| Condition::all(conditions))
 }
 
 /// Returns the condition that two executions may run at the same time.
@@ -342,22 +346,23 @@ fn concurrency_condition(
     second: &AccessInstance<'_, '_, '_>,
     concurrency: Concurrency,
 ) -> Option<Condition> {
-    let mut pairs = first.counter_values().zip(second.counter_values());
+    let mut counter_pairs = first.counter_values().zip(second.counter_values());
     let steps = |left: &LoopCounter, right: &LoopCounter| {
-        let (from, to) = (first.instance_variable(left.variable), second.instance_variable(right.variable));
-        difference(&variable_term(to), &variable_term(from))
+        let (first_count, second_count) =
+            (first.instance_variable(left.variable), second.instance_variable(right.variable));
+        difference(&variable_term(second_count), &variable_term(first_count))
     };
     match concurrency {
         Concurrency::Any => Some(Condition::True),
         Concurrency::Different => {
             let is_one_loop = first.access.loops == second.access.loops;
-            let distances = pairs
+            let distances = counter_pairs
                 .map(|(left, right)| if is_one_loop { difference(left.1, right.1) } else { steps(left.0, right.0) });
-            let tests = distances.map(|distance| Some(Condition::compare(Relation::NotZero, distance?)));
-            Some(Condition::any(tests.collect::<Option<Vec<_>>>()?))
+            let conditions = distances.map(|distance| Some(Condition::compare(Relation::NotZero, distance?)));
+            Some(Condition::any(conditions.collect::<Option<Vec<_>>>()?))
         }
         Concurrency::Later(safe_length) => {
-            let distance = pairs.next().and_then(|(left, right)| steps(left.0, right.0))?;
+            let distance = counter_pairs.next().and_then(|(left, right)| steps(left.0, right.0))?;
             let is_near =
                 safe_length.map_or(Some(Condition::True), |length| Condition::less(&distance, &constant(length)))?;
             Some(Condition::all([Condition::less(&constant(0), &distance)?, is_near]))

@@ -66,8 +66,8 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         let (nest, file, variable) = (self.nest, self.nest.file, self.variable);
         let (statements, bounds) = (&self.construct.statements, &file.tree.units[nest.unit_id]);
         let enclosing_loop = nest.unit.points(statements.start).first().and_then(|point| point.innermost_loop);
-        let outermost = nest.unit.loop_and_ancestors(enclosing_loop).last();
-        let first_reachable = outermost.map_or(statements.end - 1, |id| nest.unit.loops[id].header);
+        let outermost_loop = nest.unit.loop_and_ancestors(enclosing_loop).last();
+        let first_reachable = outermost_loop.map_or(statements.end - 1, |id| nest.unit.loops[id].header);
         if !file.accesses.procedures.is_local(nest.unit_id, variable)
             || variable.is_dummy
             || variable.is_result
@@ -87,20 +87,22 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
                 && !nest.ancestors(nest.innermost_construct(access.statement)).any(has_copy)
         };
         let outside_accesses = nest.unit.accesses.iter().filter(|access| !statements.contains(&access.statement));
-        let (before, after): (Vec<_>, Vec<_>) =
+        let (earlier_accesses, later_accesses): (Vec<_>, Vec<_>) =
             outside_accesses.filter(is_original).partition(|access| access.statement < statements.start);
         let is_repeated = variable.is_saved || nest.unit.cycle_around(statements.start).is_some();
-        let is_exposed_before = (0..before.len()).any(|position| {
+        let is_exposed_before = (0..earlier_accesses.len()).any(|position| {
             // The write must be executed again between the construct and the use.
-            let common = nest.unit.common_loop(before[position].innermost_loop, enclosing_loop);
-            let first = before[..position].partition_point(|write| !nest.unit.is_inside(write.innermost_loop, common));
-            self.is_use(before[position])
-                && (is_repeated || common.is_some())
-                && !self.is_covered(before[position], &before[first..position], &Condition::True)
+            let common_loop = nest.unit.common_loop(earlier_accesses[position].innermost_loop, enclosing_loop);
+            let first = earlier_accesses[..position]
+                .partition_point(|write| !nest.unit.is_inside(write.innermost_loop, common_loop));
+            self.is_use(earlier_accesses[position])
+                && (is_repeated || common_loop.is_some())
+                && !self.is_covered(earlier_accesses[position], &earlier_accesses[first..position], &Condition::True)
         });
         is_exposed_before
-            || (0..after.len()).any(|position| {
-                self.is_use(after[position]) && !self.is_covered(after[position], &after[..position], &Condition::True)
+            || (0..later_accesses.len()).any(|position| {
+                self.is_use(later_accesses[position])
+                    && !self.is_covered(later_accesses[position], &later_accesses[..position], &Condition::True)
             })
     }
 
@@ -138,7 +140,7 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
             return false;
         }
         let definitions = earlier.iter().filter(|access| self.is_definition(access));
-        let covered =
+        let coverage =
             Condition::any(definitions.filter_map(|write| self.sets_element(write, usage)).collect::<Vec<_>>());
         let ranges = usage.subscripts.iter().map(|subscript| match subscript {
             AccessSubscript::Index(index) => SymbolicRange { lower: Some(index.clone()), upper: Some(index.clone()) },
@@ -146,24 +148,24 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         });
         let is_accessed = self.has_element(&ranges.collect::<Vec<_>>());
         let is_in_bounds = unit.bounds.get(&self.symbol).and_then(|bounds| self.has_element(bounds));
-        let conditions = [premise.clone(), unit.execution_condition(usage), covered.not()].into_iter();
+        let conditions = [premise.clone(), unit.execution_condition(usage), coverage.not()].into_iter();
         self.solver.is_impossible(&conditions.chain(is_accessed).chain(is_in_bounds).collect::<Vec<_>>())
     }
 
     /// Returns the condition under which a write has certainly set the element in question when `usage` is reached.
     fn sets_element(&self, write: &DataAccess, usage: &DataAccess) -> Option<Condition> {
         let unit = self.nest.unit;
-        let common = unit.common_loop(write.innermost_loop, usage.innermost_loop);
-        if write.guard.any_variable(&mut |variable| !unit.is_fixed_in(variable, common)) {
+        let common_loop = unit.common_loop(write.innermost_loop, usage.innermost_loop);
+        if write.guard.any_variable(&mut |variable| !unit.is_fixed_in(variable, common_loop)) {
             return None;
         }
-        let mut unconditional = DataAccess { guard: Condition::True, kind: AccessKind::Write, ..write.clone() };
+        let mut unguarded_write = DataAccess { guard: Condition::True, kind: AccessKind::Write, ..write.clone() };
         if self.variable.is_pointer {
-            unconditional.subscripts.clear();
+            unguarded_write.subscripts.clear();
         }
-        let section = Some(unit.section(&unconditional, common)).filter(|section| section.is_exact)?;
+        let section = Some(unit.section(&unguarded_write, common_loop)).filter(|section| section.is_exact)?;
         let mut conditions = vec![write.guard.clone(), self.has_element(&section.ranges)?];
-        for id in unit.loop_and_ancestors(write.innermost_loop).take_while(|&id| Some(id) != common) {
+        for id in unit.loop_and_ancestors(write.innermost_loop).take_while(|&id| Some(id) != common_loop) {
             let (lower, upper) = unit.loops[id].counter.as_ref()?.bounds()?;
             conditions.push(Condition::at_most(lower, upper)?);
         }

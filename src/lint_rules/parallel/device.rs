@@ -37,14 +37,14 @@ pub(super) fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
     let probes = Vec::from_iter(bounds.iter().map(|bound| (start(bound), bound.expression)));
     let (unit, values) = nest.file.accesses.unit_with_values(nest.unit_id, &probes);
     let mut findings = Vec::new();
-    let mut reported = None;
+    let mut reported_span = None;
     for (bound, value) in bounds.iter().zip(values) {
-        let Some(value) = value.filter(|_| reported != Some(bound.section_span)) else { continue };
+        let Some(value) = value.filter(|_| reported_span != Some(bound.section_span)) else { continue };
         if let Some(finding) =
             bound.too_large_finding(nest, &unit, &value).or_else(|| bound.too_small_finding(nest, &unit, &value))
         {
             findings.push(finding);
-            reported = Some(bound.section_span);
+            reported_span = Some(bound.section_span);
         }
     }
     findings
@@ -103,11 +103,11 @@ impl SectionBound<'_> {
     }
 
     fn too_large_finding(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, value: &Term) -> Option<Finding> {
-        let declared = unit.bounds.get(&self.symbol)?.get(self.dimension)?;
-        self.matching_bound(declared).filter(|declared| self.is_beyond(value, declared))?;
+        let declared_range = unit.bounds.get(&self.symbol)?.get(self.dimension)?;
+        self.matching_bound(declared_range).filter(|declared_bound| self.is_beyond(value, declared_bound))?;
         let message = format!("The section '{}' exceeds the bounds of its array", nest.file.text(self.section_span));
         let mut finding = self.finding(nest, message);
-        let label = format!("dimension {} is declared as {}", self.dimension + 1, unit.range_text(declared));
+        let label = format!("dimension {} is declared as {}", self.dimension + 1, unit.range_text(declared_range));
         finding.blame(nest.file.location(self.expression.span), label);
         Some(finding)
     }
@@ -117,18 +117,18 @@ impl SectionBound<'_> {
         if self.is_mapped_elsewhere(nest) {
             return None;
         }
-        let outer = unit.points(construct.statements.start).first()?.innermost_loop;
-        let device: &[_] =
+        let enclosing_loop = unit.points(construct.statements.start).first()?.innermost_loop;
+        let device_leaves: &[_] =
             if nest.api == Some(DirectiveApi::OpenAcc) { &[Parallel, Kernels, Serial] } else { &[Target] };
         for access in unit.accesses_in(construct.statements.start..=construct.statements.end - 1) {
             let is_certain = matches!(access.kind, AccessKind::Read | AccessKind::Write) && !access.is_masked;
             if access.variable.symbol != self.symbol
                 || !is_certain
-                || nest.find_enclosing(nest.innermost_construct(access.statement), device).is_none()
+                || nest.find_enclosing(nest.innermost_construct(access.statement), device_leaves).is_none()
             {
                 continue;
             }
-            let hull = unit.hull(access.subscripts.get(self.dimension)?, outer);
+            let hull = unit.hull(access.subscripts.get(self.dimension)?, enclosing_loop);
             let Some(extreme_index) = self.matching_bound(&hull).filter(|index| self.is_beyond(index, value)) else {
                 continue;
             };
@@ -153,12 +153,19 @@ impl SectionBound<'_> {
     fn is_mapped_elsewhere(&self, nest: &ConstructNest<'_, '_>) -> bool {
         let (file, construct) = (nest.file, &nest.constructs[self.construct_index]);
         let name = file.resolved.symbol(self.symbol).name;
-        let enclosing = nest.ancestors(Some(self.construct_index)).filter_map(|index| nest.constructs[index].directive);
-        let before = nest.directives_in(&(file.tree.units[nest.unit_id].first..construct.statements.start));
-        let before = before.map(|(_, directive)| directive);
-        let persistent = before.filter(|other| other.name().ends_with("enter data") || other.name() == "declare");
-        let mut items = enclosing.chain(persistent).flat_map(|other| &other.clauses).flat_map(Clause::references);
-        items.any(|item| item.parts[0].name.name == name && item.parts[0].name.span.start != self.section_span.start)
+        let enclosing_directives =
+            nest.ancestors(Some(self.construct_index)).filter_map(|index| nest.constructs[index].directive);
+        let earlier_directives = nest.directives_in(&(file.tree.units[nest.unit_id].first..construct.statements.start));
+        let earlier_directives = earlier_directives.map(|(_, directive)| directive);
+        let data_directives = earlier_directives
+            .filter(|directive| directive.name().ends_with("enter data") || directive.name() == "declare");
+        let mut references = enclosing_directives
+            .chain(data_directives)
+            .flat_map(|directive| &directive.clauses)
+            .flat_map(Clause::references);
+        references.any(|reference| {
+            reference.parts[0].name.name == name && reference.parts[0].name.span.start != self.section_span.start
+        })
     }
 
     /// Tests whether the guards and the steps of the loops allow an access to go beyond the bound.
@@ -168,8 +175,8 @@ impl SectionBound<'_> {
             AccessSubscript::Range(range) => self.matching_bound(range),
             AccessSubscript::Within(_) => None,
         };
-        let ordered = index.map(|index| if self.is_upper { (bound, index) } else { (index, bound) });
-        let out_of_bounds = ordered.and_then(|(low, high)| Condition::less(low, high));
+        let operands = index.map(|index| if self.is_upper { (bound, index) } else { (index, bound) });
+        let out_of_bounds = operands.and_then(|(low, high)| Condition::less(low, high));
         let is_data =
             |variable| unit.value_info(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None);
         let mut loops = unit.loop_and_ancestors(access.innermost_loop);
@@ -178,6 +185,6 @@ impl SectionBound<'_> {
         has_unit_steps
             && !access.guard.any_variable(&mut { is_data })
             && out_of_bounds
-                .is_some_and(|test| nest.file.solver().is_possible(&[unit.execution_condition(access), test]))
+                .is_some_and(|condition| nest.file.solver().is_possible(&[unit.execution_condition(access), condition]))
     }
 }

@@ -107,13 +107,13 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         let (tree, resolved) = (self.nest.file.tree, self.nest.file.resolved);
         let (kind, procedures) = (&tree.statements[statement].kind, &self.nest.file.accesses.procedures);
         // The access layer does not show substring ranges, image selectors or the subscripts of unknown components.
-        let mut unclear = Vec::new();
+        let mut unclear_starts = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, _| {
             let is_unclear = |class: &PartClass| matches!(class, PartClass::Unknown | PartClass::Substring);
             if reference.parts.iter().any(|part| part.image.is_some() || part.lists.len() > 1)
                 || reference.as_name().is_none() && resolved.classify(tree, statement, reference).iter().any(is_unclear)
             {
-                unclear.push(reference.parts[0].name.span.start);
+                unclear_starts.push(reference.parts[0].name.span.start);
             }
         });
         // A defined assignment may protect its target, or write only a part of it.
@@ -121,13 +121,13 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
             && procedures.implicit_effects(statement..=statement).contains(&(statement, ImplicitEffect::Call))
             && resolved.type_of(tree, statement, target).is_some_and(|type_| type_.derived().is_some())
         {
-            unclear.push(target.parts[0].name.span.start);
+            unclear_starts.push(target.parts[0].name.span.start);
         }
         for access in self.nest.unit.accesses_in(statement..=statement) {
             let variable = resolved.symbol(access.variable.symbol);
             let is_ordinary_variable = matches!(variable.kind, SymbolKind::Variable)
                 && !(variable.is_doubtful || variable.is_volatile || variable.is_equivalenced);
-            if !is_ordinary_variable || unclear.contains(&access.span.start) {
+            if !is_ordinary_variable || unclear_starts.contains(&access.span.start) {
                 continue;
             }
             let certain_access = if access.is_by_callee {
@@ -150,10 +150,10 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         if call.name.starts_with("omp_") || call.unit.is_some_and(|unit| callees::is_thread_aware(file, unit)) {
             return None;
         }
-        let mut data = access.clone();
+        let mut data_access = access.clone();
         if !access.kind.may_write() {
             let is_read = access.kind == AccessKind::Read;
-            return is_read.then_some(CertainAccess { data, callee_write: None, is_hidden: false });
+            return is_read.then_some(CertainAccess { data: data_access, callee_write: None, is_hidden: false });
         }
         let callee = callees::dummy_write(file, call, position);
         if access.kind == AccessKind::MayWrite {
@@ -166,11 +166,11 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
                 return None;
             }
             if !is_scalar {
-                data.subscripts.fill(AccessSubscript::Range(SymbolicRange::default()));
+                data_access.subscripts.fill(AccessSubscript::Range(SymbolicRange::default()));
             }
         }
-        data.kind = AccessKind::Write;
-        Some(CertainAccess { data, callee_write: callee, is_hidden: false })
+        data_access.kind = AccessKind::Write;
+        Some(CertainAccess { data: data_access, callee_write: callee, is_hidden: false })
     }
 
     /// Tests whether the arguments of a call may tell the callee which part of a whole array belongs to this thread.
@@ -193,7 +193,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     fn add_static_writes(&mut self, call: &RegionCall<'_>, cache: &mut FxHashMap<UnitId, Vec<CalleeWrite<'f>>>) {
         let (Some(unit), Some(point)) = (call.unit, self.nest.unit.points(call.statement).last()) else { return };
         for &write in cache.entry(unit).or_insert_with(|| callees::static_writes(self.nest.file, unit)).iter() {
-            let data = DataAccess {
+            let data_access = DataAccess {
                 statement: call.statement,
                 span: call.reference.parts.last().map_or(Span::default(), |last| last.name.span),
                 subscripts: vec![AccessSubscript::Range(SymbolicRange::default()); write.access.subscripts.len()],
@@ -202,18 +202,18 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
                 is_by_callee: true,
                 ..write.access.clone()
             };
-            self.accesses.push(CertainAccess { data, callee_write: Some(write), is_hidden: true });
+            self.accesses.push(CertainAccess { data: data_access, callee_write: Some(write), is_hidden: true });
         }
     }
 
     pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
-        let before = |end: StatementId| self.accesses.partition_point(|access| access.data.statement < end);
-        &self.accesses[before(statements.start)..before(statements.end.max(statements.start))]
+        let count_before = |end: StatementId| self.accesses.partition_point(|access| access.data.statement < end);
+        &self.accesses[count_before(statements.start)..count_before(statements.end.max(statements.start))]
     }
 
     pub(super) fn calls_in(&self, statements: &Range<StatementId>) -> &[RegionCall<'t>] {
-        let before = |end: StatementId| self.calls.partition_point(|call| call.statement < end);
-        &self.calls[before(statements.start)..before(statements.end.max(statements.start))]
+        let count_before = |end: StatementId| self.calls.partition_point(|call| call.statement < end);
+        &self.calls[count_before(statements.start)..count_before(statements.end.max(statements.start))]
     }
 
     /// Groups the accesses that satisfy `is_wanted` by variable, keeping only the variables that the given statements
@@ -247,22 +247,22 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     pub(super) fn is_protected(&self, statement: StatementId, outer: usize, is_across_teams: bool) -> bool {
         let leaves: &[_] = if is_across_teams { &[Atomic] } else { &[Atomic, Critical, Ordered] };
         self.nest.nested_constructs(statement, outer).any(|index| self.nest.constructs[index].has_any_leaf(leaves))
-            || !is_across_teams && self.locked_ranges.iter().any(|locked| locked.contains(&statement))
+            || !is_across_teams && self.locked_ranges.iter().any(|range| range.contains(&statement))
     }
 }
 
 /// Returns the read or write that a statement itself certainly performs for `access`, or `None` if the access is
 /// uncertain.
 fn direct_access<'f>(access: &DataAccess, statement: &StatementKind) -> Option<CertainAccess<'f>> {
-    let mut data = access.clone();
+    let mut data_access = access.clone();
     let is_io = matches!(statement, StatementKind::InputOutput(_));
     let is_write = match access.kind {
-        AccessKind::Read => return Some(CertainAccess { data, callee_write: None, is_hidden: false }),
+        AccessKind::Read => return Some(CertainAccess { data: data_access, callee_write: None, is_hidden: false }),
         AccessKind::MayRead | AccessKind::Inquire => false,
         // The variable of an implied DO is private, and cannot be distinguished from a scalar input item here.
         AccessKind::Write => !(is_io && access.subscripts.is_empty()),
         AccessKind::Allocate | AccessKind::Deallocate => {
-            data.subscripts.fill(AccessSubscript::Range(SymbolicRange::default()));
+            data_access.subscripts.fill(AccessSubscript::Range(SymbolicRange::default()));
             access.variable.components.is_empty()
         }
         AccessKind::MayWrite => {
@@ -273,6 +273,6 @@ fn direct_access<'f>(access: &DataAccess, statement: &StatementKind) -> Option<C
             }
         }
     };
-    data.kind = AccessKind::Write;
-    is_write.then_some(CertainAccess { data, callee_write: None, is_hidden: false })
+    data_access.kind = AccessKind::Write;
+    is_write.then_some(CertainAccess { data: data_access, callee_write: None, is_hidden: false })
 }

@@ -69,8 +69,9 @@ impl<'t> ParallelFile<'t> {
 
     /// Tests whether an internal procedure of a unit accesses a variable.
     pub(super) fn is_used_by_internal(&self, unit: UnitId, symbol: SymbolId) -> bool {
-        self.accesses.contained(unit).iter().map(|&inner| self.accesses.unit(inner)).any(|inner| {
-            inner.escaped.contains(&symbol) || inner.accesses.iter().any(|access| access.variable.symbol == symbol)
+        self.accesses.contained(unit).iter().map(|&id| self.accesses.unit(id)).any(|procedure| {
+            procedure.escaped.contains(&symbol)
+                || procedure.accesses.iter().any(|access| access.variable.symbol == symbol)
         })
     }
 
@@ -83,8 +84,8 @@ impl<'t> ParallelFile<'t> {
     /// branches are all read, this applies to all text.
     pub(super) fn is_in_inactive_text(&self, word: &str, search_span: Span) -> bool {
         let source = &self.tree.source;
-        let inactive = source.inactive_spans.iter().copied();
-        let branches = inactive.filter(|span| (search_span.start..search_span.end).contains(&span.start));
+        let inactive_spans = source.inactive_spans.iter().copied();
+        let branches = inactive_spans.filter(|span| (search_span.start..search_span.end).contains(&span.start));
         let texts = branches.chain(source.is_fypp.then_some(search_span)).map(|span| source.texts.bytes(span));
         let mut words = texts.flat_map(camfort_source::words);
         words.any(|candidate| candidate.eq_ignore_ascii_case(word.as_bytes()))

@@ -34,14 +34,14 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
     pub(super) fn new(effects: &NestEffects<'n, 'f, 't>, index: usize) -> Self {
         let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
         let has_explicit_sharing = nest.api == Some(DirectiveApi::OpenMp) && construct.has_any_leaf(&[Parallel, Teams]);
-        let possible = nest.accesses_in(&construct.statements).iter().filter(|access| {
+        let possible_changes = nest.accesses_in(&construct.statements).iter().filter(|access| {
             let is_shared = || has_explicit_sharing && nest.is_shared(access.variable.symbol, access.statement, index);
             access.kind.may_change() && !(access.is_by_callee && is_shared())
         });
         let certain_writes = effects.accesses_in(&construct.statements).iter().filter(|access| access.is_write());
         let mut changed_components: FxHashMap<SymbolId, Vec<Vec<Name>>> = FxHashMap::default();
         for ArrayKey { symbol, components } in
-            possible.chain(certain_writes.map(|write| &write.data)).map(|access| &access.variable)
+            possible_changes.chain(certain_writes.map(|write| &write.data)).map(|access| &access.variable)
         {
             let component_paths = changed_components.entry(*symbol).or_default();
             if !component_paths.contains(components) {
@@ -60,7 +60,7 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
         match self.nest.file.resolved.symbol(variable.symbol).kind {
             SymbolKind::Parameter(_) => false,
             SymbolKind::Variable => {
-                self.changed_components.get(&variable.symbol).is_some_and(|changed| changed.iter().any(overlaps))
+                self.changed_components.get(&variable.symbol).is_some_and(|paths| paths.iter().any(overlaps))
                     || self.nest.file.threadprivate.may_be_threadprivate(variable.symbol)
             }
             _ => true,
@@ -91,8 +91,9 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
 
     /// Returns the conjuncts of an access's guard that come from tests inside the construct.
     pub(super) fn inner_tests<'c>(&'c self, guard: &'c Condition) -> impl Iterator<Item = &'c Condition> {
-        let tests = guard.conjuncts().iter();
-        tests.filter(|test| **test != Condition::True && !self.entry_condition.conjuncts().contains(test))
+        let conjuncts = guard.conjuncts().iter();
+        conjuncts
+            .filter(|conjunct| **conjunct != Condition::True && !self.entry_condition.conjuncts().contains(conjunct))
     }
 
     /// Returns the conjuncts of a guard that are the same for all iterations. Each variable is replaced by its
@@ -104,8 +105,9 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
                 && value.scope.is_some_and(|id| self.construct.statements.contains(&self.nest.unit.loops[id].header));
             !is_own_counter && self.representative(variable).is_some()
         };
-        let tests = guard.conjuncts().iter().filter(|test| !test.any_variable(&mut |variable| !is_invariant(variable)));
+        let conjuncts =
+            guard.conjuncts().iter().filter(|conjunct| !conjunct.any_variable(&mut |variable| !is_invariant(variable)));
         let replace = |variable| self.representative(variable).map(variable_term);
-        Condition::all(tests.filter_map(|test| test.substitute(&replace)).collect::<Vec<_>>())
+        Condition::all(conjuncts.filter_map(|conjunct| conjunct.substitute(&replace)).collect::<Vec<_>>())
     }
 }

@@ -47,7 +47,7 @@ impl DeviceTemporaries {
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut DeviceTemporaries) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
-    let mut reported = FxHashSet::default();
+    let mut reported_variables = FxHashSet::default();
     for (index, construct) in nest.analysable_constructs().filter(|(_, construct)| !construct.loops.is_empty()) {
         let Some(kind) = LoopParallelism::new(nest, index) else { continue };
         let is_shared = |access: &DataAccess| {
@@ -59,16 +59,16 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut Devi
                 && (kind.sharing != ImplicitSharing::Unknown || may_be_shared)
         };
         let finder = ConflictFinder::new(Invariance::new(effects, kind.binding_construct));
-        let mut parallel = ParallelLoop { effects, construct_index: index, construct, kind, finder };
+        let mut parallel_loop = ParallelLoop { effects, construct_index: index, construct, kind, finder };
         let is_on_device = nest.find_enclosing(Some(index), &[Target]).is_some();
         let mut on_temporaries = Vec::new();
         for accesses in effects.written_variables(&construct.statements, &is_shared) {
             let variable = &accesses[0].data.variable;
-            if !nest.ancestors(Some(index)).any(|outer| reported.contains(&(outer, variable)))
-                && let Some(finding) = parallel.worst_conflict(&accesses)
+            if !nest.ancestors(Some(index)).any(|ancestor| reported_variables.contains(&(ancestor, variable)))
+                && let Some(finding) = parallel_loop.worst_conflict(&accesses)
                 && !nest.file.threadprivate.may_be_threadprivate(variable.symbol)
             {
-                reported.insert((index, variable));
+                reported_variables.insert((index, variable));
                 let is_temporary = accesses[0].is_write() && accesses[0].data.subscripts.is_empty();
                 if is_on_device && is_temporary { &mut on_temporaries } else { &mut findings }.push(finding);
             }
@@ -106,7 +106,7 @@ impl LoopParallelism {
     /// compiler decides.
     fn new(nest: &ConstructNest<'_, '_>, index: usize) -> Option<LoopParallelism> {
         let construct = &nest.constructs[index];
-        let plain = LoopParallelism {
+        let defaults = LoopParallelism {
             binding_construct: index,
             sharing: ImplicitSharing::Private,
             concurrency: Concurrency::Different,
@@ -114,23 +114,23 @@ impl LoopParallelism {
         };
         let has_any = |names: &[&str]| names.iter().any(|name| construct.clause(name).is_some());
         match nest.api {
-            None => Some(plain),
+            None => Some(defaults),
             Some(DirectiveApi::OpenAcc) => {
-                let compute = nest.find_enclosing(Some(index), &[Parallel, Kernels, Serial]);
-                let is_asserted = match compute.map(|compute| &nest.constructs[compute]) {
-                    Some(compute) => {
-                        compute.has_any_leaf(&[Parallel])
-                            || compute.has_any_leaf(&[Kernels]) && has_any(&["independent"])
+                let compute_index = nest.find_enclosing(Some(index), &[Parallel, Kernels, Serial]);
+                let is_asserted = match compute_index.map(|compute_index| &nest.constructs[compute_index]) {
+                    Some(compute_construct) => {
+                        compute_construct.has_any_leaf(&[Parallel])
+                            || compute_construct.has_any_leaf(&[Kernels]) && has_any(&["independent"])
                     }
                     None => has_any(&["gang", "worker", "vector"]),
                 };
                 let is_outermost = nest.find_enclosing(construct.parent, &[Loop]).is_none() || has_any(&["gang"]);
-                let binding_construct = compute.filter(|_| is_outermost).unwrap_or(index);
+                let binding_construct = compute_index.filter(|_| is_outermost).unwrap_or(index);
                 let sharing =
-                    if compute.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
+                    if compute_index.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
                 let is_serial = has_any(&["seq", "auto"])
-                    || compute.is_some_and(|compute| is_serial_on_device(nest, compute, index));
-                (is_asserted && !is_serial).then_some(LoopParallelism { binding_construct, sharing, ..plain })
+                    || compute_index.is_some_and(|compute| is_serial_on_device(nest, compute, index));
+                (is_asserted && !is_serial).then_some(LoopParallelism { binding_construct, sharing, ..defaults })
             }
             Some(DirectiveApi::OpenMp) if construct.has_any_leaf(&[Do, Loop, Distribute, Taskloop]) => {
                 let leaves: &[_] = if construct.has_any_leaf(&[Distribute]) { &[Teams] } else { &[Parallel, Teams] };
@@ -147,7 +147,7 @@ impl LoopParallelism {
                     || has_any(&["bind"])
                     || is_task && is_switched_off(nest, index, Taskloop)
                     || team.is_some_and(|team| has_one_thread(nest, team));
-                (!is_sequential).then_some(LoopParallelism { binding_construct, sharing, is_across_teams, ..plain })
+                (!is_sequential).then_some(LoopParallelism { binding_construct, sharing, is_across_teams, ..defaults })
             }
             Some(DirectiveApi::OpenMp) => {
                 let safe_length = match construct.clause("safelen") {
@@ -156,7 +156,7 @@ impl LoopParallelism {
                 };
                 let (sharing, concurrency) = (ImplicitSharing::PrivateScalars, Concurrency::Later(safe_length));
                 (construct.has_any_leaf(&[Simd]) && construct.loops.len() == 1 && !is_switched_off(nest, index, Simd))
-                    .then_some(LoopParallelism { sharing, concurrency, ..plain })
+                    .then_some(LoopParallelism { sharing, concurrency, ..defaults })
             }
         }
     }
@@ -174,21 +174,23 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
     /// Returns the most certain conflict among the accesses to one variable.
     fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<AdvisedFinding> {
         let is_implicitly_private = self.is_implicitly_private(&accesses[0].data);
-        let mut worst: Option<AdvisedFinding> = None;
+        let mut worst_finding: Option<AdvisedFinding> = None;
         for (position, &write) in accesses.iter().enumerate().filter(|(_, access)| access.is_write()) {
             let finding = match self.find_conflict([&write.data; 2], Concurrency::Different) {
                 Some(_) if is_implicitly_private && self.is_set_first(write.data.variable.symbol) => return None,
                 Some(conflict) => self.shared_write(accesses, write, &conflict, is_implicitly_private),
                 None => self.dependence(accesses, position, is_implicitly_private).map(AdvisedFinding::from),
             };
-            if finding.as_ref().map(|new| new.finding.severity) > worst.as_ref().map(|worst| worst.finding.severity) {
-                worst = finding;
+            if finding.as_ref().map(|new| new.finding.severity)
+                > worst_finding.as_ref().map(|worst| worst.finding.severity)
+            {
+                worst_finding = finding;
             }
-            if worst.as_ref().is_some_and(|worst| worst.finding.severity == Severity::Error) {
+            if worst_finding.as_ref().is_some_and(|worst| worst.finding.severity == Severity::Error) {
                 break;
             }
         }
-        worst
+        worst_finding
     }
 
     /// Tests whether each iteration implicitly gets its own copy of a variable, provided that the iteration sets the
@@ -196,8 +198,8 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
     fn is_implicitly_private(&self, access: &DataAccess) -> bool {
         let (nest, symbol) = (self.effects.nest, access.variable.symbol);
         let is_listed = || {
-            nest.ancestors(Some(self.construct_index)).any(|outer| {
-                outer >= self.kind.binding_construct && nest.constructs[outer].listed_sharing(symbol).is_some()
+            nest.ancestors(Some(self.construct_index)).any(|ancestor| {
+                ancestor >= self.kind.binding_construct && nest.constructs[ancestor].listed_sharing(symbol).is_some()
             })
         };
         match self.kind.sharing {
@@ -216,9 +218,9 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             || first.is_none_or(|first| first.is_by_callee || !first.kind.may_read())
     }
 
-    fn find_conflict(&mut self, pair: [&DataAccess; 2], concurrency: Concurrency) -> Option<ElementConflict> {
-        let pair = pair.map(|access| ParallelAccess { access, loops: &self.construct.loops });
-        self.finder.find(pair, self.construct.statements.start, concurrency)
+    fn find_conflict(&mut self, accesses: [&DataAccess; 2], concurrency: Concurrency) -> Option<ElementConflict> {
+        let accesses = accesses.map(|access| ParallelAccess { access, loops: &self.construct.loops });
+        self.finder.find(accesses, self.construct.statements.start, concurrency)
     }
 
     fn is_protected(&self, access: &CertainAccess<'_>) -> bool {
@@ -236,28 +238,32 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             return None;
         }
         let (effects, invariance) = (self.effects, &self.finder.invariance);
-        let shared =
+        let shared_write =
             SharedWrite { effects, invariance, construct_index: self.construct_index, accesses, write, conflict };
         let is_tolerated = is_implicitly_private || self.kind.sharing == ImplicitSharing::PrivateScalars;
-        Some(shared.finding(shared.reason().or(is_tolerated.then_some(ParallelReason::CompilerMayPrivatise))))
+        Some(
+            shared_write
+                .finding(shared_write.reason().or(is_tolerated.then_some(ParallelReason::CompilerMayPrivatise))),
+        )
     }
 
     /// Returns the most certain conflict of one write with another access. `is_private` means implicitly private.
     fn dependence(&mut self, accesses: &[&CertainAccess<'f>], position: usize, is_private: bool) -> Option<Finding> {
         let write = accesses[position];
-        let mut worst: Option<(Option<ParallelReason>, &CertainAccess<'f>, ElementConflict)> = None;
-        for (other_position, &other) in accesses.iter().enumerate().filter(|&(index, _)| index != position) {
+        let mut worst_conflict: Option<(Option<ParallelReason>, &CertainAccess<'f>, ElementConflict)> = None;
+        for (other_position, &other_access) in accesses.iter().enumerate().filter(|&(index, _)| index != position) {
             let is_own_value = || {
-                let mut before = accesses[..other_position].iter();
-                other.is_write()
-                    || before.any(|earlier| earlier.is_write() && earlier.data.subscripts == other.data.subscripts)
+                let mut earlier_accesses = accesses[..other_position].iter();
+                other_access.is_write()
+                    || earlier_accesses
+                        .any(|access| access.is_write() && access.data.subscripts == other_access.data.subscripts)
             };
-            if self.is_protected(write) && self.is_protected(other) || is_private && is_own_value() {
+            if self.is_protected(write) && self.is_protected(other_access) || is_private && is_own_value() {
                 continue;
             }
             // SIMD keeps the order of statements, so only a dependence from a later to an earlier access is broken.
             let is_swapped = self.kind.concurrency != Concurrency::Different && position < other_position;
-            let (first, second) = if is_swapped { (other, write) } else { (write, other) };
+            let (first, second) = if is_swapped { (other_access, write) } else { (write, other_access) };
             let Some(mut conflict) = self.find_conflict([&first.data, &second.data], self.kind.concurrency) else {
                 continue;
             };
@@ -269,33 +275,35 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
                 (conflict.is_data_dependent, ParallelReason::DataCondition),
                 (write.data.is_masked, ParallelReason::MaskedWrite),
                 (self.is_protected(write), ParallelReason::ProtectedWrite),
-                (write.data.is_by_callee || other.data.is_by_callee, ParallelReason::AccessInCallee),
-                (other.is_write(), ParallelReason::TwoWrites),
-                (other.data.is_masked, ParallelReason::MaskedRead),
+                (write.data.is_by_callee || other_access.data.is_by_callee, ParallelReason::AccessInCallee),
+                (other_access.is_write(), ParallelReason::TwoWrites),
+                (other_access.data.is_masked, ParallelReason::MaskedRead),
             ]);
             let severity = severity_limit(reason.as_ref());
-            if worst.as_ref().is_none_or(|(earlier, ..)| severity_limit(earlier.as_ref()) < severity) {
-                worst = Some((reason, other, conflict));
+            if worst_conflict.as_ref().is_none_or(|(worst_reason, ..)| severity_limit(worst_reason.as_ref()) < severity)
+            {
+                worst_conflict = Some((reason, other_access, conflict));
             }
         }
-        worst.map(|(reason, other, conflict)| self.dependence_finding(reason, write, other, &conflict))
+        worst_conflict
+            .map(|(reason, other_access, conflict)| self.dependence_finding(reason, write, other_access, &conflict))
     }
 
     fn dependence_finding(
         &self,
         reason: Option<ParallelReason>,
         write: &CertainAccess<'_>,
-        other: &CertainAccess<'_>,
+        other_access: &CertainAccess<'_>,
         conflict: &ElementConflict,
     ) -> Finding {
         let file = self.effects.nest.file;
-        let (name, verb) = (file.variable_name(&write.data), if other.is_write() { "writes" } else { "reads" });
-        let part = if write.data.subscripts.is_empty() { "" } else { "an element of " };
-        let message = format!("One parallel iteration writes {part}'{name}' that another iteration {verb}");
+        let (name, verb) = (file.variable_name(&write.data), if other_access.is_write() { "writes" } else { "reads" });
+        let prefix = if write.data.subscripts.is_empty() { "" } else { "an element of " };
+        let message = format!("One parallel iteration writes {prefix}'{name}' that another iteration {verb}");
         let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, reason, (write.data.statement, &name), message);
         let [writer, accessor] =
             conflict.iterations.each_ref().map(|text| format!("iteration {text}").trim_end().to_owned());
-        finding.blame(file.location(other.data.span), format!("{accessor} {verb} it"));
+        finding.blame(file.location(other_access.data.span), format!("{accessor} {verb} it"));
         finding.cite(file.location(write.data.span), format!("{writer} writes it"));
         finding.cite(file.location(self.construct.span), "the iterations may run in any order");
         let offset = |(left, right): (&AccessSubscript, &AccessSubscript)| match (left, right) {
@@ -305,7 +313,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             _ => (left == right).then(|| "0".to_owned()),
         };
         let offsets: Option<Vec<String>> =
-            write.data.subscripts.iter().zip(&other.data.subscripts).map(offset).collect();
+            write.data.subscripts.iter().zip(&other_access.data.subscripts).map(offset).collect();
         if let Some(offsets) = offsets.filter(|offsets| offsets.iter().any(|offset| offset != "0")) {
             let offsets = offsets.join(", ");
             finding

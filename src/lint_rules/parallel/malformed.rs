@@ -50,10 +50,11 @@ fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &D
         finding.blame(file.location(*span), "not a clause of the standard");
     }
     finding.add_subject(word);
-    if let Some(similar) = valid_names.into_iter().find(|name| name.len() > 4 && strsim::osa_distance(name, word) == 1)
+    if let Some(near_match) =
+        valid_names.into_iter().find(|name| name.len() > 4 && strsim::osa_distance(name, word) == 1)
     {
         finding.lower_severity(ParallelReason::Misspelling);
-        finding.set_help(format!("write '{similar}'"));
+        finding.set_help(format!("write '{near_match}'"));
     } else {
         finding.lower_severity(ParallelReason::Extension);
     }

@@ -81,10 +81,10 @@ impl Family for Parallel {
         findings.extend(temporaries.into_findings());
         // A loop may have directives of both standards, and several regions may call one procedure.
         findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
-        let mut seen = FxHashSet::default();
+        let mut seen_keys = FxHashSet::default();
         findings.retain(|finding| {
-            let token = finding.suspect_location();
-            seen.insert((finding.rule.code, token.path.clone(), token.start, finding.message.clone()))
+            let location = finding.suspect_location();
+            seen_keys.insert((finding.rule.code, location.path.clone(), location.start, finding.message.clone()))
         });
         findings
     }

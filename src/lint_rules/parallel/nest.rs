@@ -74,10 +74,10 @@ impl<'f> ParallelConstruct<'f> {
         self.listed_sharing(symbol).or(self.default_sharing.filter(|_| !self.is_counter(symbol)))
     }
 
-    fn add_listed(&mut self, file: &ParallelFile<'_>, name: Identifier, sharing: Sharing, list: Option<&'f Clause>) {
+    fn add_listed(&mut self, file: &ParallelFile<'_>, name: Identifier, sharing: Sharing, clause: Option<&'f Clause>) {
         let Some(symbol) = file.symbol(self.statements.start, name) else { return };
         if self.listed_sharing(symbol).is_none_or(|existing_clause| existing_clause.sharing < sharing) {
-            self.listed_variables.insert(symbol, SharingClause { sharing, span: name.span, listing_clause: list });
+            self.listed_variables.insert(symbol, SharingClause { sharing, span: name.span, listing_clause: clause });
         }
     }
 }
@@ -97,8 +97,9 @@ impl<'f, 't> ConstructNest<'f, 't> {
     /// Returns the constructs of a unit, in one `ConstructNest` for each standard that the unit uses.
     pub(super) fn for_unit(file: &'f ParallelFile<'t>, id: UnitId) -> Vec<Self> {
         let (tree, directives) = (file.tree, &file.directives);
-        let before = |end: StatementId| directives.regions.partition_point(|region| region.statements.start < end);
-        let regions = before(tree.units[id].first)..before(tree.units[id].last + 1);
+        let count_before =
+            |end: StatementId| directives.regions.partition_point(|region| region.statements.start < end);
+        let regions = count_before(tree.units[id].first)..count_before(tree.units[id].last + 1);
         let mut nests = Vec::new();
         for api in DirectiveApi::ALL {
             let own_regions = regions.clone().filter(|&index| {
@@ -114,17 +115,17 @@ impl<'f, 't> ConstructNest<'f, 't> {
                 nests.push(nest);
             }
         }
-        let mut concurrent = None;
+        let mut concurrent_nest = None;
         for &statement in file.accesses.procedures.statements(id) {
             // The clauses of a directive on the loop take the place of its locality.
             let has_directive =
                 || directives.regions[regions.clone()].iter().any(|region| region.statements.start == statement);
             if let Some(header) = concurrent_header(&tree.statements[statement].kind).filter(|_| !has_directive()) {
-                let nest = concurrent.get_or_insert_with(|| ConstructNest::empty(file, id, None));
+                let nest = concurrent_nest.get_or_insert_with(|| ConstructNest::empty(file, id, None));
                 nest.add_concurrent(statement, header);
             }
         }
-        nests.extend(concurrent);
+        nests.extend(concurrent_nest);
         nests.retain(|nest| {
             let is_too_deep = |index| nest.ancestors(Some(index)).nth(MAX_DEPTH).is_some();
             !limits::reached!(MAX_DEPTH, (0..nest.constructs.len()).any(is_too_deep))
@@ -138,14 +139,14 @@ impl<'f, 't> ConstructNest<'f, 't> {
 
     fn construct_at(&self, statements: Range<StatementId>, span: Span, parent: Option<usize>) -> ParallelConstruct<'f> {
         let mut counters = FxHashSet::default();
-        for inner in self.loops_in(statements.clone()).map(|id| &self.unit.loops[id]) {
-            counters.extend(inner.counter.as_ref().map(|counter| counter.symbol));
-            let header = concurrent_header(&self.file.tree.statements[inner.header].kind);
+        for inner_loop in self.loops_in(statements.clone()).map(|id| &self.unit.loops[id]) {
+            counters.extend(inner_loop.counter.as_ref().map(|counter| counter.symbol));
+            let header = concurrent_header(&self.file.tree.statements[inner_loop.header].kind);
             let localities = header.filter(|_| self.api.is_some()).into_iter().flat_map(|header| &header.locality);
             let locals =
                 localities.filter(|locality| self.file.tree.names.text(locality.keyword.name).starts_with("local"));
             let names = locals.flat_map(|locality| &locality.names);
-            counters.extend(names.filter_map(|&name| self.file.symbol(inner.header, name)));
+            counters.extend(names.filter_map(|&name| self.file.symbol(inner_loop.header, name)));
         }
         ParallelConstruct {
             directive: None,
@@ -177,16 +178,19 @@ impl<'f, 't> ConstructNest<'f, 't> {
                     .into_iter()
                     .for_each(|name| construct.add_listed(file, name, sharing, Some(clause)));
             } else if clause.name == "default" && directive.api == DirectiveApi::OpenMp {
-                let word = clause.references().next().map(|word| file.directives.names.text(word.parts[0].name.name));
-                let sharing = word.and_then(Sharing::from_clause);
+                let keyword = clause
+                    .references()
+                    .next()
+                    .map(|reference| file.directives.names.text(reference.parts[0].name.name));
+                let sharing = keyword.and_then(Sharing::from_clause);
                 construct.default_sharing =
                     sharing.map(|sharing| SharingClause { sharing, span: clause.span, listing_clause: None });
             }
         }
         if directive.leaves.last().is_some_and(|leaf| leaf.governs_loop()) {
-            let collapsed =
+            let collapse_depth =
                 directive.clause("collapse").and_then(|clause| file.clause_constant(directive.next_statement, clause));
-            let count = collapsed.and_then(|count| usize::try_from(count).ok()).unwrap_or(1);
+            let count = collapse_depth.and_then(|count| usize::try_from(count).ok()).unwrap_or(1);
             construct.loops = self.loops_in(region.statements.clone()).take(count).collect();
         }
         self.constructs.push(construct);
@@ -218,8 +222,9 @@ impl<'f, 't> ConstructNest<'f, 't> {
 
     /// Returns the loops that start in the given statements.
     pub(super) fn loops_in(&self, statements: Range<StatementId>) -> impl Iterator<Item = AccessLoopId> + use<> {
-        let before = |end: StatementId| self.unit.loops.raw.partition_point(|inner| inner.header < end);
-        (before(statements.start)..before(statements.end)).map(AccessLoopId::new)
+        let count_before =
+            |end: StatementId| self.unit.loops.raw.partition_point(|access_loop| access_loop.header < end);
+        (count_before(statements.start)..count_before(statements.end)).map(AccessLoopId::new)
     }
 
     pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
@@ -269,9 +274,9 @@ impl<'f, 't> ConstructNest<'f, 't> {
             }
             // A task shares only the variables that the whole team shares.
             let team = self.find_enclosing(construct.parent, &[Parallel]);
-            let mut outer = self.ancestors(construct.parent).take_while(|&outer| Some(outer) >= team);
+            let mut ancestors = self.ancestors(construct.parent).take_while(|&ancestor| Some(ancestor) >= team);
             team.is_none() && !self.file.is_static(symbol)
-                || outer.any(|outer| self.determined_privacy(outer, symbol) == Some(true))
+                || ancestors.any(|ancestor| self.determined_privacy(ancestor, symbol) == Some(true))
         })
     }
 

@@ -128,16 +128,18 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     }
 
     fn lists_variable(&self, clause: &Clause) -> bool {
-        let mut names =
-            clause.references().map(|item| item.parts[0].name).chain(listed_names(self.nest.file.tree, clause));
+        let mut names = clause
+            .references()
+            .map(|reference| reference.parts[0].name)
+            .chain(listed_names(self.nest.file.tree, clause));
         names.any(|name| name.name == self.variable.name)
     }
 
     /// Tests whether a clause that stays, on the directive or inside its construct, names the variable.
     fn is_in_other_clause(&self) -> bool {
         let (construct, symbol) = (self.construct, self.advice.symbol);
-        let listed = construct.listed_sharing(symbol).filter(|_| must_leave_clause(construct, symbol));
-        let old = listed.and_then(|attribute| attribute.listing_clause);
+        let listing = construct.listed_sharing(symbol).filter(|_| must_leave_clause(construct, symbol));
+        let old = listing.and_then(|attribute| attribute.listing_clause);
         let returns_result = |clause: &Clause| {
             matches!(self.advice.clause, NewClause::Reduction(_))
                 && (clause.name == "copy" || clause.name == "map" && matches!(&*clause.modifiers, "" | "tofrom"))
@@ -147,12 +149,13 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             Some(old) if old.span == clause.span => old.name == "lastprivate" && !self.is_input(),
             _ => self.lists_variable(clause) && !returns_result(clause),
         };
-        let inner = self.nest.directives_in(&construct.statements).filter(|(id, _)| construct.directives.start < *id);
-        let inner = inner.map(|(_, directive)| directive);
-        let inner = inner.filter(|directive| directive.next_statement < construct.statements.end);
+        let inner_directives =
+            self.nest.directives_in(&construct.statements).filter(|(id, _)| construct.directives.start < *id);
+        let inner_directives = inner_directives.map(|(_, directive)| directive);
+        let inner_directives = inner_directives.filter(|directive| directive.next_statement < construct.statements.end);
         construct.directive.into_iter().flat_map(|directive| &directive.clauses).any(is_obstacle)
             || !self.is_input()
-                && inner.flat_map(|directive| &directive.clauses).any(|clause| self.lists_variable(clause))
+                && inner_directives.flat_map(|directive| &directive.clauses).any(|clause| self.lists_variable(clause))
     }
 
     /// Tests whether the enclosing constructs let a value pass between the original variable and its copies.
@@ -166,10 +169,10 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             clauses.any(|clause| self.lists_variable(clause))
         };
         // The new clause is a reference to the variable in the enclosing constructs.
-        let is_named_where_required = nest.ancestors(construct.parent).all(|outer| {
-            nest.constructs[outer].clause("default").is_none()
-                || nest.constructs[outer].sharing(symbol).is_some()
-                || names_variable(outer)
+        let is_named_where_required = nest.ancestors(construct.parent).all(|ancestor| {
+            nest.constructs[ancestor].clause("default").is_none()
+                || nest.constructs[ancestor].sharing(symbol).is_some()
+                || names_variable(ancestor)
         });
         let is_acc = nest.api == Some(DirectiveApi::OpenAcc);
         // A device has its own copy of a scalar, unless a clause maps it.
@@ -237,8 +240,9 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     /// Tests whether a write is in an inner construct that divides its work, so that one clause cannot be enough.
     fn is_in_inner_construct(&self, write: &DataAccess) -> bool {
         self.nest.nested_constructs(write.statement, self.advice.construct_index).any(|index| {
-            let inner = &self.nest.constructs[index];
-            let is_sequential = inner.has_any_leaf(&[Atomic, Critical, Ordered]) || inner.clause("seq").is_some();
+            let construct = &self.nest.constructs[index];
+            let is_sequential =
+                construct.has_any_leaf(&[Atomic, Critical, Ordered]) || construct.clause("seq").is_some();
             // The lanes of one gang may fill its work array together.
             let is_in_gang = self.nest.api == Some(DirectiveApi::OpenAcc) && self.advice.clause == NewClause::Private;
             !is_sequential && !is_in_gang

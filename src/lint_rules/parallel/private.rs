@@ -35,9 +35,9 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
             let is_bound =
                 access.statement == construct.statements.start && !construct.loops.is_empty() && access.kind.may_read();
             let is_team = nest.api == Some(DirectiveApi::OpenMp) && construct.has_any_leaf(&[Parallel, Teams]);
-            let mut nested = nest.nested_constructs(access.statement, construct_index);
+            let mut nested_constructs = nest.nested_constructs(access.statement, construct_index);
             if is_bound && !(is_team && clause.listing_clause.is_none())
-                || nested.any(|inner| has_own_copy(nest, inner, symbol))
+                || nested_constructs.any(|index| has_own_copy(nest, index, symbol))
             {
                 continue;
             }
@@ -77,12 +77,12 @@ fn may_precede(
     range: &Range<StatementId>,
 ) -> bool {
     let unit = nest.unit;
-    let common = unit.common_loop(write.innermost_loop, read.innermost_loop);
+    let common_loop = unit.common_loop(write.innermost_loop, read.innermost_loop);
     let is_dominated = unit.is_inside(write.innermost_loop, read.innermost_loop)
         && write.guard.evidently_implies(&read.guard)
         && !read.is_masked;
     unit.cycle_around(read.statement).is_some()
-        || !is_dominated && common.is_some_and(|id| range.contains(&unit.loops[id].header))
+        || !is_dominated && common_loop.is_some_and(|id| range.contains(&unit.loops[id].header))
 }
 
 /// Returns a read that certainly uses the value that a variable has at the end of a construct.
@@ -148,13 +148,13 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     /// Returns the assignment to the variable before the construct, if nothing reads the assigned value before the
     /// construct starts.
     fn unused_definition(&self) -> Option<&'f DataAccess> {
-        let before =
+        let earlier_accesses =
             self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.unit_id].first..self.statements().start));
-        let mut own_accesses = before.iter().filter(|access| access.variable.symbol == self.symbol);
+        let mut own_accesses = earlier_accesses.iter().filter(|access| access.variable.symbol == self.symbol);
         let last = own_accesses.rfind(|access| access.kind != AccessKind::Inquire)?;
-        let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|outer| {
-            !self.nest.constructs[outer].statements.contains(&self.statements().start)
-                && self.nest.privatises(outer, self.symbol)
+        let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|ancestor| {
+            !self.nest.constructs[ancestor].statements.contains(&self.statements().start)
+                && self.nest.privatises(ancestor, self.symbol)
         });
         (last.kind == AccessKind::Write && !is_copy).then_some(last)
     }
@@ -164,19 +164,19 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let definition = self.unused_definition();
         let mut invariance = None;
         for (position, &read) in self.accesses.iter().enumerate().filter(|(_, access)| access.kind.may_read()) {
-            let (before, after) = self.accesses.split_at(position);
-            if definition.is_none() && before.iter().any(|write| write.kind.may_write()) {
+            let (earlier_accesses, later_accesses) = self.accesses.split_at(position);
+            if definition.is_none() && earlier_accesses.iter().any(|write| write.kind.may_write()) {
                 return None;
             }
-            let mut in_statement = after.iter().take_while(|access| access.statement == read.statement);
+            let mut in_statement = later_accesses.iter().take_while(|access| access.statement == read.statement);
             let is_passed_on = in_statement.any(|access| access.kind.may_write() && access.span == read.span);
             if read.kind == AccessKind::MayRead && is_passed_on {
                 return None;
             }
-            let earlier = before.iter().filter(|write| write.kind.may_write());
-            let later = after.iter().filter(|write| write.kind.may_write());
-            let carried = later.filter(|write| may_precede(self.nest, write, read, self.statements()));
-            let writes: Vec<&DataAccess> = earlier.chain(carried).copied().collect();
+            let earlier_writes = earlier_accesses.iter().filter(|write| write.kind.may_write());
+            let later_writes = later_accesses.iter().filter(|write| write.kind.may_write());
+            let carried_writes = later_writes.filter(|write| may_precede(self.nest, write, read, self.statements()));
+            let writes: Vec<&DataAccess> = earlier_writes.chain(carried_writes).copied().collect();
             if writes.is_empty() && read.kind == AccessKind::Read {
                 let reason = first_reason([
                     (read.is_masked, ParallelReason::MaskedRead),
@@ -186,9 +186,10 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             }
             let Some(definition) = definition.filter(|_| !read.is_masked) else { continue };
             let invariance = invariance.get_or_insert_with(|| Invariance::new(self.effects, self.construct_index));
-            let skipped = writes.iter().map(|write| invariance.invariant_part(&write.guard).not());
-            let conditions: Vec<Condition> =
-                skipped.chain([&read.guard, &definition.guard].map(|guard| invariance.invariant_part(guard))).collect();
+            let skip_conditions = writes.iter().map(|write| invariance.invariant_part(&write.guard).not());
+            let conditions: Vec<Condition> = skip_conditions
+                .chain([&read.guard, &definition.guard].map(|guard| invariance.invariant_part(guard)))
+                .collect();
             if conditions.contains(&Condition::False) {
                 return None;
             }

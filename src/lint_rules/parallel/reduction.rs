@@ -21,20 +21,20 @@ pub(super) fn common_operator<'a>(
 fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Option<&'static str> {
     let (file, value) = (nest.file, assigned_value(nest.file, access.statement)?);
     let in_statement = nest.unit.accesses_in(access.statement..=access.statement).iter();
-    let mut variable_accesses = in_statement.filter(|other| other.variable == access.variable);
+    let mut variable_accesses = in_statement.filter(|candidate| candidate.variable == access.variable);
     let (read, write) = (variable_accesses.next()?, variable_accesses.next()?);
     if write.kind != AccessKind::Write || read.subscripts != write.subscripts {
         return None;
     }
     let is_variable = |operand: &Expression| operand.span == read.span;
     if let StatementKind::If { condition, .. } = &file.tree.statements[access.statement].kind
-        && let ExpressionKind::Binary(test) = &condition.kind
-        && let [(comparison, second)] = &test.rest[..]
-        && test.operands().any(is_variable)
-        && test.operands().any(|operand| form(operand) == form(value))
+        && let ExpressionKind::Binary(comparison) = &condition.kind
+        && let [(operator, second)] = &comparison.rest[..]
+        && comparison.operands().any(is_variable)
+        && comparison.operands().any(|operand| form(operand) == form(value))
     {
-        let is_less = matches!(comparison, BinaryOperator::Less | BinaryOperator::LessEqual);
-        let is_greater = matches!(comparison, BinaryOperator::Greater | BinaryOperator::GreaterEqual);
+        let is_less = matches!(operator, BinaryOperator::Less | BinaryOperator::LessEqual);
+        let is_greater = matches!(operator, BinaryOperator::Greater | BinaryOperator::GreaterEqual);
         return (is_less || is_greater).then_some(if is_less == is_variable(second) { "min" } else { "max" });
     }
     if let ExpressionKind::Reference(function) = &value.kind {
@@ -57,8 +57,8 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
     let is_intrinsic_operation = if let ExpressionKind::Reference(function) = &value.kind {
         file.resolved.classify(file.tree, id, function).last() == Some(&PartClass::Intrinsic)
     } else {
-        matches!(&value.kind, ExpressionKind::Binary(chain)
-            if chain.rest.iter().all(|(binary_operator, _)| reduction_identifier(binary_operator).is_some()))
+        matches!(&value.kind, ExpressionKind::Binary(operations)
+            if operations.rest.iter().all(|(binary_operator, _)| reduction_identifier(binary_operator).is_some()))
     };
     let type_ = file.resolved.symbol(access.variable.symbol).type_;
     reduction_operator(nest, access) == Some(operator)

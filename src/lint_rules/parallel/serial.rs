@@ -72,8 +72,8 @@ impl ConstantScope<'_> {
                     None
                 }
             }
-            ExpressionKind::Parenthesised(inner) => self.evaluate(inner),
-            ExpressionKind::Unary(UnaryOperator::Not, inner) => self.evaluate(inner).map(|truth| !truth),
+            ExpressionKind::Parenthesised(operand) => self.evaluate(operand),
+            ExpressionKind::Unary(UnaryOperator::Not, operand) => self.evaluate(operand).map(|truth| !truth),
             ExpressionKind::Binary(operations) => self.evaluate_operations(operations),
             ExpressionKind::Reference(reference) => self.evaluate_named_constant(reference.as_name()?.name),
             _ => None,
@@ -83,10 +83,14 @@ impl ConstantScope<'_> {
     fn evaluate_operations(self, operations: &Operations) -> Option<bool> {
         let (operator, second) = operations.rest.first()?;
         if matches!(operator, BinaryOperator::And | BinaryOperator::Or) {
-            let decisive = *operator == BinaryOperator::Or;
+            let decisive_value = *operator == BinaryOperator::Or;
             let values: Vec<Option<bool>> = operations.operands().map(|operand| self.evaluate(operand)).collect();
-            let is_decided = values.contains(&Some(decisive));
-            return if is_decided { Some(decisive) } else { (!values.contains(&None)).then_some(!decisive) };
+            let is_decided = values.contains(&Some(decisive_value));
+            return if is_decided {
+                Some(decisive_value)
+            } else {
+                (!values.contains(&None)).then_some(!decisive_value)
+            };
         }
         let integer = |operand| self.view.names().integer_constant_with_names(self.names, self.statement, operand);
         let order = integer(&operations.first)?.cmp(&integer(second)?);

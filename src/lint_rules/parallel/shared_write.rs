@@ -31,11 +31,11 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Returns the reason to doubt that the race changes a result, if there is one.
     pub(super) fn reason(&self) -> Option<ParallelReason> {
         let is_text = self.variable().type_.is_some_and(|type_| type_.is_character());
-        let harmless = first_reason([
+        let harmless_reason = first_reason([
             (self.conflict.is_selective, ParallelReason::EqualityTest),
             (is_text && self.is_status(), ParallelReason::MessageText),
         ]);
-        harmless.or_else(|| self.reason_from_values()).or_else(|| self.reason_from_reads())
+        harmless_reason.or_else(|| self.reason_from_values()).or_else(|| self.reason_from_reads())
     }
 
     /// Returns a reason if all threads store the same values.
@@ -102,8 +102,9 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
 
     fn may_be_read_later(&self) -> bool {
         let write = &self.write.data;
-        let mut later = self.effects.nest.unit.accesses.iter().skip_while(|access| access.statement <= write.statement);
-        !self.is_local() || later.any(|access| access.variable == write.variable && access.kind.may_read())
+        let mut later_accesses =
+            self.effects.nest.unit.accesses.iter().skip_while(|access| access.statement <= write.statement);
+        !self.is_local() || later_accesses.any(|access| access.variable == write.variable && access.kind.may_read())
     }
 
     /// Tests whether all threads or iterations do the same work, because nothing reads a counter of the construct.
@@ -148,42 +149,42 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Tests whether a construct around the write has DEFAULT(NONE), and no clause names the variable.
     fn lacks_required_clause(&self) -> bool {
         let nest = self.effects.nest;
-        let enclosing = || nest.ancestors(Some(self.construct_index)).map(|index| &nest.constructs[index]);
-        let mut defaults = enclosing().filter_map(|construct| construct.clause("default")?.references().next());
-        defaults.any(|word| nest.file.directives.names.text(word.parts[0].name.name) == "none")
-            && enclosing().all(|construct| construct.listed_sharing(self.write.data.variable.symbol).is_none())
+        let ancestors = || nest.ancestors(Some(self.construct_index)).map(|index| &nest.constructs[index]);
+        let mut defaults = ancestors().filter_map(|construct| construct.clause("default")?.references().next());
+        defaults.any(|reference| nest.file.directives.names.text(reference.parts[0].name.name) == "none")
+            && ancestors().all(|construct| construct.listed_sharing(self.write.data.variable.symbol).is_none())
     }
 
     /// Returns the finding, lowered by `reason` if there is one.
     pub(super) fn finding(&self, reason: Option<ParallelReason>) -> AdvisedFinding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
         let construct = &nest.constructs[self.construct_index];
-        let inner = self.write.callee_write.filter(|_| self.write.is_hidden).map(|callee| callee.access);
-        let site = inner.unwrap_or(&self.write.data);
-        let name = file.variable_name(site);
+        let hidden_write = self.write.callee_write.filter(|_| self.write.is_hidden).map(|callee| callee.access);
+        let write = hidden_write.unwrap_or(&self.write.data);
+        let name = file.variable_name(write);
         let writers = if construct.loops.is_empty() { "all threads" } else { "several parallel iterations" };
-        let message = if inner.is_none() && self.lacks_required_clause() {
+        let message = if hidden_write.is_none() && self.lacks_required_clause() {
             format!("'{name}' is in no clause, which DEFAULT(NONE) forbids, and {writers} write it")
         } else {
             format!("'{name}' is shared, but {writers} write it")
         };
-        let mut finding = file.finding(&SHARED_WRITE, reason, (site.statement, &name), message);
+        let mut finding = file.finding(&SHARED_WRITE, reason, (write.statement, &name), message);
         let label = match &self.conflict.iterations {
             [first, second] if !first.is_empty() => format!("written for {first} and for {second}"),
             _ => "written without protection".to_owned(),
         };
-        finding.blame(file.location(site.span), label);
-        if inner.is_some() {
+        finding.blame(file.location(write.span), label);
+        if hidden_write.is_some() {
             finding.cite(file.location(self.write.data.span), "called in parallel here");
-            if file.resolved.symbol(site.variable.symbol).is_saved {
+            if file.resolved.symbol(write.variable.symbol).is_saved {
                 finding
                     .add_remark(format!("'{name}' has the SAVE attribute or an initial value, so all calls share it"));
             }
             finding.set_help(format!("make '{name}' an ordinary local variable, or THREADPRIVATE"));
             return finding.into();
         }
-        let mut enclosing = nest.ancestors(Some(self.construct_index));
-        match enclosing.find_map(|index| nest.constructs[index].listed_sharing(site.variable.symbol)) {
+        let mut ancestors = nest.ancestors(Some(self.construct_index));
+        match ancestors.find_map(|index| nest.constructs[index].listed_sharing(write.variable.symbol)) {
             Some(attribute) => finding.cite(file.location(attribute.span), "the iterations share this variable"),
             None => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
         }
@@ -192,7 +193,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         } else {
             "give each iteration its own storage, or protect the accesses"
         });
-        let (construct_index, symbol) = (self.construct_index, site.variable.symbol);
+        let (construct_index, symbol) = (self.construct_index, write.variable.symbol);
         let advice = self.missing_clause().map(|clause| ClauseAdvice { construct_index, symbol, name, clause });
         AdvisedFinding { finding, advice }
     }

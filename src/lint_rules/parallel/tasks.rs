@@ -38,8 +38,9 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
             Some(team) => !has_one_thread(nest, team),
             None => nest.file.tree.units[nest.unit_id].kind != UnitKind::MainProgram,
         };
-        let mut outer = nest.ancestors(task.parent).map(|outer| &nest.constructs[outer]);
-        let has_ordered_parent = outer.any(|outer| outer.clause("depend").or(outer.clause("final")).is_some());
+        let mut ancestors = nest.ancestors(task.parent).map(|ancestor| &nest.constructs[ancestor]);
+        let has_ordered_parent =
+            ancestors.any(|ancestor| ancestor.clause("depend").or(ancestor.clause("final")).is_some());
         if has_team && !has_ordered_parent && task.clause("if").is_none() {
             findings.extend(DeferredTask::new(effects, index).and_then(|task| task.first_conflict()));
         }
@@ -64,24 +65,25 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
     fn new(effects: &'a NestEffects<'n, 'f, 't>, construct_index: usize) -> Option<Self> {
         let (nest, task) = (effects.nest, &effects.nest.constructs[construct_index]);
         let unit = &nest.file.tree.units[nest.unit_id];
-        let outer =
+        let region =
             nest.find_enclosing(task.parent, &[Taskgroup, Single, Master, Masked, Section, Sections, Do, Parallel]);
-        let outer = outer
-            .map_or(unit.first..unit.contains.unwrap_or(unit.last), |outer| nest.constructs[outer].statements.clone());
-        let mut concurrent = task.statements.end..outer.end;
+        let region = region.map_or(unit.first..unit.contains.unwrap_or(unit.last), |region| {
+            nest.constructs[region].statements.clone()
+        });
+        let mut concurrent_range = task.statements.end..region.end;
         // A called procedure may have a TASKWAIT directive.
-        let first_call = effects.calls_in(&concurrent).iter().find(|call| {
+        let first_call = effects.calls_in(&concurrent_range).iter().find(|call| {
             !call.name.starts_with("omp_")
                 && nest.find_enclosing(nest.innermost_construct(call.statement), &[Task])
                     == nest.find_enclosing(task.parent, &[Task])
         });
-        concurrent.end = first_call.map_or(concurrent.end, |call| call.statement);
-        let mut ordered = vec![task.directive?];
+        concurrent_range.end = first_call.map_or(concurrent_range.end, |call| call.statement);
+        let mut ordered_tasks = vec![task.directive?];
         let mut successors = Vec::new();
-        for (id, directive) in nest.directives_in(&concurrent).filter(|(id, _)| *id > task.directives.end) {
-            let is_successor = ordered.iter().any(|earlier| depends_on(nest, directive, earlier));
+        for (id, directive) in nest.directives_in(&concurrent_range).filter(|(id, _)| *id > task.directives.end) {
+            let is_successor = ordered_tasks.iter().any(|predecessor| depends_on(nest, directive, predecessor));
             if is_successor {
-                ordered.push(directive);
+                ordered_tasks.push(directive);
                 successors.push(id);
             }
             let parent = nest.find_enclosing(task.parent, &[Task]).map(|parent| &nest.constructs[parent]);
@@ -89,11 +91,18 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
             let waits =
                 directive.has_leaf(Taskwait) && is_sibling && (is_successor || directive.clause("depend").is_none());
             if waits || directive.has_leaf(Barrier) || is_successor && directive.clause("if").is_some() {
-                concurrent.end = directive.next_statement;
+                concurrent_range.end = directive.next_statement;
                 break;
             }
         }
-        Some(DeferredTask { effects, nest, construct_index, concurrent, successors, start: outer.start })
+        Some(DeferredTask {
+            effects,
+            nest,
+            construct_index,
+            concurrent: concurrent_range,
+            successors,
+            start: region.start,
+        })
     }
 
     fn first_conflict(&self) -> Option<Finding> {
@@ -104,15 +113,15 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         for first in task_accesses.filter(|access| {
             nest.find_enclosing(nest.innermost_construct(access.data.statement), &[Task]) == Some(self.construct_index)
         }) {
-            let repeated = Some(first).filter(|first| first.data.subscripts.is_empty() && self.is_repeated());
-            for second in repeated.into_iter().chain(self.effects.accesses_in(&self.concurrent)) {
+            let repetition = Some(first).filter(|first| first.data.subscripts.is_empty() && self.is_repeated());
+            for second in repetition.into_iter().chain(self.effects.accesses_in(&self.concurrent)) {
                 if !self.may_conflict(first, second) {
                     continue;
                 }
-                let pair = [first, second].map(|access| ParallelAccess { access: &access.data, loops: &[] });
-                let common = nest.unit.common_loop(first.data.innermost_loop, second.data.innermost_loop);
-                let start = common.map_or(self.start, |id| nest.unit.loops[id].header + 1);
-                let Some(conflict) = finder.find(pair, start, Concurrency::Any) else { continue };
+                let accesses = [first, second].map(|access| ParallelAccess { access: &access.data, loops: &[] });
+                let common_loop = nest.unit.common_loop(first.data.innermost_loop, second.data.innermost_loop);
+                let start = common_loop.map_or(self.start, |id| nest.unit.loops[id].header + 1);
+                let Some(conflict) = finder.find(accesses, start, Concurrency::Any) else { continue };
                 let reason = conflict.is_data_dependent.then_some(ParallelReason::DataCondition);
                 let mut finding = unordered_finding(nest, reason, [first, second], "a task", &conflict.iterations);
                 finding.cite(nest.file.location(task.span), "nothing waits for this task");
@@ -144,10 +153,11 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         if first.data.variable != second.data.variable || !first.is_write() && !second.is_write() {
             return false;
         }
-        let is_separate = |access: &CertainAccess<'_>, other: &CertainAccess<'_>| {
+        let is_separate = |access: &CertainAccess<'_>, other_access: &CertainAccess<'_>| {
             let constructs = nest.ancestors(nest.innermost_construct(access.data.statement));
             let mut own_constructs = constructs.take_while(|&index| {
-                index >= self.construct_index || !nest.constructs[index].statements.contains(&other.data.statement)
+                index >= self.construct_index
+                    || !nest.constructs[index].statements.contains(&other_access.data.statement)
             });
             own_constructs.any(|index| {
                 let construct = &nest.constructs[index];
@@ -166,7 +176,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
 
 /// Tests whether the DEPEND clauses of two directives may order them.
 fn depends_on(nest: &ConstructNest<'_, '_>, later: &ParsedDirective, earlier: &ParsedDirective) -> bool {
-    let names = |clause: &Clause| clause.references().map(|item| item.parts[0].name.name).collect::<Vec<_>>();
+    let names = |clause: &Clause| clause.references().map(|reference| reference.parts[0].name.name).collect::<Vec<_>>();
     let is_general = |clause: &Clause| {
         clause.has_modifier("depobj")
             || names(clause).iter().any(|&name| nest.file.directives.names.text(name) == "omp_all_memory")

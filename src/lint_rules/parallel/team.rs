@@ -86,8 +86,8 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let mut executor = Executor::All;
         for index in self.nest.nested_constructs(statement, self.construct_index).chain([self.construct_index]) {
             let construct = &self.nest.constructs[index];
-            let is_section = |inner: usize| self.nest.constructs[inner].has_any_leaf(&[Section]);
-            let is_in_section = matches!(executor, Executor::Distributed(inner) if is_section(inner));
+            let is_section = |candidate: usize| self.nest.constructs[candidate].has_any_leaf(&[Section]);
+            let is_in_section = matches!(executor, Executor::Distributed(distributor) if is_section(distributor));
             if index != self.construct_index
                 && construct.has_any_leaf(&[Parallel])
                 && !construct.has_any_leaf(&[Distribute])
@@ -106,20 +106,21 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
 
     /// Returns the constructs of the team that end with a barrier unless they have NOWAIT.
     fn worksharing_constructs(&self) -> impl Iterator<Item = &'n ParallelConstruct<'f>> + use<'n, 'f, '_> {
-        let inner = self.nest.constructs[self.construct_index + 1..].iter();
-        let inner = inner.take_while(|construct| self.statements().contains(&construct.statements.start));
-        inner.filter(|construct| {
+        let later_constructs = self.nest.constructs[self.construct_index + 1..].iter();
+        let inner_constructs =
+            later_constructs.take_while(|construct| self.statements().contains(&construct.statements.start));
+        inner_constructs.filter(|construct| {
             construct.has_any_leaf(&[Do, Loop, Single, Sections, Workshare, OtherBlock("scope")])
                 && !construct.has_any_leaf(&[Parallel])
         })
     }
 
     fn find_barriers(&self) -> Vec<StatementId> {
-        let waiting = self.worksharing_constructs().filter(|construct| construct.clause("nowait").is_none());
-        let mut barriers: Vec<StatementId> = waiting.map(|construct| construct.statements.end).collect();
+        let waiting_constructs = self.worksharing_constructs().filter(|construct| construct.clause("nowait").is_none());
+        let mut barriers: Vec<StatementId> = waiting_constructs.map(|construct| construct.statements.end).collect();
         let directives = self.nest.directives_in(self.statements()).map(|(_, directive)| directive);
-        let explicit = directives.filter(|directive| directive.has_leaf(Barrier) || directive.has_leaf(Flush));
-        barriers.extend(explicit.map(|directive| directive.next_statement));
+        let explicit_barriers = directives.filter(|directive| directive.has_leaf(Barrier) || directive.has_leaf(Flush));
+        barriers.extend(explicit_barriers.map(|directive| directive.next_statement));
         for call in self.effects.calls_in(self.statements()) {
             if !call.name.starts_with("omp_") && self.executor(call.statement) == Executor::All {
                 barriers.extend([call.statement, call.statement + 1]);
@@ -135,48 +136,51 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
 
     /// Returns the most certain conflict among the accesses to one variable.
     fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<AdvisedFinding> {
-        let Some(replicated) = self.replicated_write(accesses) else {
+        let Some(write_finding) = self.replicated_write(accesses) else {
             return self.missing_barrier(accesses).map(AdvisedFinding::from);
         };
-        if replicated.finding.severity > Severity::Note {
-            return Some(replicated);
+        if write_finding.finding.severity > Severity::Note {
+            return Some(write_finding);
         }
         // A late thread that stores the common value does not disturb a reader, but it undoes another write.
         let writes: Vec<_> = accesses.iter().copied().filter(|access| access.is_write()).collect();
         let conflict = self.missing_barrier(&writes).filter(|finding| finding.severity > Severity::Note);
-        Some(conflict.map_or(replicated, AdvisedFinding::from))
+        Some(conflict.map_or(write_finding, AdvisedFinding::from))
     }
 
     /// Returns the most certain finding on a write that all threads perform.
     fn replicated_write(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<AdvisedFinding> {
-        let mut worst: Option<AdvisedFinding> = None;
+        let mut worst_finding: Option<AdvisedFinding> = None;
         for &write in accesses.iter().filter(|access| access.is_write()) {
             if self.executor(write.data.statement) != Executor::All || self.is_protected(write) {
                 continue;
             }
-            let pair = [ParallelAccess { access: &write.data, loops: &[] }; 2];
-            let conflict = self.finder.find(pair, self.statements().start, Concurrency::Any);
+            let instances = [ParallelAccess { access: &write.data, loops: &[] }; 2];
+            let conflict = self.finder.find(instances, self.statements().start, Concurrency::Any);
             // A procedure in another file may divide the work among the threads itself.
             let is_visible = !write.data.is_by_callee || write.callee_write.is_some();
             let Some(conflict) = conflict.filter(|conflict| is_visible && !conflict.is_data_dependent) else {
                 continue;
             };
             let (effects, invariance, construct_index) = (self.effects, &self.finder.invariance, self.construct_index);
-            let shared = SharedWrite { effects, invariance, construct_index, accesses, write, conflict: &conflict };
-            let reason = shared.reason();
-            if worst.as_ref().is_none_or(|worst| worst.finding.severity < severity_limit(reason.as_ref())) {
-                worst = Some(shared.finding(reason));
+            let shared_write =
+                SharedWrite { effects, invariance, construct_index, accesses, write, conflict: &conflict };
+            let reason = shared_write.reason();
+            if worst_finding.as_ref().is_none_or(|worst| worst.finding.severity < severity_limit(reason.as_ref())) {
+                worst_finding = Some(shared_write.finding(reason));
             }
         }
-        worst
+        worst_finding
     }
 
     fn missing_barrier(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
-        let mut weak = None;
+        let mut first_note = None;
         for (position, &second) in accesses.iter().enumerate() {
             let barrier = self.barriers.iter().copied().filter(|&barrier| barrier <= second.data.statement).max();
-            let before = accesses[..position].iter().rev();
-            for &first in before.take_while(|first| barrier.is_none_or(|barrier| first.data.statement >= barrier)) {
+            let earlier_accesses = accesses[..position].iter().rev();
+            for &first in
+                earlier_accesses.take_while(|first| barrier.is_none_or(|barrier| first.data.statement >= barrier))
+            {
                 let Some(conflict) = self.conflict(first, second) else { continue };
                 let is_protected_write = |access: &CertainAccess<'_>| !access.is_write() || self.is_protected(access);
                 let reason = first_reason([
@@ -188,10 +192,10 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
                 if finding.severity > Severity::Note {
                     return Some(finding);
                 }
-                weak.get_or_insert(finding);
+                first_note.get_or_insert(finding);
             }
         }
-        weak
+        first_note
     }
 
     /// Returns the conflict between two accesses that different parts of the region perform.
@@ -222,13 +226,13 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             _ => Concurrency::Any,
         };
         let loops = constructs.map(|construct| construct.map_or(&[][..], |construct| &construct.loops));
-        let pair = [
+        let accesses = [
             ParallelAccess { access: &first.data, loops: loops[0] },
             ParallelAccess { access: &second.data, loops: loops[1] },
         ];
-        let common = self.nest.unit.common_loop(first.data.innermost_loop, second.data.innermost_loop);
-        let start = common.map_or(self.statements().start, |id| self.nest.unit.loops[id].header + 1);
-        let conflict = self.finder.find(pair, start.max(self.statements().start), concurrency)?;
+        let common_loop = self.nest.unit.common_loop(first.data.innermost_loop, second.data.innermost_loop);
+        let start = common_loop.map_or(self.statements().start, |id| self.nest.unit.loops[id].header + 1);
+        let conflict = self.finder.find(accesses, start.max(self.statements().start), concurrency)?;
         // The guard may select one thread by its number.
         (!conflict.is_data_dependent || !executors.contains(&Executor::All)).then_some(conflict)
     }
@@ -237,9 +241,9 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
     /// Compilers choose the static schedule by default.
     fn may_have_same_schedule(&self, first: &ParallelConstruct<'_>, second: &ParallelConstruct<'_>) -> bool {
         let schedule = |construct: &ParallelConstruct<'_>| {
-            let items = construct.clause("schedule").map(|clause| clause.items.iter());
-            let text = |item| expression_text(item, &self.nest.file.directives.names, Style::Fortran);
-            items.map_or(vec!["static".to_owned()], |items| items.map(text).collect())
+            let arguments = construct.clause("schedule").map(|clause| clause.items.iter());
+            let text = |argument| expression_text(argument, &self.nest.file.directives.names, Style::Fortran);
+            arguments.map_or(vec!["static".to_owned()], |arguments| arguments.map(text).collect())
         };
         let length = |id: AccessLoopId| {
             let counter = self.nest.unit.loops[id].counter.as_ref().filter(|counter| counter.step == Some(1))?;
@@ -266,12 +270,14 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
     ) -> Finding {
         let file = self.nest.file;
         let mut finding = unordered_finding(self.nest, reason, [first, second], "another thread", &conflict.iterations);
-        let between = first.data.statement + 1..second.data.statement + 1;
-        let ending = self.worksharing_constructs().filter(|construct| between.contains(&construct.statements.end));
+        let interval = first.data.statement + 1..second.data.statement + 1;
+        let ending_constructs =
+            self.worksharing_constructs().filter(|construct| interval.contains(&construct.statements.end));
         let in_section = |access: &CertainAccess<'_>| {
             self.nest.find_enclosing(self.nest.innermost_construct(access.data.statement), &[Sections])
         };
-        let directives = ending.flat_map(|construct| construct.directive.into_iter().chain(construct.end_directive));
+        let directives =
+            ending_constructs.flat_map(|construct| construct.directive.into_iter().chain(construct.end_directive));
         match directives.filter_map(|directive| Some((directive, directive.clause("nowait")?))).last() {
             Some((directive, nowait)) => {
                 finding.cite(file.location(nowait.span), "the threads do not wait here");

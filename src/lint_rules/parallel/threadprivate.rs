@@ -44,8 +44,8 @@ impl<'t> Threadprivate<'t> {
                 may_contain(names, origin.name)
             }
             None => {
-                let original = resolved.origin(tree, id).map(|origin| origin.name);
-                may_contain(&self.own_names, original.unwrap_or(tree.names.text(symbol.name)))
+                let original_name = resolved.origin(tree, id).map(|origin| origin.name);
+                may_contain(&self.own_names, original_name.unwrap_or(tree.names.text(symbol.name)))
             }
         }
     }

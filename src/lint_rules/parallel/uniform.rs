@@ -169,8 +169,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
             // The counter of an inner loop selects the element that gets the value. A pointer has only one target.
             let kind = nest.file.tree.statements[write.statement].kind.executed_statement();
             let has_elements = !write.subscripts.is_empty() && !matches!(kind, StatementKind::PointerAssignment { .. });
-            let mut parallel = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
-            return has_elements && parallel.all(|counter| counter.symbol != symbol);
+            let mut parallel_counters = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
+            return has_elements && parallel_counters.all(|counter| counter.symbol != symbol);
         }
         nest.file.resolved.symbol(symbol).is_doubtful
             || !self.invariance.is_changed(&operand.variable)

@@ -78,8 +78,8 @@ impl<'v> ResolvedStatement<'v> {
     }
 
     /// Tests an attribute of a variable. The attributes of components are not examined.
-    fn has_attribute(&self, reference: &Reference, test: impl Fn(&Symbol) -> bool) -> bool {
-        reference.parts.len() > 1 || self.symbol(reference).is_some_and(test)
+    fn has_attribute(&self, reference: &Reference, predicate: impl Fn(&Symbol) -> bool) -> bool {
+        reference.parts.len() > 1 || self.symbol(reference).is_some_and(predicate)
     }
 
     fn use_violation(&self, reference: &Reference, access: Access) -> Option<String> {
@@ -123,9 +123,9 @@ impl<'v> ResolvedStatement<'v> {
         let is_variable = match symbol.kind {
             SymbolKind::Variable => true,
             SymbolKind::AssociateName { statement, index, .. } => {
-                let outer = ResolvedStatement { id: statement, ..*self };
-                let selector = outer.kind().selectors().nth(index as usize).and_then(as_reference);
-                selector.is_some_and(|selector| outer.is_definable(selector, access))
+                let association = ResolvedStatement { id: statement, ..*self };
+                let selector = association.kind().selectors().nth(index as usize).and_then(as_reference);
+                selector.is_some_and(|selector| association.is_definable(selector, access))
             }
             _ => false,
         };
@@ -139,8 +139,9 @@ impl<'v> ResolvedStatement<'v> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "only DO loops have counters")]
     fn is_active_counter(&self, reference: &Reference) -> bool {
         let (tree, name) = (self.tree, reference.parts[0].name.name);
-        let enclosing = std::iter::successors(tree.construct_of[self.id], |&inner| tree.constructs[inner].parent);
-        let headers = enclosing.filter_map(|construct| tree.constructs[construct].headers.first());
+        let construct_ids =
+            std::iter::successors(tree.construct_of[self.id], |&construct| tree.constructs[construct].parent);
+        let headers = construct_ids.filter_map(|construct| tree.constructs[construct].headers.first());
         headers.filter(|&&header| header != self.id).any(|&header| match &tree.statements[header].kind {
             StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => {
                 variable.parts[0].name.name == name
@@ -195,7 +196,7 @@ impl<'v> ResolvedStatement<'v> {
     }
 
     fn suits_dummy(&self, value: &Expression, dummy: &InterfaceDummy, is_elemental: bool) -> bool {
-        let (actual, properties) = (as_reference(value), dummy.attributes);
+        let (actual, attributes) = (as_reference(value), dummy.attributes);
         let type_ = actual.and_then(|actual| self.resolved.type_of(self.tree, self.id, actual));
         let class = |type_: SymbolType| Some((type_.is_integer(), type_.is_real(), type_.bytes()?));
         let rank = self.resolved.rank(self.tree, self.id, value);
@@ -207,13 +208,14 @@ impl<'v> ResolvedStatement<'v> {
                     || shape.is_explicit && (rank > 0 || actual.is_some_and(|actual| actual.as_name().is_none()))
             }
         });
-        let is_defined = matches!(properties.intent, Some(Intent::Out | Intent::InOut));
-        let has_attribute = |test: fn(&Symbol) -> bool| actual.is_some_and(|actual| self.has_attribute(actual, test));
+        let is_defined = matches!(attributes.intent, Some(Intent::Out | Intent::InOut));
+        let has_attribute =
+            |predicate: fn(&Symbol) -> bool| actual.is_some_and(|actual| self.has_attribute(actual, predicate));
         type_.zip(dummy.type_).is_none_or(|(actual, dummy)| class(actual) == class(dummy))
             && has_rank
             && (!is_defined || actual.is_some_and(|actual| self.is_definable(actual, Access::Argument)))
-            && (!properties.allocatable || has_attribute(|symbol| symbol.is_allocatable))
-            && (!properties.pointer || has_attribute(|symbol| symbol.is_pointer))
+            && (!attributes.allocatable || has_attribute(|symbol| symbol.is_allocatable))
+            && (!attributes.pointer || has_attribute(|symbol| symbol.is_pointer))
     }
 
     /// Describes a new name in a declaration that may not be valid in a specification expression (10.1.11). The name
@@ -235,10 +237,10 @@ impl<'v> ResolvedStatement<'v> {
                 || symbol.scope != own_scope
                 || symbol.use_associated
                 || symbol.in_common;
-            let is_later = symbol.declaration_span.is_some_and(|declared| {
+            let is_later = symbol.declaration_span.is_some_and(|declaration| {
                 !symbol.is_dummy
-                    && self.tree.source.texts.is_in_root(declared)
-                    && declared.start > reference.parts[0].name.span.start
+                    && self.tree.source.texts.is_in_root(declaration)
+                    && declaration.start > reference.parts[0].name.span.start
             });
             let is_new = !old_names.contains(&name);
             (is_variable(symbol) && (has_more_variables || is_new && !is_input) || is_new && is_later)

@@ -59,10 +59,10 @@ pub fn withhold_unsafe(view: &FileView<'_>, findings: &mut [Finding]) {
     }
     for batch in batches {
         let lines = edit::sorted_without_conflicts(batch.values().map(|edit| &edit.line));
-        let edited = view.with_text(edit::apply_changes(view.bytes(), &lines));
-        let is_comparable = edited.tree().statements.len() == tree.statements.len();
+        let edited_view = view.with_text(edit::apply_changes(view.bytes(), &lines));
+        let is_comparable = edited_view.tree().statements.len() == tree.statements.len();
         for edit in batch.values() {
-            let [old, new] = [view, &edited].map(|view| ResolvedStatement::new(view, edit.statement));
+            let [old, new] = [view, &edited_view].map(|view| ResolvedStatement::new(view, edit.statement));
             let obstacle = if is_comparable { new.new_violation(&old) } else { Some("it would not parse".to_owned()) };
             if let Some(obstacle) = obstacle {
                 findings[edit.finding_index].withhold_replacement(&obstacle);
@@ -84,5 +84,5 @@ fn statement_at(tree: &Tree, suggestion: &Suggestion) -> Option<(StatementId, bo
 
 /// Returns the first of the statements that share their lines with a statement.
 fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId {
-    statement - tree.source.statements.get(statement.index()).map_or(0, |logical| logical.position_on_line as usize)
+    statement - tree.source.statements.get(statement.index()).map_or(0, |statement| statement.position_on_line as usize)
 }

@@ -68,7 +68,7 @@ impl<'v> NameUses<'v> {
     fn lacks_clause(&self, name: Name, statement: StatementId, uses: &[StatementId]) -> bool {
         let resolved = self.view.names();
         let kind = resolved.symbol_at(statement, name).map(|symbol| &resolved.symbol(symbol).kind);
-        let lists = |clause: &Clause, name| clause.references().any(|item| item.parts[0].name.name == name);
+        let lists = |clause: &Clause, name| clause.references().any(|reference| reference.parts[0].name.name == name);
         let Some(none_keyword) = self.directives.names.get("none") else { return false };
         matches!(kind, Some(SymbolKind::Variable))
             && self.directives.regions.iter().filter(|region| region.statements.contains(&statement)).any(|region| {
@@ -92,39 +92,40 @@ struct PreprocessorBranches {
 impl PreprocessorBranches {
     fn new(text: &SourceText) -> Self {
         let (mut branches, mut changes) = (Vec::<(Vec<u8>, Option<usize>)>::new(), Vec::new());
-        let mut current = None;
+        let mut current_branch = None;
         for number in 1..=text.line_count() {
             let Some(rest) = text.line(number).trim_ascii_start().strip_prefix(b"#") else { continue };
             let directive: Vec<u8> = rest.iter().copied().filter(|byte| !b" \t:".contains(byte)).collect();
-            let open = current.map(|index: usize| &branches[index]);
-            let branch = match open {
-                _ if directive.starts_with(b"if") => Some((directive, current)),
+            let open_branch = current_branch.map(|index: usize| &branches[index]);
+            let branch = match open_branch {
+                _ if directive.starts_with(b"if") => Some((directive, current_branch)),
                 Some((_, parent)) if directive.starts_with(b"endif") => {
-                    current = *parent;
+                    current_branch = *parent;
                     None
                 }
-                Some((earlier, parent)) if directive.starts_with(b"el") => {
-                    Some(([earlier.as_slice(), &directive].concat(), *parent))
+                Some((earlier_condition, parent)) if directive.starts_with(b"el") => {
+                    Some(([earlier_condition.as_slice(), &directive].concat(), *parent))
                 }
                 _ => continue,
             };
             if let Some(branch) = branch {
-                current = Some(branches.len());
+                current_branch = Some(branches.len());
                 branches.push(branch);
             }
-            changes.push((text.line_start(number), current));
+            changes.push((text.line_start(number), current_branch));
         }
         PreprocessorBranches { branches, changes }
     }
 
     fn conditions(&self, offset: u32) -> impl Iterator<Item = &[u8]> {
-        let before = &self.changes[..self.changes.partition_point(|&(start, _)| start <= offset)];
-        let innermost = before.last().and_then(|&(_, branch)| branch);
+        let earlier_changes = &self.changes[..self.changes.partition_point(|&(start, _)| start <= offset)];
+        let innermost = earlier_changes.last().and_then(|&(_, branch)| branch);
         std::iter::successors(innermost, |&index| self.branches[index].1).map(|index| &self.branches[index].0[..])
     }
 
     /// Tests whether every build that compiles the text at `offset` also compiles the text at `other_offset`.
     fn implies(&self, offset: u32, other_offset: u32) -> bool {
-        self.conditions(other_offset).all(|required| self.conditions(offset).any(|condition| condition == required))
+        self.conditions(other_offset)
+            .all(|requirement| self.conditions(offset).any(|condition| condition == requirement))
     }
 }

@@ -135,8 +135,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         }
         clues.set_count(Clue::SiteCounterexamples, by_site);
         clues.set_count(Clue::PartCounterexamples, by_part);
-        let does_the_same = |&&other: &&usize| {
-            let mut pairs = context.comparisons[other].sites();
+        let does_the_same = |&&other_comparison: &&usize| {
+            let mut pairs = context.comparisons[other_comparison].sites();
             pairs.any(|[model, copy]| context.site(model).key == keys[0] && context.site(copy).key == keys[1])
         };
         clues.set_count(Clue::BlockLength, self.comparison.block.len());
@@ -146,19 +146,19 @@ impl<'c, 't> ClueFinder<'c, 't> {
     fn measure_likeness(&self, clues: &mut ClueCounts) {
         let (context, comparison, substitution) = (self.context, self.comparison, self.comparison.substitution);
         let [model, copy] = [comparison.model, comparison.copy].map(|fragment| &context.file.fragments[fragment]);
-        let aligned = comparison.sites().len();
-        clues.set_count(Clue::MatchedSites, aligned);
-        clues.set_count(Clue::UnmatchedSites, model.sites.len() + copy.sites.len() - 2 * aligned);
-        let changed = substitution.sites.iter().map(|(change, _)| context.site(change.sites[0]));
-        clues.set_count(Clue::Changes, changed.len());
-        clues.set_count(Clue::IndexChanges, changed.filter(|site| site.kind == SiteKind::Indices).count());
+        let aligned_count = comparison.sites().len();
+        clues.set_count(Clue::MatchedSites, aligned_count);
+        clues.set_count(Clue::UnmatchedSites, model.sites.len() + copy.sites.len() - 2 * aligned_count);
+        let changed_sites = substitution.sites.iter().map(|(change, _)| context.site(change.sites[0]));
+        clues.set_count(Clue::Changes, changed_sites.len());
+        clues.set_count(Clue::IndexChanges, changed_sites.filter(|site| site.kind == SiteKind::Indices).count());
         clues.set_count(Clue::RelatedRenamings, substitution.renaming_count - substitution.unrelated_count);
         clues.set_count(Clue::UnrelatedRenamings, substitution.unrelated_count);
         clues.set_count(Clue::DissimilarRenamings, substitution.dissimilar_count);
         clues.set_count(Clue::MirroredReferences, substitution.mirrored_count);
         let own_faults = usize::from(self.suspicion.support.is_direct());
-        let faults = self.suspicions.fault_counts[self.suspicion.comparison];
-        clues.set_count(Clue::OtherFaults, faults.saturating_sub(own_faults));
+        let fault_count = self.suspicions.fault_counts[self.suspicion.comparison];
+        clues.set_count(Clue::OtherFaults, fault_count.saturating_sub(own_faults));
         clues.set_flag(Clue::SignsDiffer, model.negations != copy.negations);
         clues.set_count(Clue::Distance, comparison.distance);
         let constructs = &context.tree.construct_of;
@@ -198,11 +198,13 @@ impl<'c, 't> ClueFinder<'c, 't> {
             let count = key.and_then(|key| suspicions.recurrence_counts.get(&key));
             clues.set_count(clue, count.map_or(0, |count| count - 1));
         }
-        let before =
+        let count_before =
             |limit: usize| suspicions.irregular_statements.partition_point(|statement| statement.index() < limit);
-        let preceding = before(statement_index) - before(statement_index.saturating_sub(IRREGULARITY_RADIUS));
-        let following = before(statement_index + 1 + IRREGULARITY_RADIUS) - before(statement_index + 1);
-        clues.set_count(Clue::NearbyIrregularities, preceding + following);
+        let preceding_count =
+            count_before(statement_index) - count_before(statement_index.saturating_sub(IRREGULARITY_RADIUS));
+        let following_count =
+            count_before(statement_index + 1 + IRREGULARITY_RADIUS) - count_before(statement_index + 1);
+        clues.set_count(Clue::NearbyIrregularities, preceding_count + following_count);
     }
 
     fn measure_contexts(&self, clues: &mut ClueCounts) {
@@ -268,8 +270,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let model_unit = Some(self.context.unit_of(self.suspicion.model)).filter(|&unit| unit != self.unit);
         let uses = |name| usage.use_count(self.unit, name) + model_unit.map_or(0, |unit| usage.use_count(unit, name));
         let is_kept_everywhere = self.suspicion.support.get(PredictionSource::Repetition) == 0;
-        let corrected = 1 + if is_kept_everywhere { self.suspicion.other_unchanged_sites } else { 0 };
-        clues.set_flag(Clue::RestoresBalance, uses(old) == uses(new) + 2 * corrected);
+        let correction_count = 1 + if is_kept_everywhere { self.suspicion.other_unchanged_sites } else { 0 };
+        clues.set_flag(Clue::RestoresBalance, uses(old) == uses(new) + 2 * correction_count);
         let statement = self.suspect.statement;
         let is_local = resolved.symbol_at(statement, new).map(|symbol| resolved.symbol(symbol)).is_some_and(|symbol| {
             symbol.scope == resolved.scope_of(statement) && !symbol.use_associated && !symbol.in_common
@@ -286,9 +288,10 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let recurrences = [SameCorrections, SamePositionSuspicions, NearbyIrregularities];
         let is_repeated = recurrences.iter().chain(&[ExpectedIsUnusedLocal]).all(|&clue| count(clues, clue) == 1);
         if is_repeated && self.renaming.is_some_and(|(old, _)| self.context.usage.use_count(self.unit, old) == 4) {
-            let unchanged = [SuspectUnchanged, SuspectUnchangedBySiblings, ModelUnchanged, ModelUnchangedBySiblings];
+            let unchanged_clues =
+                [SuspectUnchanged, SuspectUnchangedBySiblings, ModelUnchanged, ModelUnchangedBySiblings];
             let counterexamples = [SiteCounterexamples, PartCounterexamples, BlockUnchanged];
-            for clue in recurrences.into_iter().chain(counterexamples).chain(unchanged) {
+            for clue in recurrences.into_iter().chain(counterexamples).chain(unchanged_clues) {
                 clues.set_count(clue, count(clues, clue).saturating_sub(1));
             }
             clues.set_flag(RestoresBalance, true);

@@ -18,7 +18,7 @@ pub(super) fn corrected_text(context: &TwinContext<'_, '_>, suspicion: &TwinSusp
         return None;
     }
     // A scalar such as `ip1` may be clamped, so `i+1` cannot take its place.
-    let is_indirect = |site: &TwinSite<'_>| site.written_indices.iter().any(|written| written.is_indirect);
+    let is_indirect = |site: &TwinSite<'_>| site.written_indices.iter().any(|source_index| source_index.is_indirect);
     if is_indirect(suspect) || is_indirect(context.site(suspicion.model)) {
         return None;
     }
@@ -27,12 +27,13 @@ pub(super) fn corrected_text(context: &TwinContext<'_, '_>, suspicion: &TwinSusp
         let key = key_of(expected);
         let is_example = |site: &&TwinSite<'_>| site.key == key && site.kind == SiteKind::Indices && !is_indirect(site);
         let example = sites_nearest_first(context, suspicion).find(is_example)?;
-        let list = |site: &TwinSite<'_>| {
+        let list_span = |site: &TwinSite<'_>| {
             let name = context.site(site.companion?).span;
             (name.start == site.span.start && name.end < site.span.end).then(|| Span::new(name.end, site.span.end))
         };
-        let name = context.verbatim_text(suspect.statement, Span::new(suspect.span.start, list(suspect)?.start))?;
-        Some(name + &context.verbatim_text(example.statement, list(example)?)?)
+        let name =
+            context.verbatim_text(suspect.statement, Span::new(suspect.span.start, list_span(suspect)?.start))?;
+        Some(name + &context.verbatim_text(example.statement, list_span(example)?)?)
     })
 }
 
@@ -40,9 +41,9 @@ pub(super) fn corrected_text(context: &TwinContext<'_, '_>, suspicion: &TwinSusp
 fn corrected_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, expected: &SiteValue) -> Option<String> {
     let suspect = context.site(suspicion.suspect);
     let (mut text, mut position) = (String::new(), suspect.span.start);
-    for ((&old, &new), written) in suspect.value.iter().zip(expected).zip(&suspect.written_indices) {
+    for ((&old, &new), source_index) in suspect.value.iter().zip(expected).zip(&suspect.written_indices) {
         if old != new {
-            let span = written.span?;
+            let span = source_index.span?;
             text += &context.verbatim_text(suspect.statement, Span::new(position, span.start))?;
             text += &index_text(context, suspicion, new)?;
             position = span.end;
@@ -66,9 +67,10 @@ fn index_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, index: O
 /// base, which is often in the suspect token itself.
 fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: IndexBase) -> Option<String> {
     sites_nearest_first(context, suspicion).find_map(|site| {
-        let mut indices = site.value.iter().zip(&site.written_indices).filter(|(_, written)| !written.is_indirect);
-        let (index, written) = indices.find(|(index, _)| index.base == base)?;
-        let text = context.verbatim_text(site.statement, written.span?)?;
+        let mut indices =
+            site.value.iter().zip(&site.written_indices).filter(|(_, source_index)| !source_index.is_indirect);
+        let (index, source_index) = indices.find(|(index, _)| index.base == base)?;
+        let text = context.verbatim_text(site.statement, source_index.span?)?;
         if index.offset == 0 {
             return Some(text);
         }
@@ -94,6 +96,6 @@ pub(super) fn sites_nearest_first<'c, 't>(
     context: &TwinContext<'c, 't>,
     suspicion: &TwinSuspicion,
 ) -> impl Iterator<Item = &'c TwinSite<'t>> {
-    let (before, after) = context.file.sites.raw.split_at(suspicion.suspect.index() + 1);
-    before.iter().rev().chain(after)
+    let (earlier_sites, later_sites) = context.file.sites.raw.split_at(suspicion.suspect.index() + 1);
+    earlier_sites.iter().rev().chain(later_sites)
 }

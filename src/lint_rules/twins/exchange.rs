@@ -61,10 +61,10 @@ impl AxisExchange {
     /// Compares the subscripts of `copy` with the subscripts that this exchange predicts from `model`.
     pub(super) fn mirroring(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> Mirroring {
         let mut mirroring = Mirroring::Neutral;
-        for ((old, new), predicted) in model.value.iter().zip(&copy.value).zip(self.transpose(model, copy)) {
+        for ((old, new), prediction) in model.value.iter().zip(&copy.value).zip(self.transpose(model, copy)) {
             let is_exchanged = self.partner(*old).is_some();
             let is_along_third_axis = !is_exchanged && old.name().is_some() && old.base == new.base && old != new;
-            if predicted != *new || is_along_third_axis {
+            if prediction != *new || is_along_third_axis {
                 return Mirroring::Contradicted;
             }
             let has_moved = self.partner(*old).is_some_and(|partner| copy.offset(partner) == Some(old.offset));
@@ -80,8 +80,8 @@ impl AxisExchange {
 fn shifted_variables(sites: &[TwinSite<'_>]) -> SmallVec<[Name; MAX_AXES]> {
     let mut variables = SmallVec::new();
     for site in sites.iter().filter(|site| site.kind == SiteKind::Indices) {
-        for (index, written) in site.value.iter().zip(&site.written_indices) {
-            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !written.is_bound)
+        for (index, source_index) in site.value.iter().zip(&site.written_indices) {
+            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !source_index.is_bound)
                 && variables.len() < MAX_AXES
                 && !variables.contains(&variable)
             {

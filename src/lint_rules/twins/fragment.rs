@@ -115,11 +115,12 @@ impl<'t> FileFragments<'t> {
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved, is_selected: &dyn Fn(UnitId) -> bool) -> Self {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
         let mut copies: FxHashMap<&[u8], usize> = FxHashMap::default();
-        for ((statement, unit), logical) in tree.unit_of.iter_enumerated().zip(&tree.source.statements) {
+        for ((statement, unit), logical_statement) in tree.unit_of.iter_enumerated().zip(&tree.source.statements) {
             let Some(unit) = unit.filter(|&unit| is_selected(unit)) else { continue };
-            if !tree.source.texts.is_in_root(logical.span) && matches!(tree.statements[statement].kind, declarative!())
+            if !tree.source.texts.is_in_root(logical_statement.span)
+                && matches!(tree.statements[statement].kind, declarative!())
             {
-                let count = copies.entry(tree.source.text(logical)).or_default();
+                let count = copies.entry(tree.source.text(logical_statement)).or_default();
                 *count += 1;
                 if *count > MAX_INCLUDED_COPIES {
                     continue;
@@ -251,10 +252,10 @@ impl<'t> FragmentBuilder<'_, 't> {
     fn reduce_expression(&mut self, expression: &'t Expression) -> SkeletonId {
         match &expression.kind {
             ExpressionKind::Reference(reference) => self.reduce_reference(reference, false),
-            ExpressionKind::Parenthesised(inner) => self.reduce_expression(inner),
-            ExpressionKind::Unary(operator, inner) => {
+            ExpressionKind::Parenthesised(operand) => self.reduce_expression(operand),
+            ExpressionKind::Unary(operator, operand) => {
                 self.negations += usize::from(*operator != UnaryOperator::Plus);
-                self.reduce_expression(inner)
+                self.reduce_expression(operand)
             }
             ExpressionKind::Binary(operations) => self.reduce_operations(operations, expression.span),
             ExpressionKind::Literal(literal) => self.reduce_literal(literal, expression.span),
@@ -345,9 +346,9 @@ impl<'t> FragmentBuilder<'_, 't> {
     /// Records that the given name tokens and their indices form one reference, such as `a(i)%b(j)`.
     fn link_reference_sites(&mut self, names: &[SiteId], is_target: bool) {
         let (sites, mut members) = (&mut self.file.sites, SmallVec::<[(usize, SiteId); 6]>::new());
-        for (part, &name) in names.iter().enumerate() {
-            members.push((2 * part, name));
-            members.extend(sites[name].companion.map(|indices| (2 * part + 1, indices)));
+        for (part_index, &name) in names.iter().enumerate() {
+            members.push((2 * part_index, name));
+            members.extend(sites[name].companion.map(|indices| (2 * part_index + 1, indices)));
         }
         let (mut variable, mut element) = (0_u64, 0_u64);
         for &(position, site) in &members {
@@ -383,8 +384,14 @@ impl<'t> FragmentBuilder<'_, 't> {
     }
 
     /// Returns the node of a name with a list of indices, which may be empty.
-    fn add_indexed_node(&mut self, label: SkeletonLabel, name: SiteId, list: IndexList<'t>, span: Span) -> SkeletonId {
-        let IndexList { value, written_indices, compound_indices } = list;
+    fn add_indexed_node(
+        &mut self,
+        label: SkeletonLabel,
+        name: SiteId,
+        indices: IndexList<'t>,
+        span: Span,
+    ) -> SkeletonId {
+        let IndexList { value, written_indices, compound_indices } = indices;
         let length = value.len();
         if length > 0 {
             let site = TwinSite::new(SiteKind::Indices, value, self.statement, span);

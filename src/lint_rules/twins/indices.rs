@@ -21,7 +21,10 @@ impl NeighbourNames {
             };
             let Some(target) = target.as_name() else { continue };
             let neighbour = neighbour_index(tree, value).filter(|index| index.name() != Some(target.name));
-            names.entry((unit, target.name)).or_insert(neighbour).take_if(|recorded| Some(*recorded) != neighbour);
+            names
+                .entry((unit, target.name))
+                .or_insert(neighbour)
+                .take_if(|known_index| Some(*known_index) != neighbour);
         }
         NeighbourNames(names)
     }
@@ -29,7 +32,7 @@ impl NeighbourNames {
 
 /// Returns the base and offset of an expression such as `i + 1` or `min(i + 1, n)`. The offset must not be zero.
 fn neighbour_index(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
-    let shifted = |expression| {
+    let shifted_index = |expression| {
         let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(expression);
         name.filter(|_| offset != 0).map(|name| OffsetIndex { base: IndexBase::Word(name), offset })
     };
@@ -37,10 +40,10 @@ fn neighbour_index(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
         if !matches!(tree.names.text(call.parts.first()?.name.name), "min" | "max" | "min0" | "max0") {
             return None;
         }
-        let mut neighbours = call.arguments().filter_map(|argument| shifted(argument.expression()?));
+        let mut neighbours = call.arguments().filter_map(|argument| shifted_index(argument.expression()?));
         return neighbours.next().filter(|_| neighbours.next().is_none());
     }
-    shifted(value)
+    shifted_index(value)
 }
 
 /// A list of indices that is being built.
@@ -55,37 +58,39 @@ pub(super) struct IndexList<'t> {
 impl<'t> IndexList<'t> {
     /// Returns the subscripts of a reference in `unit`. A scalar such as `ip` is replaced by `i + 1` if the unit always
     /// assigns it that value.
-    pub(super) fn from_subscripts(items: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
-        let mut list = IndexList::default();
-        for item in items {
-            if let ArgumentValue::Section(section) = &item.value {
+    pub(super) fn from_subscripts(subscripts: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
+        let mut indices = IndexList::default();
+        for argument in subscripts {
+            if let ArgumentValue::Section(section) = &argument.value {
                 for bound in [&section.lower, &section.upper] {
-                    list.push_bound(bound.as_deref(), OffsetIndex { base: IndexBase::Omitted, offset: 0 });
+                    indices.push_bound(bound.as_deref(), OffsetIndex { base: IndexBase::Omitted, offset: 0 });
                 }
-            } else if let Some(subscript) = item.expression() {
-                let mut index = list.index(subscript);
+            } else if let Some(subscript) = argument.expression() {
+                let mut index = indices.index(subscript);
                 let neighbour = index.name().and_then(|name| *neighbours.0.get(&(unit, name))?);
                 if let Some(neighbour) = neighbour {
                     index = OffsetIndex { base: neighbour.base, offset: neighbour.offset.saturating_add(index.offset) };
                 }
-                list.value.push(index);
+                indices.value.push(index);
                 let (span, is_indirect) = (Some(subscript.span), neighbour.is_some());
-                list.written_indices.push(WrittenIndex { span, is_bound: false, is_indirect });
+                indices.written_indices.push(WrittenIndex { span, is_bound: false, is_indirect });
             }
         }
-        list
+        indices
     }
 
     /// Returns the bounds of an object of an ALLOCATE statement.
-    pub(super) fn from_allocation(items: &'t [Argument]) -> Self {
-        let mut list = IndexList::default();
-        for item in items {
-            match &item.value {
-                ArgumentValue::Section(section) => list.push_range(section.lower.as_deref(), section.upper.as_deref()),
-                _ => list.push_range(None, item.expression()),
+    pub(super) fn from_allocation(dimensions: &'t [Argument]) -> Self {
+        let mut indices = IndexList::default();
+        for dimension in dimensions {
+            match &dimension.value {
+                ArgumentValue::Section(section) => {
+                    indices.push_range(section.lower.as_deref(), section.upper.as_deref())
+                }
+                _ => indices.push_range(None, dimension.expression()),
             }
         }
-        list
+        indices
     }
 
     /// Appends the bounds of a loop or dimension. A missing bound is 1.

@@ -52,7 +52,7 @@ impl<'t> TwinMatching<'t> {
             }
         };
         let has_choices = fragments.iter().any(|&id| has_commutative_node(file, file.fragments[id].root));
-        let reordered = |exchange| {
+        let reorder = |exchange| {
             if !has_choices {
                 return None;
             }
@@ -60,13 +60,13 @@ impl<'t> TwinMatching<'t> {
             (sites != in_order.sites && sites.iter().any(|pair| !in_order.sites.contains(pair))).then_some(sites)
         };
         for exchange in AxisExchange::candidates(file.sites_of(fragments[0]), file.sites_of(fragments[1])) {
-            for sites in [Some(&in_order.sites), reordered(Some(exchange)).as_ref()].into_iter().flatten() {
+            for sites in [Some(&in_order.sites), reorder(Some(exchange)).as_ref()].into_iter().flatten() {
                 if sites.iter().any(|&pair| is_mirrored(file, exchange, pair)) {
                     consider(sites, Some(exchange));
                 }
             }
         }
-        if let Some(sites) = reordered(None) {
+        if let Some(sites) = reorder(None) {
             consider(&sites, None);
         }
         best.unwrap_or(in_order)
@@ -93,13 +93,13 @@ fn is_mirrored(file: &FileFragments<'_>, exchange: AxisExchange, [old, new]: Sit
 
 /// Returns the number of variable pairs that contradict a one-to-one renaming between two fragments.
 fn inconsistency_count(file: &FileFragments<'_>, sites: &[SitePair]) -> usize {
-    let mut seen = SmallVec::<[[u64; 2]; 16]>::new();
+    let mut seen_pairs = SmallVec::<[[u64; 2]; 16]>::new();
     let mut count = 0;
     for &[old, new] in sites.iter().filter(|pair| file.sites[pair[0]].kind == SiteKind::Variable) {
         let keys = [file.sites[old].key, file.sites[new].key];
-        if !seen.contains(&keys) {
-            count += usize::from(seen.iter().any(|earlier| earlier[0] == keys[0] || earlier[1] == keys[1]));
-            seen.push(keys);
+        if !seen_pairs.contains(&keys) {
+            count += usize::from(seen_pairs.iter().any(|pair| pair[0] == keys[0] || pair[1] == keys[1]));
+            seen_pairs.push(keys);
         }
     }
     count
@@ -124,7 +124,7 @@ fn hash_node(file: &FileFragments<'_>, node: SkeletonId, start: usize, hasher: &
     for &site in node.name.iter().chain(&node.literals) {
         (site.index().wrapping_sub(start), file.sites[site].kind, file.sites[site].key).hash(hasher);
     }
-    for &part in node.object.iter().chain(&node.operands) {
-        hash_node(file, part, start, hasher);
+    for &child in node.object.iter().chain(&node.operands) {
+        hash_node(file, child, start, hasher);
     }
 }

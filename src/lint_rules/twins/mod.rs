@@ -96,17 +96,17 @@ pub fn may_report(view: &FileView<'_>, statements: &[StatementId]) -> bool {
 /// to the primary one, so these are first compared with their twins in the whole file.
 fn may_add_findings(view: &FileView<'_>) -> bool {
     let is_few = |count: usize| MIN_STATEMENTS_PER_ADDITION * count < view.tree().statements.len();
-    let few_additions = view.added_statements().filter(|added| is_few(added.len()));
-    few_additions.is_none_or(|added| !added.is_empty() && has_suspect(view, &|_| true, &added))
+    let few_additions = view.added_statements().filter(|additions| is_few(additions.len()));
+    few_additions.is_none_or(|additions| !additions.is_empty() && has_suspect(view, &|_| true, &additions))
 }
 
 /// Returns whether one of the statements is suspicious when it is compared with its twins in the selected units.
 fn has_suspect(view: &FileView<'_>, units: &dyn Fn(UnitId) -> bool, statements: &[StatementId]) -> bool {
     let is_selected = |id| statements.binary_search(&id).is_ok();
     with_suspicions(view, units, &is_selected, &|context, suspicions| {
-        let mut selected =
+        let mut candidates =
             suspicions.suspicions.iter().filter(|suspicion| is_selected(context.site(suspicion.suspect).statement));
-        selected.any(|suspicion| verdict::deserves_full_analysis(context, suspicions, suspicion))
+        candidates.any(|suspicion| verdict::deserves_full_analysis(context, suspicions, suspicion))
     })
 }
 

@@ -67,8 +67,8 @@ impl TwinComparison<'_, '_> {
 
     /// Returns the sites of the model and the copy that correspond to a pair of sites in the substitution.
     pub(super) fn own_sites(&self, [model, copy]: SitePair) -> SitePair {
-        let shifted = |site: SiteId, shift| SiteId::from_raw(site.raw().wrapping_add(shift));
-        [shifted(model, self.shifts[0]), shifted(copy, self.shifts[1])]
+        let shift_site = |site: SiteId, shift| SiteId::from_raw(site.raw().wrapping_add(shift));
+        [shift_site(model, self.shifts[0]), shift_site(copy, self.shifts[1])]
     }
 }
 
@@ -105,15 +105,15 @@ impl<'f, 't> TwinPairs<'f, 't> {
             matching_by_contents: FxHashMap::default(),
             fragment_by_statement: index_vec![None; tree.statements.len()],
         };
-        let mut earlier: FxHashMap<u64, SmallVec<[FragmentId; 4]>> = FxHashMap::default();
+        let mut buckets: FxHashMap<u64, SmallVec<[FragmentId; 4]>> = FxHashMap::default();
         for (id, fragment) in file.fragments.iter_enumerated() {
             pairs.fragment_by_statement[fragment.statement] = Some(id);
             if pairs.content_hashes[id].is_none() {
                 continue;
             }
-            for (class, (key, partners)) in pairs.bucket_keys(id).into_iter().enumerate() {
-                let members = earlier.entry(key_of((class, key, fragment.sum_start))).or_default();
-                for (rank, &partner) in members.iter().rev().take(partners).enumerate() {
+            for (class, (key, partner_count)) in pairs.bucket_keys(id).into_iter().enumerate() {
+                let members = buckets.entry(key_of((class, key, fragment.sum_start))).or_default();
+                for (rank, &partner) in members.iter().rev().take(partner_count).enumerate() {
                     if is_selected(fragment.statement) || is_selected(file.fragments[partner].statement) {
                         pairs.try_pair([partner, id], Some(rank).filter(|_| class == 0 && rank < 2));
                     }
@@ -138,13 +138,13 @@ impl<'f, 't> TwinPairs<'f, 't> {
         let next_is_component = names().skip(1).map(|site| !site.object.is_empty()).chain([false]);
         let first = names().zip(next_is_component).find(|(_, is_object)| !is_object).and_then(|(site, _)| stem(site));
         let stems_hash = names().fold(0_u64, |sum, site| sum.wrapping_add(key_of(stem(site))));
-        let inexact = usize::from(root.label == SkeletonLabel::Assignment);
+        let inexact_partners = usize::from(root.label == SkeletonLabel::Assignment);
         [
             (root.structure_hash, 3),
             (key_of((root.structure_hash, first)), 2),
             (key_of((root.structure_hash, stems_hash)), 2),
-            (key_of((root.label, first)), inexact),
-            (key_of(root.label), inexact),
+            (key_of((root.label, first)), inexact_partners),
+            (key_of(root.label), inexact_partners),
         ]
     }
 
@@ -194,19 +194,19 @@ impl<'f, 't> TwinPairs<'f, 't> {
             return;
         }
         let [earlier, later] = fragments.map(|fragment| &self.file.fragments[fragment]);
-        let (shorter, longer) =
+        let (shorter_length, longer_length) =
             (earlier.sites.len().min(later.sites.len()), earlier.sites.len().max(later.sites.len()));
         let sibling_rank =
             rank.filter(|_| self.distance(fragments) <= MAX_SIBLING_DISTANCE && earlier.unit == later.unit);
         let mut index = None;
-        if 3 * shorter >= longer {
+        if 3 * shorter_length >= longer_length {
             let matching =
                 *self.matching_by_contents.entry(fragments.map(|id| self.content_hashes[id])).or_insert_with(|| {
                     self.matchings.push(TwinMatching::best(self.file, self.names, fragments));
                     self.matchings.len() - 1
                 });
             let TwinMatching { sites, forward, .. } = &self.matchings[matching];
-            let is_similar = 4 * sites.len() >= 3 * shorter && 4 * forward.dissimilar_count <= sites.len() + 1;
+            let is_similar = 4 * sites.len() >= 3 * shorter_length && 4 * forward.dissimilar_count <= sites.len() + 1;
             if is_similar || sibling_rank.is_some() {
                 index = Some(self.pairs.len() as u32);
                 self.pairs.push(TwinPair { fragments, matching, sibling_rank });
@@ -259,9 +259,11 @@ impl<'f, 't> TwinPairs<'f, 't> {
             else {
                 continue;
             };
-            let other = &self.matchings[self.pairs[index as usize].matching].forward;
-            if other.dissimilar_count <= 1
-                && (substitution.sites.is_empty() || substitution.overlaps(other) || self.is_loop(pair))
+            let neighbour_substitution = &self.matchings[self.pairs[index as usize].matching].forward;
+            if neighbour_substitution.dissimilar_count <= 1
+                && (substitution.sites.is_empty()
+                    || substitution.overlaps(neighbour_substitution)
+                    || self.is_loop(pair))
             {
                 block.push(index as usize);
             }
@@ -278,6 +280,6 @@ impl<'f, 't> TwinPairs<'f, 't> {
 
 fn is_comparable(file: &FileFragments<'_>, fragment: FragmentId) -> bool {
     let sites = file.sites_of(fragment);
-    let elements: usize = sites.iter().take(MAX_ELEMENTS + 1).map(|site| site.value.len()).sum();
-    sites.len() >= 2 && !limits::exceeds!(elements, MAX_ELEMENTS)
+    let element_count: usize = sites.iter().take(MAX_ELEMENTS + 1).map(|site| site.value.len()).sum();
+    sites.len() >= 2 && !limits::exceeds!(element_count, MAX_ELEMENTS)
 }

@@ -26,17 +26,17 @@ impl<'t> NameChange<'t> {
         let Some((from, to)) = differing_parts(old, new) else { return changes };
         if from.len() == to.len() {
             for position in (0..from.len()).filter(|&position| from.as_bytes()[position] != to.as_bytes()[position]) {
-                let letter = NameChange::Part(&from[position..=position], &to[position..=position]);
-                if !changes.contains(&letter) {
-                    changes.push(letter);
+                let change = NameChange::Part(&from[position..=position], &to[position..=position]);
+                if !changes.contains(&change) {
+                    changes.push(change);
                 }
             }
         }
         // `udx` to `vdy` changes only letters of axes, and `xx` to `yy` changes one letter throughout.
-        if let Some(axes) = changes.first().and_then(|first| first.to_axis_change())
+        if let Some(axis_change) = changes.first().and_then(|first| first.to_axis_change())
             && changes.iter().all(|change| change.to_axis_change().is_some())
         {
-            changes.push(axes);
+            changes.push(axis_change);
         } else if changes.len() != 1 {
             changes.clear();
             changes.push(NameChange::Part(from, to));
@@ -137,10 +137,10 @@ fn differing_parts<'t>(old: &'t str, new: &'t str) -> Option<(&'t str, &'t str)>
     if old == new || !old.is_ascii() || !new.is_ascii() {
         return None;
     }
-    let prefix = old.bytes().zip(new.bytes()).take_while(|(left, right)| left == right).count();
-    let (old, new) = (&old[prefix..], &new[prefix..]);
-    let suffix = old.bytes().rev().zip(new.bytes().rev()).take_while(|(left, right)| left == right).count();
-    Some((&old[..old.len() - suffix], &new[..new.len() - suffix]))
+    let prefix_length = old.bytes().zip(new.bytes()).take_while(|(left, right)| left == right).count();
+    let (old, new) = (&old[prefix_length..], &new[prefix_length..]);
+    let suffix_length = old.bytes().rev().zip(new.bytes().rev()).take_while(|(left, right)| left == right).count();
+    Some((&old[..old.len() - suffix_length], &new[..new.len() - suffix_length]))
 }
 
 /// Returns how alike two names are: 3 if equal, 2 if they differ in one letter, 1 if they share half of their letters,
@@ -149,7 +149,7 @@ pub(super) fn likeness(old: &str, new: &str) -> u32 {
     let Some((from, to)) = differing_parts(old, new) else { return if old == new { 3 } else { 0 } };
     match from.len().max(to.len()) {
         1 => 2,
-        changed => u32::from(2 * changed <= old.len().max(new.len())),
+        changed_length => u32::from(2 * changed_length <= old.len().max(new.len())),
     }
 }
 

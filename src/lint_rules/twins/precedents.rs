@@ -61,9 +61,9 @@ impl TwinPrecedents {
         let mut precedents = TwinPrecedents { outcomes: Vec::new(), patterns };
         precedents.outcomes.resize_with(indices.len(), SmallVec::new);
         // The comparisons of one copy are visited together, so that its statement counts once.
-        let mut order: Vec<_> = comparisons.iter().collect();
-        order.sort_by_key(|comparison| comparison.copy);
-        order.into_iter().for_each(|comparison| precedents.record(file, comparison));
+        let mut sorted_comparisons: Vec<_> = comparisons.iter().collect();
+        sorted_comparisons.sort_by_key(|comparison| comparison.copy);
+        sorted_comparisons.into_iter().for_each(|comparison| precedents.record(file, comparison));
         precedents
     }
 
@@ -122,7 +122,7 @@ fn shared_causes<'c, 't>(
         }
         let statement = file.fragments[comparison.copy].statement;
         for &cause in &patterns[comparison.pattern].1 {
-            statements.entry(cause).or_insert(Some(statement)).take_if(|sole| *sole != statement);
+            statements.entry(cause).or_insert(Some(statement)).take_if(|sole_statement| *sole_statement != statement);
         }
     }
     patterns.iter_mut().for_each(|(_, causes)| causes.retain(|cause| statements[cause].is_none()));
@@ -140,9 +140,9 @@ fn causes(
     let mut causes = if substitution.dissimilar_count <= 2 { substitution.causes() } else { SmallVec::new() };
     let block = comparison.block.iter().map(|&index| comparisons[index].substitution);
     if (substitution.renaming_count == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop)
-        && let Some(best) = block.max_by_key(|neighbour| neighbour.renaming_count - neighbour.unrelated_count)
+        && let Some(best_neighbour) = block.max_by_key(|neighbour| neighbour.renaming_count - neighbour.unrelated_count)
     {
-        for cause in best.causes() {
+        for cause in best_neighbour.causes() {
             if !causes.contains(&cause) {
                 causes.push(cause);
             }

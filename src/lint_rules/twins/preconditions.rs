@@ -55,7 +55,7 @@ fn has_known_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
 /// the other is. Their constant bounds must agree too, unless `site` refers to a single element.
 fn is_declared_alike(context: &TwinContext<'_, '_>, site: &TwinSite<'_>, (old, new): (Name, Name)) -> bool {
     let is_element =
-        site.companion.is_some_and(|list| context.site(list).written_indices.iter().all(|index| !index.is_bound));
+        site.companion.is_some_and(|indices| context.site(indices).written_indices.iter().all(|index| !index.is_bound));
     let conforms = |old: &Option<Shape>, new: &Option<Shape>| {
         is_element || old.as_ref().map(|shape| &shape.bounds) == new.as_ref().map(|shape| &shape.bounds)
     };

@@ -143,13 +143,13 @@ impl<'c, 't> SitePredictor<'c, 't> {
         prediction.is_explained = model.key != copy.key;
         for (position, (&old, &new)) in model.value.iter().zip(&copy.value).enumerate() {
             let elements = self.predict_element(copy.kind, old, new);
-            if elements.iter().any(|(predicted, ..)| *predicted == new) {
+            if elements.iter().any(|(element, ..)| *element == new) {
                 continue;
             }
             prediction.is_explained &= old == new;
-            for &(predicted, source, count) in &elements {
+            for &(element, source, count) in &elements {
                 let mut value = SiteValue::from_slice(&copy.value);
-                value[position] = predicted;
+                value[position] = element;
                 prediction.add(&value, source, count);
             }
         }
@@ -171,12 +171,12 @@ impl<'c, 't> SitePredictor<'c, 't> {
             // A token that is unchanged needs no explanation.
             for outcome in outcomes.iter().filter(|outcome| outcome.key != copy.key || model.key != copy.key) {
                 let example = context.site(outcome.example);
-                let others = outcome.count - u32::from(outcome.key == copy.key);
-                if others > 0 && 2 * others + 1 >= total && example.kind == copy.kind {
+                let other_count = outcome.count - u32::from(outcome.key == copy.key);
+                if other_count > 0 && 2 * other_count + 1 >= total && example.kind == copy.kind {
                     let is_site = matches!(cause, SubstitutionCause::Site(_));
                     let source =
                         if is_site { PredictionSource::SitePrecedent } else { PredictionSource::PartPrecedent };
-                    prediction.add(&example.value, source, others as usize);
+                    prediction.add(&example.value, source, other_count as usize);
                 }
             }
         }
@@ -189,9 +189,10 @@ impl<'c, 't> SitePredictor<'c, 't> {
             [(substitution, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)]
         {
             for (change, count) in changes.sites.iter().filter(|(change, _)| change.keys[0] == model.key) {
-                let others = count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
-                if others > 0 {
-                    prediction.add(&context.site(change.sites[1]).value, source, others);
+                let other_count =
+                    count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
+                if other_count > 0 {
+                    prediction.add(&context.site(change.sites[1]).value, source, other_count);
                 }
             }
         }
@@ -199,14 +200,14 @@ impl<'c, 't> SitePredictor<'c, 't> {
             let moves = |value: &SiteValue| {
                 value.iter().zip(&model.value).any(|(new, old)| new != old && exchange.partner(*old).is_some())
             };
-            let transposed: SiteValue = exchange.transpose(model, copy).collect();
-            if moves(&transposed) || transposed != copy.value {
-                prediction.add(&transposed, PredictionSource::Transposition, substitution.mirrored_count + 1);
+            let transposition: SiteValue = exchange.transpose(model, copy).collect();
+            if moves(&transposition) || transposition != copy.value {
+                prediction.add(&transposition, PredictionSource::Transposition, substitution.mirrored_count + 1);
             }
         }
-        let mut changed =
+        let mut index_changes =
             substitution.sites.iter().filter(|(change, _)| context.site(change.sites[0]).kind == SiteKind::Indices);
-        if model.key != copy.key && matches!((changed.next(), changed.next()), (Some((_, 1)), None)) {
+        if model.key != copy.key && matches!((index_changes.next(), index_changes.next()), (Some((_, 1)), None)) {
             prediction.add(&model.value, PredictionSource::Constancy, 1);
         }
     }
@@ -233,11 +234,11 @@ impl<'c, 't> SitePredictor<'c, 't> {
         });
         let name = old.name().filter(|_| kind != SiteKind::Number).map(|name| (name, names.text(name)));
         for (changes, is_own_substitution) in [(substitution, true), (&self.block, false)] {
-            let mut add = |predicted: OffsetIndex, source, count: usize, is_itself: bool| {
-                let others = count - usize::from(is_own_substitution && is_itself);
+            let mut add = |prediction: OffsetIndex, source, count: usize, is_itself: bool| {
+                let other_count = count - usize::from(is_own_substitution && is_itself);
                 let in_block = if source == Source::Repetition { Source::BlockRepetition } else { Source::BlockPart };
-                if others > 0 && predicted != old {
-                    predictions.push((predicted, if is_own_substitution { source } else { in_block }, others));
+                if other_count > 0 && prediction != old {
+                    predictions.push((prediction, if is_own_substitution { source } else { in_block }, other_count));
                 }
             };
             for &([from, to], count) in changes.elements.iter().filter(|([from, _], _)| from.base == old.base) {
@@ -247,30 +248,30 @@ impl<'c, 't> SitePredictor<'c, 't> {
                 } else if from.offset == to.offset {
                     add(OffsetIndex { base: to.base, ..old }, Source::Repetition, count, is_itself);
                 } else if from.base == to.base && (kind == SiteKind::Indices || old.base == IndexBase::Zero) {
-                    let shifted = old.offset.saturating_add(to.offset.saturating_sub(from.offset));
-                    add(OffsetIndex { offset: shifted, ..old }, Source::Shift, count, is_itself);
+                    let shifted_offset = old.offset.saturating_add(to.offset.saturating_sub(from.offset));
+                    add(OffsetIndex { offset: shifted_offset, ..old }, Source::Shift, count, is_itself);
                     if to.offset == from.offset.saturating_neg() {
-                        let reflected = old.offset.saturating_neg();
-                        add(OffsetIndex { offset: reflected, ..old }, Source::Shift, count, is_itself);
+                        let reflected_offset = old.offset.saturating_neg();
+                        add(OffsetIndex { offset: reflected_offset, ..old }, Source::Shift, count, is_itself);
                     }
                 }
             }
-            for &(part, count) in &changes.parts {
-                let source = if matches!(part, NameChange::Axes(..)) { Source::Axis } else { Source::Part };
+            for &(change, count) in &changes.parts {
+                let source = if matches!(change, NameChange::Axes(..)) { Source::Axis } else { Source::Part };
                 if old.base == IndexBase::Zero
-                    && let Some(constant) = part.apply_to_constant(old.offset)
+                    && let Some(constant) = change.apply_to_constant(old.offset)
                 {
-                    add(OffsetIndex::constant(constant), source, count, own_changes.contains(&part));
+                    add(OffsetIndex::constant(constant), source, count, own_changes.contains(&change));
                 }
-                let Some((name, text)) = name.filter(|(_, text)| part.may_apply(text)) else { continue };
-                let results = self.renamings.entry((part, name)).or_insert_with(|| {
+                let Some((name, text)) = name.filter(|(_, text)| change.may_apply(text)) else { continue };
+                let results = self.renamings.entry((change, name)).or_insert_with(|| {
                     let mut results = SmallVec::new();
-                    part.apply(text, &mut |result| results.extend(names.get(result)));
+                    change.apply(text, &mut |result| results.extend(names.get(result)));
                     results
                 });
                 for &result in results.iter() {
-                    let renamed = OffsetIndex { base: IndexBase::Word(result), ..old };
-                    add(renamed, source, count, own_changes.contains(&part));
+                    let renamed_index = OffsetIndex { base: IndexBase::Word(result), ..old };
+                    add(renamed_index, source, count, own_changes.contains(&change));
                 }
             }
         }
@@ -286,8 +287,8 @@ pub(super) fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize
     let block_exchange =
         || comparison.block.iter().find_map(|&neighbour| context.comparisons[neighbour].substitution.exchange);
     let renaming_exchange = || {
-        substitution.parts.iter().find_map(|&(part, _)| {
-            let NameChange::Axes(from, to) = part else { return None };
+        substitution.parts.iter().find_map(|&(change, _)| {
+            let NameChange::Axes(from, to) = change else { return None };
             Some(AxisExchange(context.axis_variables[from]?, context.axis_variables[to]?))
         })
     };

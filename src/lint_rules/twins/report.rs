@@ -108,11 +108,11 @@ fn subjects(context: &TwinContext<'_, '_>, site: &TwinSite<'_>) -> Vec<String> {
 /// Returns the remarks that explain why another value is expected.
 fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<String> {
     let (support, mut remarks) = (suspicion.support, Vec::new());
-    let mirrored = support.get(PredictionSource::Transposition).saturating_sub(1);
-    if let Some(exchange) = expected_exchange(context, suspicion.comparison).filter(|_| mirrored > 0) {
+    let mirrored_count = support.get(PredictionSource::Transposition).saturating_sub(1);
+    if let Some(exchange) = expected_exchange(context, suspicion.comparison).filter(|_| mirrored_count > 0) {
         let mut variables = [exchange.0, exchange.1].map(|variable| context.tree.names.text(variable));
         variables.sort_unstable();
-        let ([first, second], references) = (variables, counted(mirrored, "other reference"));
+        let ([first, second], references) = (variables, counted(mirrored_count, "other reference"));
         return vec![format!("Exchanging '{first}' and '{second}' explains the offsets of {references}")];
     }
     let comparison = &context.comparisons[suspicion.comparison];
@@ -129,9 +129,10 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
     if !descriptions.is_empty() {
         remarks.push(format!("Between the two marked twins, {}", descriptions.join(", ")));
     }
-    let precedents = support.get(PredictionSource::SitePrecedent).max(support.get(PredictionSource::PartPrecedent));
-    if precedents > 0 {
-        remarks.push(format!("The expected value is used in {} like this one", counted(precedents, "other twin")));
+    let precedent_count =
+        support.get(PredictionSource::SitePrecedent).max(support.get(PredictionSource::PartPrecedent));
+    if precedent_count > 0 {
+        remarks.push(format!("The expected value is used in {} like this one", counted(precedent_count, "other twin")));
     } else if !support.is_direct()
         && support.get(PredictionSource::BlockRepetition) + support.get(PredictionSource::BlockPart) > 0
     {

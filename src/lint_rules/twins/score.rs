@@ -21,11 +21,11 @@ static EXCLUDED_ROWS: LazyLock<Vec<Vec<RowSet>>> = LazyLock::new(|| {
     for (row, (_, tests)) in WEIGHTS.iter().enumerate() {
         for &test in *tests {
             let (ClueTest::AtLeast(clue, limit) | ClueTest::Below(clue, limit)) = test;
-            let sets = &mut table[clue as usize];
-            sets.resize(sets.len().max(usize::from(limit) + 1), sets[sets.len() - 1]);
-            let (below, at_least) = sets.split_at_mut(limit.into());
-            for set in if matches!(test, ClueTest::AtLeast(..)) { below } else { at_least } {
-                set[row / WORD_ROWS] |= 1 << (row % WORD_ROWS);
+            let row_sets = &mut table[clue as usize];
+            row_sets.resize(row_sets.len().max(usize::from(limit) + 1), row_sets[row_sets.len() - 1]);
+            let (below, at_least) = row_sets.split_at_mut(limit.into());
+            for rows in if matches!(test, ClueTest::AtLeast(..)) { below } else { at_least } {
+                rows[row / WORD_ROWS] |= 1 << (row % WORD_ROWS);
             }
         }
     }
@@ -34,18 +34,23 @@ static EXCLUDED_ROWS: LazyLock<Vec<Vec<RowSet>>> = LazyLock::new(|| {
 
 /// Returns the sum of the points of the rows whose tests all hold.
 pub(super) fn score(clues: &ClueCounts) -> i32 {
-    let mut excluded = RowSet::default();
-    for (sets, &count) in EXCLUDED_ROWS.iter().zip(clues.counts()) {
-        let set = &sets[usize::from(count).min(sets.len() - 1)];
+    let mut excluded_rows = RowSet::default();
+    for (row_sets, &count) in EXCLUDED_ROWS.iter().zip(clues.counts()) {
+        let failing_rows = &row_sets[usize::from(count).min(row_sets.len() - 1)];
         // A loop over the words would not be unrolled in a lightly optimised build.
-        excluded = [excluded[0] | set[0], excluded[1] | set[1], excluded[2] | set[2], excluded[3] | set[3]];
+        excluded_rows = [
+            excluded_rows[0] | failing_rows[0],
+            excluded_rows[1] | failing_rows[1],
+            excluded_rows[2] | failing_rows[2],
+            excluded_rows[3] | failing_rows[3],
+        ];
     }
     let mut score = 0;
-    for (rows, excluded) in WEIGHTS.chunks(WORD_ROWS).zip(excluded) {
-        let mut remaining = !excluded;
-        while let Some((points, _)) = rows.get(remaining.trailing_zeros() as usize) {
+    for (rows, excluded_bits) in WEIGHTS.chunks(WORD_ROWS).zip(excluded_rows) {
+        let mut remaining_bits = !excluded_bits;
+        while let Some((points, _)) = rows.get(remaining_bits.trailing_zeros() as usize) {
             score += points;
-            remaining &= remaining - 1;
+            remaining_bits &= remaining_bits - 1;
         }
     }
     score

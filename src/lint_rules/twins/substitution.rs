@@ -15,10 +15,10 @@ const MAX_CAUSES: [usize; 2] = [3, 2];
 /// Distinct items in the order of their first occurrence, each with its number of occurrences.
 pub(super) type ChangeCounts<T> = Vec<(T, usize)>;
 
-fn count_change<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
-    match items.iter_mut().find(|(counted_item, _)| *counted_item == item) {
+fn count_change<T: PartialEq>(counts: &mut ChangeCounts<T>, change: T) {
+    match counts.iter_mut().find(|(counted_item, _)| *counted_item == change) {
         Some((_, count)) => *count += 1,
-        None => items.push((item, 1)),
+        None => counts.push((change, 1)),
     }
 }
 
@@ -76,26 +76,26 @@ impl<'t> TwinSubstitution<'t> {
         pairs: &[SitePair],
         exchange: Option<AxisExchange>,
     ) -> Self {
-        let mut learned = TwinSubstitution { exchange, ..TwinSubstitution::default() };
+        let mut substitution = TwinSubstitution { exchange, ..TwinSubstitution::default() };
         let mut renamings = SmallVec::<[_; 8]>::new();
         for &sites in pairs {
             let [old, new] = sites.map(|site| &file.sites[site]);
             match exchange.filter(|_| old.kind == SiteKind::Indices).map(|exchange| exchange.mirroring(old, new)) {
-                Some(Mirroring::Mirrored) => learned.mirrored_count += 1,
-                Some(Mirroring::Contradicted) => learned.contradicted_count += 1,
+                Some(Mirroring::Mirrored) => substitution.mirrored_count += 1,
+                Some(Mirroring::Contradicted) => substitution.contradicted_count += 1,
                 Some(Mirroring::Neutral) | None => {}
             }
             if old.key == new.key {
                 continue;
             }
             if old.kind != SiteKind::Text {
-                count_change(&mut learned.sites, SiteChange { keys: [old.key, new.key], sites });
+                count_change(&mut substitution.sites, SiteChange { keys: [old.key, new.key], sites });
             }
             for (&from, &to) in old.value.iter().zip(&new.value).filter(|(from, to)| from != to) {
                 if exchange.is_some_and(|exchange| exchange.partner(from).is_some()) {
                     continue;
                 }
-                count_change(&mut learned.elements, [from, to]);
+                count_change(&mut substitution.elements, [from, to]);
                 if let (Some(from), Some(to)) = (from.name(), to.name())
                     && from != to
                     && old.kind != SiteKind::Number
@@ -107,25 +107,25 @@ impl<'t> TwinSubstitution<'t> {
         }
         let texts: SmallVec<[_; 8]> =
             renamings.iter().map(|(pair, kind)| (pair.map(|name| names.text(name)), *kind)).collect();
-        learned.learn_parts(&texts);
+        substitution.learn_parts(&texts);
         if let Some(AxisExchange(from, to)) = exchange {
-            let axes = NameChange::between(names.text(from), names.text(to)).pop();
+            let axis_change = NameChange::between(names.text(from), names.text(to)).pop();
             // The exchange has no direction of its own, so it only confirms a change of axes.
-            for (part, count) in &mut learned.parts {
-                *count += usize::from(axes == Some(*part) || axes == Some(part.reversed()));
+            for (change, count) in &mut substitution.parts {
+                *count += usize::from(axis_change == Some(*change) || axis_change == Some(change.reversed()));
             }
         }
-        learned
+        substitution
     }
 
     fn learn_parts(&mut self, renamings: &[([&'t str; 2], SiteKind)]) {
         let changes: SmallVec<[_; 8]> = renamings.iter().map(|([old, new], _)| NameChange::between(old, new)).collect();
         changes.iter().flatten().for_each(|&change| count_change(&mut self.parts, change));
         for ([old, new], _) in
-            self.elements.iter().filter(|(pair, _)| pair.iter().all(|index| index.base == IndexBase::Zero))
+            self.elements.iter().filter(|(change, _)| change.iter().all(|index| index.base == IndexBase::Zero))
         {
-            if let Some(digits) = NameChange::from_digits(old.offset, new.offset) {
-                count_change(&mut self.parts, digits);
+            if let Some(change) = NameChange::from_digits(old.offset, new.offset) {
+                count_change(&mut self.parts, change);
             }
         }
         for (([old, new], _), changes) in
@@ -143,14 +143,14 @@ impl<'t> TwinSubstitution<'t> {
 
     /// Returns the inverse substitution, from the copy to the original.
     pub(super) fn reversed(&self) -> Self {
-        let mut reversed = self.clone();
-        for (change, _) in &mut reversed.sites {
+        let mut inverse = self.clone();
+        for (change, _) in &mut inverse.sites {
             change.keys.reverse();
             change.sites.reverse();
         }
-        reversed.elements.iter_mut().for_each(|(change, _)| change.reverse());
-        reversed.parts.iter_mut().for_each(|(change, _)| *change = change.reversed());
-        reversed
+        inverse.elements.iter_mut().for_each(|(change, _)| change.reverse());
+        inverse.parts.iter_mut().for_each(|(change, _)| *change = change.reversed());
+        inverse
     }
 
     /// Removes the changes that [`TwinSubstitution::merge`] has added.

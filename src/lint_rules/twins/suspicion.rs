@@ -50,8 +50,8 @@ impl TwinSuspicion {
 
     /// Whether the expected value changes a bound of a loop, section, declaration or allocation.
     pub(super) fn corrects_bound(&self, context: &TwinContext<'_, '_>) -> bool {
-        let written = &context.site(self.suspect).written_indices;
-        self.corrections(context).any(|(position, ..)| written.get(position).is_some_and(|index| index.is_bound))
+        let source_indices = &context.site(self.suspect).written_indices;
+        self.corrections(context).any(|(position, ..)| source_indices.get(position).is_some_and(|index| index.is_bound))
     }
 
     /// Returns the keys under which similar suspicions are counted, because a deviation that recurs is probably
@@ -147,11 +147,11 @@ impl FileSuspicions {
             let net_support = suspicion.support.total().cast_signed() - 2 * penalty.cast_signed();
             (is_unchanged, net_support, Reverse(comparison.distance))
         };
-        let proposers = existing.proposing_comparisons + 1;
+        let proposer_count = existing.proposing_comparisons + 1;
         if strength(&suspicion) > strength(existing) {
             *existing = suspicion;
         }
-        existing.proposing_comparisons = proposers;
+        existing.proposing_comparisons = proposer_count;
     }
 
     /// Returns the suspicions that one comparison raises, and records how many of its predictions fail and which tokens
@@ -163,7 +163,7 @@ impl FileSuspicions {
         index: usize,
     ) -> Vec<TwinSuspicion> {
         let comparison = &context.comparisons[index];
-        let (mut raised, mut faulty) = (Vec::new(), Vec::new());
+        let (mut suspicions, mut faulty_keys) = (Vec::new(), Vec::new());
         for (position, (pair @ [model, suspect], prediction)) in comparison.sites().zip(predictions).enumerate() {
             let (old, new) = (context.site(model).key, context.site(suspect).key);
             if prediction.is_explained {
@@ -180,8 +180,9 @@ impl FileSuspicions {
             } else if prediction.alternatives.is_empty() {
                 continue;
             }
-            let is_unchanged =
-                |other: &SitePair| *other != pair && other.iter().all(|&site| context.site(site).key == old);
+            let is_unchanged = |other_pair: &SitePair| {
+                *other_pair != pair && other_pair.iter().all(|&site| context.site(site).key == old)
+            };
             let other_unchanged_sites = comparison.sites().filter(is_unchanged).count();
             let suspicion = |expected, support| TwinSuspicion {
                 suspect,
@@ -193,23 +194,24 @@ impl FileSuspicions {
                 other_unchanged_sites,
                 proposing_comparisons: 1,
             };
-            let first = raised.len();
+            let first = suspicions.len();
             for (value, support) in &prediction.alternatives {
-                let changed =
+                let change_count =
                     support.get(PredictionSource::Repetition).max(support.get(PredictionSource::Transposition));
-                if other_unchanged_sites <= changed.max(2) && context.is_valid_replacement(suspect, value) {
-                    raised.push(suspicion(Some(SiteValue::from_slice(value)), *support));
+                if other_unchanged_sites <= change_count.max(2) && context.is_valid_replacement(suspect, value) {
+                    suspicions.push(suspicion(Some(SiteValue::from_slice(value)), *support));
                 }
             }
-            if raised[first..].iter().any(|suspicion| suspicion.support.is_direct()) && !faulty.contains(&old) {
-                faulty.push(old);
+            if suspicions[first..].iter().any(|suspicion| suspicion.support.is_direct()) && !faulty_keys.contains(&old)
+            {
+                faulty_keys.push(old);
             }
-            if is_odd && raised.len() == first {
-                raised.push(suspicion(None, PredictionSupport::default()));
+            if is_odd && suspicions.len() == first {
+                suspicions.push(suspicion(None, PredictionSupport::default()));
             }
         }
-        self.fault_counts.push(faulty.len());
-        raised
+        self.fault_counts.push(faulty_keys.len());
+        suspicions
     }
 
     /// Returns whether two tokens are equal although the other nearby statements with the same structure have different
@@ -225,12 +227,12 @@ impl FileSuspicions {
     /// `a(1)`, `a(2)`, `a(3)`. The support is 2 if the statement after the copy also continues the progression.
     fn continue_progression(&self, context: &TwinContext<'_, '_>, pair: SitePair, prediction: &mut SitePrediction) {
         let [model, copy] = pair;
-        let forward = usize::from(model < copy);
+        let direction = usize::from(model < copy);
         let value = |site: Option<SiteId>| site.map(|site| &context.site(site).value);
-        let (before, after) =
-            (value(self.records[model].neighbours[1 - forward]), value(self.records[copy].neighbours[forward]));
-        let current = &context.site(model).value;
-        let advanced = |from: &SiteValue, to: &SiteValue| -> Option<SiteValue> {
+        let (previous_value, next_value) =
+            (value(self.records[model].neighbours[1 - direction]), value(self.records[copy].neighbours[direction]));
+        let current_value = &context.site(model).value;
+        let extrapolate = |from: &SiteValue, to: &SiteValue| -> Option<SiteValue> {
             let advance = |(from, to): (&OffsetIndex, &OffsetIndex)| {
                 let offset = to.offset.checked_add(to.offset.checked_sub(from.offset)?)?;
                 (from.base == to.base && (from == to || to.base != IndexBase::Omitted))
@@ -238,8 +240,11 @@ impl FileSuspicions {
             };
             from.iter().zip(to).map(advance).collect()
         };
-        if let Some(next) = before.and_then(|before| advanced(before, current)).filter(|next| next != current) {
-            let is_continued = after.is_some() && advanced(current, &next).as_ref() == after;
+        if let Some(next) = previous_value
+            .and_then(|previous_value| extrapolate(previous_value, current_value))
+            .filter(|next| next != current_value)
+        {
+            let is_continued = next_value.is_some() && extrapolate(current_value, &next).as_ref() == next_value;
             prediction.add(&next, PredictionSource::Progression, 1 + usize::from(is_continued));
         }
     }

@@ -109,9 +109,9 @@ impl<'f, 't> SiteUsage<'f, 't> {
         let is_shape = file.root(fragment).label == SkeletonLabel::Shape;
         for site in file.sites_of(fragment) {
             let mut add = |key| {
-                let list = self.accesses.entry((unit, key)).or_default();
-                list.accesses.push(SiteAccess { statement: site.statement, is_write });
-                list.writes += usize::from(is_write);
+                let history = self.accesses.entry((unit, key)).or_default();
+                history.accesses.push(SiteAccess { statement: site.statement, is_write });
+                history.writes += usize::from(is_write);
             };
             let is_accessed = site.reference.is_target == is_write && !is_shape;
             if is_accessed && site.kind == SiteKind::Variable && site.reference.position == 0 {
@@ -181,9 +181,14 @@ impl<'f, 't> SiteUsage<'f, 't> {
         let Some(AccessList { accesses, writes }) = self.accesses.get(&(unit, key)) else {
             return AccessHistory::default();
         };
-        let before = &accesses[..accesses.partition_point(|access| access.statement < statement)];
+        let earlier_accesses = &accesses[..accesses.partition_point(|access| access.statement < statement)];
         let next = accesses.get(accesses.partition_point(|access| access.statement <= statement)).copied();
-        AccessHistory { reads: accesses.len() - writes, writes: *writes, previous: before.last().copied(), next }
+        AccessHistory {
+            reads: accesses.len() - writes,
+            writes: *writes,
+            previous: earlier_accesses.last().copied(),
+            next,
+        }
     }
 }
 

@@ -49,16 +49,16 @@ pub(super) fn reported_suspicions<'s>(
     suspicions: &'s FileSuspicions,
 ) -> Vec<ReportedSuspicion<'s>> {
     let weigh = |suspicion| Some((qualifying_score(context, suspicions, suspicion, MIN_NOTE_SCORE)?, suspicion));
-    let mut weighed: Vec<_> = suspicions.suspicions.iter().filter_map(weigh).collect();
+    let mut candidates: Vec<_> = suspicions.suspicions.iter().filter_map(weigh).collect();
     // Among equals, the later statement is usually the copy.
-    weighed.sort_by_key(|(points, suspicion)| Reverse((*points, suspicion.suspect)));
+    candidates.sort_by_key(|(points, suspicion)| Reverse((*points, suspicion.suspect)));
     let mut by_suspect = FxHashMap::<_, Vec<_>>::default();
-    for &(points, suspicion) in &weighed {
+    for &(points, suspicion) in &candidates {
         by_suspect.entry(suspicion.suspect).or_default().push((points, &suspicion.expected));
     }
     let (mut fragments, mut suspects, mut models) = (FxHashSet::default(), FxHashSet::default(), FxHashSet::default());
     let mut accusations = Vec::new();
-    for (points, suspicion) in weighed {
+    for (points, suspicion) in candidates {
         let TwinSuspicion { suspect, model, .. } = *suspicion;
         if suspects.contains(&model) || models.contains(&suspect) || !fragments.insert(context.file.owners[suspect]) {
             continue;
@@ -139,8 +139,8 @@ fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Reported
         let (suspect, key @ (_, _, expected)) = (context.site(suspicion.suspect), correction(suspicion));
         let index = suspect.statement.index();
         if suspicion.corrects_bound(context) {
-            let mut nearby = index.saturating_sub(MAX_PERMUTED_LOOP_DISTANCE)..=index + MAX_PERMUTED_LOOP_DISTANCE;
-            if expected.is_some_and(|expected| nearby.any(|neighbour| values.contains(&(neighbour, expected)))) {
+            let mut window = index.saturating_sub(MAX_PERMUTED_LOOP_DISTANCE)..=index + MAX_PERMUTED_LOOP_DISTANCE;
+            if expected.is_some_and(|expected| window.any(|neighbour| values.contains(&(neighbour, expected)))) {
                 reasons.push(TwinReason::PermutedRanges);
             }
         } else if suspect.kind == SiteKind::Variable && corrections[&key].len() > 1 {
@@ -169,9 +169,10 @@ fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
 fn repeats_term(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
     let (nodes, suspect) = (&context.file.nodes, context.site(suspicion.suspect));
     let Some(expected) = &suspicion.expected else { return false };
-    let corrected = replaced_key(suspect.reference.element, suspect.reference.position, suspect.key, key_of(expected));
+    let corrected_key =
+        replaced_key(suspect.reference.element, suspect.reference.position, suspect.key, key_of(expected));
     let is_corrected =
-        |&term: &SkeletonId| nodes[term].name.is_some_and(|name| context.site(name).reference.element == corrected);
+        |&term: &SkeletonId| nodes[term].name.is_some_and(|name| context.site(name).reference.element == corrected_key);
     let is_suspect = |&term: &SkeletonId| {
         let mut names =
             std::iter::successors(Some(term), |&part| nodes[part].object).filter_map(|part| nodes[part].name);

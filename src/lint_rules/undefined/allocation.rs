@@ -58,7 +58,7 @@ pub(super) fn finding<'a>(
             || allocates(position) && variable.symbol.is_allocatable;
         let cause = has_demand.then(|| cause_at(position))??;
         // The guard of dead code implies any other guard.
-        let is_fault = allocates(position) == matches!(cause, StatusCause::Access(earlier) if allocates(earlier))
+        let is_fault = allocates(position) == matches!(cause, StatusCause::Access(change) if allocates(change))
             && !is_protected(variable, access)
             && !solver.is_impossible(std::slice::from_ref(&access.guard));
         is_fault.then_some((position, cause))
@@ -71,8 +71,8 @@ pub(super) fn finding<'a>(
     let mut finding = report(variable, &effects, position, cause);
     match certain_fault {
         None => finding.lower_severity(UndefinedReason::Placeholder),
-        Some((certain, _)) if certain != position => {
-            finding.cite(variable.location(variable.accesses[certain].span), "also used here")
+        Some((fault_position, _)) if fault_position != position => {
+            finding.cite(variable.location(variable.accesses[fault_position].span), "also used here")
         }
         Some(_) => {}
     }
@@ -150,18 +150,19 @@ fn status_cause(
     position: usize,
 ) -> Option<StatusCause> {
     let (unit, access) = (variable.unit, variable.accesses[position]);
-    let preceding: Vec<usize> =
+    let preceding_changes: Vec<usize> =
         changes.iter().copied().filter(|&change| variable.may_precede(change, position)).collect();
     let releases = |change: usize| matches!(effects[change], StatusEffect::Releases(_));
-    if variable.is_undefined_on_entry && preceding.iter().all(|&change| releases(change)) {
+    if variable.is_undefined_on_entry && preceding_changes.iter().all(|&change| releases(change)) {
         return Some(StatusCause::Entry);
     }
-    let (before, after) = preceding.split_at(preceding.partition_point(|&change| change < position));
+    let (earlier_changes, later_changes) =
+        preceding_changes.split_at(preceding_changes.partition_point(|&change| change < position));
     // An assignment leaves an allocated variable allocated.
-    let &latest = before.iter().rfind(|&&change| !matches!(effects[change], StatusEffect::Assigns))?;
-    let is_set =
-        matches!(effects[latest], StatusEffect::Allocates(_)) || releases(latest) && before.ends_with(&[latest]);
-    let cause = variable.accesses[latest];
+    let &latest_change = earlier_changes.iter().rfind(|&&change| !matches!(effects[change], StatusEffect::Assigns))?;
+    let is_set = matches!(effects[latest_change], StatusEffect::Allocates(_))
+        || releases(latest_change) && earlier_changes.ends_with(&[latest_change]);
+    let cause = variable.accesses[latest_change];
     // A later change lies between the two only if a loop repeats it without repeating the cause.
     let shared_loop = |change: usize| unit.common_loop(variable.accesses[change].innermost_loop, access.innermost_loop);
     let intervenes = |&change: &usize| !unit.is_inside(cause.innermost_loop, shared_loop(change));
@@ -178,9 +179,9 @@ fn status_cause(
         && unit.cycle_around(access.statement).is_none()
         && unit.cycle_around(cause.statement).is_none()
         && !is_protected(variable, cause)
-        && !after.iter().any(intervenes)
+        && !later_changes.iter().any(intervenes)
         && !unit.reallocations.iter().any(is_replaced);
-    is_certain.then_some(StatusCause::Access(latest))
+    is_certain.then_some(StatusCause::Access(latest_change))
 }
 
 fn report(variable: &TrackedVariable<'_>, effects: &[StatusEffect<'_>], index: usize, cause: StatusCause) -> Finding {
@@ -198,10 +199,10 @@ fn report(variable: &TrackedVariable<'_>, effects: &[StatusEffect<'_>], index: u
     } else {
         (format!("'{name}' is allocated twice"), "already allocated", "allocated here")
     };
-    let blamed = if let StatusEffect::Allocates(allocation) = effects[index] { allocation } else { access };
-    let mut finding = variable.finding(&NOT_ALLOCATED, blamed, message, label);
+    let blamed_access = if let StatusEffect::Allocates(allocation) = effects[index] { allocation } else { access };
+    let mut finding = variable.finding(&NOT_ALLOCATED, blamed_access, message, label);
     finding.cite(variable.location(variable.accesses[cause].span), evidence);
-    if blamed.statement != access.statement {
+    if blamed_access.statement != access.statement {
         finding.cite(variable.location(access.span), "this call allocates it again");
     }
     finding

@@ -40,7 +40,7 @@ pub(super) fn actual_argument<'t>(
     let [callee] = procedure.parts.as_slice() else { return None };
     let mut arguments = procedure.arguments().enumerate();
     let (position, actual) =
-        arguments.find(|(_, item)| item.expression().is_some_and(|value| value.span == access.span))?;
+        arguments.find(|(_, argument)| argument.expression().is_some_and(|value| value.span == access.span))?;
     // All arguments from one macro have the same span.
     let symbol =
         resolved.symbol_at(access.statement, callee.name.name).filter(|_| !tree.is_from_macro(access.statement))?;

@@ -30,15 +30,16 @@ pub(super) fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
         }
         let writes: Vec<&DataAccess> = variable.preceding_writes(position).map(|(_, write)| write).collect();
         let Some(&first) = writes.first() else { continue };
-        let is_missing = |test: &&Condition| {
-            !read.guard.evidently_implies(test) && writes.iter().all(|write| write.guard.evidently_implies(test))
+        let is_missing = |condition: &&Condition| {
+            !read.guard.evidently_implies(condition)
+                && writes.iter().all(|write| write.guard.evidently_implies(condition))
         };
         let is_irregular = |access: &&DataAccess| variable.unit.cycle_around(access.statement).is_some();
-        let mut tests = first.guard.conjuncts().iter().filter(is_missing);
-        if let Some(test) = tests.find(|test| is_independent(variable.unit, test, first, read))
+        let mut conditions = first.guard.conjuncts().iter().filter(is_missing);
+        if let Some(condition) = conditions.find(|condition| is_independent(variable.unit, condition, first, read))
             && !writes.iter().any(is_irregular)
         {
-            return Some(report(variable, test, first, read));
+            return Some(report(variable, condition, first, read));
         }
     }
     None
@@ -86,12 +87,12 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
         *statement < read.statement && is_related(guard) && !guard.evidently_implies(test)
     };
     // A loop that searches for an item, or appends to a list, is expected to succeed in some iteration.
-    let common = unit.common_loop(write.innermost_loop, read.innermost_loop);
+    let common_loop = unit.common_loop(write.innermost_loop, read.innermost_loop);
     let has_own_element = |subscript: &AccessSubscript| {
         matches!(subscript, AccessSubscript::Index(index)
-            if unit.counters_in(index).any(|(counter, ..)| !unit.is_fixed_in(counter, common)))
+            if unit.counters_in(index).any(|(counter, ..)| !unit.is_fixed_in(counter, common_loop)))
     };
-    let is_search = !tested_variables.iter().all(|&variable| unit.is_fixed_in(variable, common))
+    let is_search = !tested_variables.iter().all(|&variable| unit.is_fixed_in(variable, common_loop))
         && !write.subscripts.iter().any(has_own_element);
     tested_variables.iter().all(is_on_data)
         && !operands.is_empty()
@@ -108,8 +109,8 @@ fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, 
         names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%")
     };
     let tested_names: Vec<String> = operands_of(unit, test).into_iter().take(2).map(full_name).collect();
-    let tested = tested_names.join("' and '");
-    let message = format!("'{name}' is defined only under a test of '{tested}', but is read without that test");
+    let names_text = tested_names.join("' and '");
+    let message = format!("'{name}' is defined only under a test of '{names_text}', but is read without that test");
     let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, message, "may have no value here");
     tested_names.iter().for_each(|name| finding.add_subject(name));
     finding.cite(variable.location(write.span), "defined here");

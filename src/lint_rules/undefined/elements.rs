@@ -55,27 +55,28 @@ struct ArrayRead<'v, 'a> {
 
 /// Returns a finding on the first read of elements that are not defined. A warning is preferred to a note.
 pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
-    let declared = variable.unit.bounds.get(&variable.key.symbol).filter(|_| variable.key.components.is_empty())?;
+    let declared_bounds =
+        variable.unit.bounds.get(&variable.key.symbol).filter(|_| variable.key.components.is_empty())?;
     if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
         return None;
     }
     let mut note = None;
     for (position, &read) in variable.accesses.iter().enumerate().filter(|(_, read)| read.kind == AccessKind::Read) {
-        let dimensions = read.subscripts.iter().zip(declared);
+        let dimensions = read.subscripts.iter().zip(declared_bounds);
         let subscripts = dimensions.map(|(subscript, bounds)| with_declared_bounds(subscript, bounds)).collect();
         let writes = variable.preceding_writes(position).collect();
-        match (ArrayRead { variable, position, read, subscripts, declared_bounds: declared, writes }).check(solver) {
+        match (ArrayRead { variable, position, read, subscripts, declared_bounds, writes }).check(solver) {
             Some(_) if variable.unused_copy_reason(read).is_some() => {}
             Some(finding) if finding.reasons.is_empty() => return Some(finding),
-            weaker => note = note.or(weaker),
+            weaker_finding => note = note.or(weaker_finding),
         }
     }
     note
 }
 
-fn with_declared_bounds(subscript: &AccessSubscript, declared: &SymbolicRange) -> AccessSubscript {
+fn with_declared_bounds(subscript: &AccessSubscript, bounds: &SymbolicRange) -> AccessSubscript {
     let AccessSubscript::Range(SymbolicRange { lower, upper }) = subscript.clone() else { return subscript.clone() };
-    let (lower, upper) = (lower.or_else(|| declared.lower.clone()), upper.or_else(|| declared.upper.clone()));
+    let (lower, upper) = (lower.or_else(|| bounds.lower.clone()), upper.or_else(|| bounds.upper.clone()));
     AccessSubscript::Range(SymbolicRange { lower, upper })
 }
 
@@ -98,8 +99,9 @@ impl<'a> ArrayRead<'_, 'a> {
         let shortfalls = self.shortfalls()?;
         let mut choices: Vec<Vec<Shortfall<'a>>> = shortfalls.iter().map(|&shortfall| vec![shortfall]).collect();
         for (index, &first) in shortfalls.iter().enumerate() {
-            let crossing = shortfalls[index + 1..].iter().filter(|candidate| candidate.dimension != first.dimension);
-            choices.extend(crossing.map(|&second| vec![first, second]));
+            let crossing_shortfalls =
+                shortfalls[index + 1..].iter().filter(|candidate| candidate.dimension != first.dimension);
+            choices.extend(crossing_shortfalls.map(|&second| vec![first, second]));
         }
         choices.iter().find_map(|choice| {
             let face = self.face(choice)?;
@@ -135,10 +137,11 @@ impl<'a> ArrayRead<'_, 'a> {
 
     /// Returns whether the assumed sizes allow a write to run. They do not if it belongs to a case such as `n == 3`.
     fn may_run(&self, write: &DataAccess, premise: &Condition, solver: &mut ConditionSolver) -> bool {
-        let is_fixed =
-            |test: &&Condition| !test.any_variable(&mut |variable| !self.variable.unit.is_fixed_in(variable, None));
-        let fixed = Condition::all(write.guard.conjuncts().iter().filter(is_fixed).cloned());
-        fixed == Condition::True || !solver.is_impossible(&[premise.clone(), fixed])
+        let is_fixed = |conjunct: &&Condition| {
+            !conjunct.any_variable(&mut |variable| !self.variable.unit.is_fixed_in(variable, None))
+        };
+        let fixed_guard = Condition::all(write.guard.conjuncts().iter().filter(is_fixed).cloned());
+        fixed_guard == Condition::True || !solver.is_impossible(&[premise.clone(), fixed_guard])
     }
 
     /// Returns, for each end of each dimension, the smallest distance by which a write falls short of the read. Returns
@@ -152,13 +155,13 @@ impl<'a> ArrayRead<'_, 'a> {
         let mut shortfalls: Vec<Shortfall<'a>> = Vec::new();
         for &(position, write) in &self.writes {
             is_regular(write).then_some(())?;
-            let common = unit.common_loop(self.read.innermost_loop, write.innermost_loop);
+            let common_loop = unit.common_loop(self.read.innermost_loop, write.innermost_loop);
             let mut is_covered = position < self.position;
             for (dimension, (read, write_subscript)) in self.subscripts.iter().zip(&write.subscripts).enumerate() {
-                let (read_range, defined) = (unit.hull(read, common), unit.hull(write_subscript, common));
+                let (read_range, write_range) = (unit.hull(read, common_loop), unit.hull(write_subscript, common_loop));
                 for (is_upper, outer, inner, bound) in [
-                    (false, &defined.lower, &read_range.lower, index_range(write_subscript).0),
-                    (true, &read_range.upper, &defined.upper, index_range(write_subscript).1),
+                    (false, &write_range.lower, &read_range.lower, index_range(write_subscript).0),
+                    (true, &read_range.upper, &write_range.upper, index_range(write_subscript).1),
                 ] {
                     let distance =
                         outer.as_ref().zip(inner.as_ref()).and_then(|(outer, inner)| outer.distance_from(inner));
@@ -214,29 +217,32 @@ impl<'a> ArrayRead<'_, 'a> {
 
     /// Returns the assumptions under which the read accesses the boundary elements in `face`, excluding the guard of
     /// the read.
-    fn premise(&self, face: &ReadFace, nearest: &'a DataAccess) -> Condition {
+    fn premise(&self, face: &ReadFace, nearest_write: &'a DataAccess) -> Condition {
         let unit = self.variable.unit;
         let counters =
             unit.loop_and_ancestors(self.read.innermost_loop).filter_map(|id| unit.loops[id].counter.as_ref());
-        let mut parts: Vec<Condition> = counters.filter_map(|counter| counter.range()).collect();
+        let mut conditions: Vec<Condition> = counters.filter_map(|counter| counter.range()).collect();
         for (id, value) in &face.fixed_loops {
             let counter = unit.loops[*id].counter.as_ref();
-            parts.extend(counter.and_then(|counter| Condition::equal(&variable_term(counter.variable), value)));
+            conditions.extend(counter.and_then(|counter| Condition::equal(&variable_term(counter.variable), value)));
         }
-        let declared = self.declared_bounds.iter().filter_map(|range| range.lower.as_ref().zip(range.upper.as_ref()));
-        for (lower, upper) in self.ranges(self.read).into_iter().chain(self.ranges(nearest)).chain(declared) {
+        let declared_ranges =
+            self.declared_bounds.iter().filter_map(|range| range.lower.as_ref().zip(range.upper.as_ref()));
+        for (lower, upper) in
+            self.ranges(self.read).into_iter().chain(self.ranges(nearest_write)).chain(declared_ranges)
+        {
             let has_counter = unit.counters_in(lower).chain(unit.counters_in(upper)).next().is_some();
             if !has_counter && upper.distance_from(lower).is_none() {
-                parts.push(ordering_condition(Some(lower), Some(upper), MIN_EXTENT - 1));
+                conditions.push(ordering_condition(Some(lower), Some(upper), MIN_EXTENT - 1));
             }
         }
         // An element outside the array is a fault of another kind.
         for (subscript, bounds) in face.subscripts.iter().zip(self.declared_bounds) {
             let (lower, upper) = index_range(subscript);
-            parts.push(ordering_condition(bounds.lower.as_ref(), lower, 0));
-            parts.push(ordering_condition(upper, bounds.upper.as_ref(), 0));
+            conditions.push(ordering_condition(bounds.lower.as_ref(), lower, 0));
+            conditions.push(ordering_condition(upper, bounds.upper.as_ref(), 0));
         }
-        Condition::all(parts)
+        Condition::all(conditions)
     }
 
     /// Returns whether it is proved that a write cannot define any of the boundary elements in `face` before they are
@@ -250,26 +256,31 @@ impl<'a> ArrayRead<'_, 'a> {
         solver: &mut ConditionSolver,
     ) -> bool {
         let unit = self.variable.unit;
-        let mut is_impossible = |shared: Option<AccessLoopId>, order: Condition| {
-            let renaming = unit.twin_substitution(shared);
-            let mut parts = vec![premise.clone(), self.read.guard.clone(), order];
-            parts.extend(unit.execution_condition(write).substitute(&renaming));
+        let mut is_impossible = |shared_loop: Option<AccessLoopId>, order: Condition| {
+            let renaming = unit.twin_substitution(shared_loop);
+            let mut conditions = vec![premise.clone(), self.read.guard.clone(), order];
+            conditions.extend(unit.execution_condition(write).substitute(&renaming));
             for (read, write_subscript) in face.subscripts.iter().zip(&write.subscripts) {
                 let (lower, upper) = index_range(write_subscript);
                 let [lower, upper] = [lower, upper].map(|bound| substitute(bound?, &renaming));
                 let (first, last) = index_range(read);
-                parts.push(ordering_condition(lower.as_ref(), last, 0));
-                parts.push(ordering_condition(first, upper.as_ref(), 0));
-                parts.push(ordering_condition(lower.as_ref(), upper.as_ref(), 0));
+                conditions.push(ordering_condition(lower.as_ref(), last, 0));
+                conditions.push(ordering_condition(first, upper.as_ref(), 0));
+                conditions.push(ordering_condition(lower.as_ref(), upper.as_ref(), 0));
             }
-            solver.is_impossible(&parts)
+            solver.is_impossible(&conditions)
         };
-        let common = unit.common_loop(self.read.innermost_loop, write.innermost_loop);
-        (position > self.position || is_impossible(common, Condition::True))
-            && unit.loop_and_ancestors(common).all(|id| {
+        let common_loop = unit.common_loop(self.read.innermost_loop, write.innermost_loop);
+        (position > self.position || is_impossible(common_loop, Condition::True))
+            && unit.loop_and_ancestors(common_loop).all(|id| {
                 let order = unit.loops[id].counter.as_ref().and_then(|counter| {
-                    let [reading, writing] = [counter.variable, unit.twin(counter.variable)].map(variable_term);
-                    let (low, high) = if counter.step? > 0 { (writing, reading) } else { (reading, writing) };
+                    let [read_iteration, write_iteration] =
+                        [counter.variable, unit.twin(counter.variable)].map(variable_term);
+                    let (low, high) = if counter.step? > 0 {
+                        (write_iteration, read_iteration)
+                    } else {
+                        (read_iteration, write_iteration)
+                    };
                     Condition::less(&low, &high)
                 });
                 is_impossible(unit.loops[id].parent, order.unwrap_or(Condition::True))
@@ -287,13 +298,13 @@ impl<'a> ArrayRead<'_, 'a> {
         let unit = self.variable.unit;
         let not_empty =
             self.ranges(self.read).into_iter().map(|(lower, upper)| ordering_condition(Some(lower), Some(upper), 0));
-        let tests: Vec<Condition> = self.read.guard.conjuncts().iter().cloned().chain(not_empty).collect();
-        let executed = [premise.clone(), Condition::all(tests.clone())];
-        solver.is_possible(&executed).then_some(())?;
+        let conditions: Vec<Condition> = self.read.guard.conjuncts().iter().cloned().chain(not_empty).collect();
+        let execution_conditions = [premise.clone(), Condition::all(conditions.clone())];
+        solver.is_possible(&execution_conditions).then_some(())?;
         let mut is_masked = self.read.is_masked;
-        for test in &tests {
+        for condition in &conditions {
             let (mut has_counter, mut has_data, mut has_state) = (false, false, false);
-            test.for_each_variable(|variable| {
+            condition.for_each_variable(|variable| {
                 let value = unit.value_info(variable);
                 match value.origin {
                     ValueOrigin::Counter => {
@@ -306,12 +317,13 @@ impl<'a> ArrayRead<'_, 'a> {
             });
             // The premise states the range of each inner loop, which must not count as evidence that it is not empty.
             let is_implied = |solver: &mut ConditionSolver| {
-                let mut is_inner =
-                    |variable| unit.value_info(variable).origin == ValueOrigin::Counter && !test.mentions(variable);
-                let mut parts: Vec<Condition> = premise.conjuncts().to_vec();
-                parts.retain(|part| !part.any_variable(&mut is_inner));
-                parts.push(test.not());
-                solver.is_impossible(&parts)
+                let mut is_inner = |variable| {
+                    unit.value_info(variable).origin == ValueOrigin::Counter && !condition.mentions(variable)
+                };
+                let mut conjuncts: Vec<Condition> = premise.conjuncts().to_vec();
+                conjuncts.retain(|conjunct| !conjunct.any_variable(&mut is_inner));
+                conjuncts.push(condition.not());
+                solver.is_impossible(&conjuncts)
             };
             if has_state || has_counter && !is_implied(solver) {
                 return None;
@@ -341,9 +353,10 @@ impl<'a> ArrayRead<'_, 'a> {
     fn report(&self, face: &ReadFace, shortfall: Shortfall<'_>) -> Finding {
         let (variable, unit, write) = (self.variable, self.variable.unit, shortfall.write);
         let name = variable.name(self.read);
-        let fixed_value = |symbolic| {
-            let is_counter =
-                |id: AccessLoopId| unit.loops[id].counter.as_ref().is_some_and(|counter| counter.variable == symbolic);
+        let fixed_value = |symbolic_variable| {
+            let is_counter = |id: AccessLoopId| {
+                unit.loops[id].counter.as_ref().is_some_and(|counter| counter.variable == symbolic_variable)
+            };
             face.fixed_loops.iter().find(|(id, _)| is_counter(*id)).map(|(_, value)| value.clone())
         };
         let text = |subscripts: &[AccessSubscript], replace: &dyn Fn(&Term) -> Option<Term>| {
@@ -355,23 +368,23 @@ impl<'a> ArrayRead<'_, 'a> {
             });
             format!("{name}({})", ranges.collect::<Vec<_>>().join(","))
         };
-        let missing = text(&face.subscripts, &|term| substitute(term, &fixed_value));
+        let missing_section = text(&face.subscripts, &|term| substitute(term, &fixed_value));
         let reader = if self.read.is_by_callee { " by the callee" } else { "" };
-        let message = format!("'{missing}' is read{reader} before anything defines it");
+        let message = format!("'{missing_section}' is read{reader} before anything defines it");
         let label = format!("reads '{}'", text(&self.subscripts, &|term| Some(term.clone())));
         let mut finding = variable.finding(&ELEMENTS_NOT_DEFINED, self.read, message, &label);
-        let defined = text(&write.subscripts, &|term| Some(term.clone()));
-        finding.cite(variable.location(write.span), format!("defines only '{defined}'"));
+        let defined_section = text(&write.subscripts, &|term| Some(term.clone()));
+        finding.cite(variable.location(write.span), format!("defines only '{defined_section}'"));
         let index = index_range(&write.subscripts[shortfall.dimension]).0;
         let short_loop = index.and_then(|index| unit.counters_in(index).next()).map(|(_, id, _)| id);
         match short_loop.filter(|&id| !unit.is_inside(self.read.innermost_loop, Some(id))) {
             Some(id) => {
                 let header = variable.location(variable.tree.statements[unit.loops[id].header].span);
                 let line = header.start.line;
-                finding.set_help(format!("extend the loop in line {line}, or define '{missing}' separately"));
+                finding.set_help(format!("extend the loop in line {line}, or define '{missing_section}' separately"));
                 finding.cite(header, format!("this range is short by {}", shortfall.distance));
             }
-            None => finding.set_help(format!("define '{missing}' first")),
+            None => finding.set_help(format!("define '{missing_section}' first")),
         }
         finding
     }

@@ -66,12 +66,12 @@ impl Family for Undefined {
             let (unit, mut variables) = (procedure.id, tracker.variables(procedure.id));
             variables.retain(|variable| !is_configuration_macro(view, view.tree().names.text(variable.symbol.name)));
             for parts in variables.chunk_by(|previous, next| previous.key.symbol == next.key.symbol) {
-                if let Some((finding, test)) =
+                if let Some((finding, inquiry)) =
                     parts.iter().find_map(|variable| allocation::undefined_inquiry(procedure, variable))
                 {
                     findings.push(finding);
                     // A harmless test must not hide a later fault.
-                    if !only_nullifies(context.accesses(), test) {
+                    if !only_nullifies(context.accesses(), inquiry) {
                         continue;
                     }
                 }
@@ -80,8 +80,8 @@ impl Family for Undefined {
                 let first = candidates.min_by_key(|(_, finding)| (Reverse(finding.severity), finding.location.clone()));
                 let Some((variable, mut finding)) = first else { continue };
                 let mut is_confirmed = || {
-                    let general = in_any_build.track(unit, &variable.key);
-                    let finding = general.and_then(|variable| check(&in_any_build, &variable, &mut solver));
+                    let general_variable = in_any_build.track(unit, &variable.key);
+                    let finding = general_variable.and_then(|variable| check(&in_any_build, &variable, &mut solver));
                     finding.as_ref().is_some_and(is_certain)
                 };
                 if is_certain(&finding) && variable.has_dead_definition() {

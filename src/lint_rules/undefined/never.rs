@@ -61,23 +61,27 @@ pub(super) fn finding(
 /// first definition.
 fn is_update(variable: &TrackedVariable<'_>, position: usize) -> bool {
     let write = variable.accesses[position];
-    let mut before = variable.accesses[..position].iter().rev().take_while(|read| read.statement == write.statement);
+    let mut earlier_accesses =
+        variable.accesses[..position].iter().rev().take_while(|read| read.statement == write.statement);
     write.kind == AccessKind::Write
         && !write.is_by_callee
-        && before.any(|read| read.kind == AccessKind::Read && !read.is_masked && read.subscripts == write.subscripts)
+        && earlier_accesses
+            .any(|read| read.kind == AccessKind::Read && !read.is_masked && read.subscripts == write.subscripts)
 }
 
 /// Tests whether a read in a loop is certainly performed before the first execution of a later write in that loop.
 fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> bool {
     let (unit, is_later) = (variable.unit, write > read);
     let (read, write) = (variable.accesses[read], variable.accesses[write]);
-    let common = unit.common_loop(read.innermost_loop, write.innermost_loop);
+    let common_loop = unit.common_loop(read.innermost_loop, write.innermost_loop);
     // A loop or section whose bounds vary may be empty at first.
-    let has_fixed_loops = unit.loop_and_ancestors(read.innermost_loop).take_while(|&id| Some(id) != common).all(|id| {
-        let counter = unit.loops[id].counter.as_ref();
-        counter
-            .is_some_and(|counter| unit.is_fixed_term(&counter.first, None) && unit.is_fixed_term(&counter.limit, None))
-    });
+    let has_fixed_loops =
+        unit.loop_and_ancestors(read.innermost_loop).take_while(|&id| Some(id) != common_loop).all(|id| {
+            let counter = unit.loops[id].counter.as_ref();
+            counter.is_some_and(|counter| {
+                unit.is_fixed_term(&counter.first, None) && unit.is_fixed_term(&counter.limit, None)
+            })
+        });
     let has_fixed_extents = read.subscripts.iter().all(|subscript| match subscript {
         AccessSubscript::Index(_) => true,
         AccessSubscript::Range(range) | AccessSubscript::Within(range) => {
@@ -117,11 +121,12 @@ fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
 fn is_filled_as_block(variable: &TrackedVariable<'_>) -> bool {
     let (resolved, names, key) = (variable.resolved, &variable.tree.names, &variable.key);
     let starts_block = |argument: &ArrayKey| {
-        let shared = argument.components.iter().zip(&key.components).take_while(|(left, right)| left == right).count();
-        let component_type = |outer, &name| resolved.component(outer, names.text(name))?.type_?.derived();
+        let prefix_length =
+            argument.components.iter().zip(&key.components).take_while(|(left, right)| left == right).count();
+        let component_type = |parent_type, &name| resolved.component(parent_type, names.text(name))?.type_?.derived();
         let root = resolved.symbol(key.symbol).type_?.derived()?;
-        let block = resolved.derived_type(key.components[..shared].iter().try_fold(root, component_type)?)?;
-        Some(block.components.first()?.name == names.text(*argument.components.get(shared)?))
+        let block = resolved.derived_type(key.components[..prefix_length].iter().try_fold(root, component_type)?)?;
+        Some(block.components.first()?.name == names.text(*argument.components.get(prefix_length)?))
     };
     let mut arguments =
         variable.unit.accesses.iter().filter(|access| access.is_by_callee && access.kind == AccessKind::MayWrite);

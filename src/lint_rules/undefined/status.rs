@@ -86,11 +86,13 @@ fn own_effect<'a>(
         }
         _ if has_subscripts(variable, access) => StatusEffect::Uses,
         (kind, _) if access.is_by_callee => match dummy_properties(tracker, access) {
-            Some(Properties { allocatable: false, pointer: false, optional, .. }) => match (optional, kind) {
-                (true, _) => StatusEffect::Ignores,
-                (false, AccessKind::Read) => StatusEffect::Uses,
-                (false, _) => StatusEffect::Passes,
-            },
+            Some(Properties { allocatable: false, pointer: false, optional: is_optional, .. }) => {
+                match (is_optional, kind) {
+                    (true, _) => StatusEffect::Ignores,
+                    (false, AccessKind::Read) => StatusEffect::Uses,
+                    (false, _) => StatusEffect::Passes,
+                }
+            }
             _ if kind.may_read() => StatusEffect::Ignores,
             _ => callee_effect(tracker, variable, access, depth).unwrap_or(StatusEffect::Unknown),
         },
@@ -157,8 +159,8 @@ fn callee_effect<'a>(
     if let Some(&cached_effect) = tracker.summaries.borrow().get(&(key.clone(), depth)) {
         return Some(cached_effect);
     }
-    let tracked = tracker.track(callee, &key);
-    let dummy = tracked.filter(|dummy| dummy.symbol.intent != Some(Intent::Out) && !dummy.symbol.is_value)?;
+    let tracked_dummy = tracker.track(callee, &key);
+    let dummy = tracked_dummy.filter(|dummy| dummy.symbol.intent != Some(Intent::Out) && !dummy.symbol.is_value)?;
     let access_effects = dummy.accesses.iter().zip(effects(tracker, &dummy, depth + 1));
     let mut changes = Vec::from_iter(access_effects.filter(|(_, effect)| effect.is_change()));
     // An assignment leaves an allocated variable allocated.

@@ -93,10 +93,11 @@ impl<'a, 't> Tracker<'a, 't> {
 
     /// Tests whether a unit without a host in this file may have one in another file.
     pub(super) fn may_lack_host(&self, id: UnitId) -> bool {
-        let unset =
+        let unset_symbols =
             self.own_accesses(id).iter().filter(|(_, accesses)| !accesses.iter().any(|access| access.kind.may_write()));
-        let mut unknown = unset.filter(|&(&symbol, _)| self.view.names().symbol(symbol).declaration_span.is_none());
-        unknown.nth(MAX_UNKNOWN_NAMES).is_some() || self.is_included()
+        let mut unknown_symbols =
+            unset_symbols.filter(|&(&symbol, _)| self.view.names().symbol(symbol).declaration_span.is_none());
+        unknown_symbols.nth(MAX_UNKNOWN_NAMES).is_some() || self.is_included()
     }
 
     fn own_accesses(&self, id: UnitId) -> &BTreeMap<SymbolId, Vec<&'a DataAccess>> {
@@ -137,9 +138,9 @@ impl<'a, 't> Tracker<'a, 't> {
             for (callee, dummy) in
                 BTreeSet::from_iter(arguments.filter_map(|argument| receiving_dummy(self.file, argument)))
             {
-                let inner = self.own_accesses(callee).get(&dummy).into_iter().flatten();
-                let allocated = inner.filter(|access| access.kind == AccessKind::Allocate);
-                keys.extend(allocated.map(|allocation| ArrayKey { symbol, ..allocation.variable.clone() }));
+                let callee_accesses = self.own_accesses(callee).get(&dummy).into_iter().flatten();
+                let allocations = callee_accesses.filter(|access| access.kind == AccessKind::Allocate);
+                keys.extend(allocations.map(|allocation| ArrayKey { symbol, ..allocation.variable.clone() }));
             }
         }
         keys.iter().filter_map(|key| self.track(id, key)).collect()

@@ -88,9 +88,9 @@ impl<'a> TrackedVariable<'a> {
                 unit.loop_and_ancestors(later.innermost_loop).any(|id| unit.loops[id].last >= *cycle.start());
             return *cycle.start() <= later.statement || is_in_enclosing_loop;
         }
-        let excludes = |test: &Condition| {
-            !test.any_variable(&mut |variable| !unit.is_fixed_in(variable, None))
-                && later.guard.evidently_implies(&test.not())
+        let excludes = |conjunct: &Condition| {
+            !conjunct.any_variable(&mut |variable| !unit.is_fixed_in(variable, None))
+                && later.guard.evidently_implies(&conjunct.not())
         };
         (first < second || unit.common_loop(earlier.innermost_loop, later.innermost_loop).is_some())
             && !earlier.guard.conjuncts().iter().any(excludes)
@@ -181,8 +181,8 @@ impl<'a> TrackedVariable<'a> {
     }
 
     pub(super) fn cite_declaration(&self, finding: &mut Finding, label: &str) {
-        if let Some(declared) = self.symbol.declaration_span {
-            finding.cite(self.location(declared), label);
+        if let Some(span) = self.symbol.declaration_span {
+            finding.cite(self.location(span), label);
         }
     }
 }

@@ -155,9 +155,9 @@ impl CellDiagrams {
         if let Some(cached_set) = self.intersections.get(&key) {
             return Ok(*cached_set);
         }
-        let common = self.combine(left, right, budget, CellDiagrams::intersection)?;
-        self.intersections.insert(key, common);
-        Ok(common)
+        let intersection = self.combine(left, right, budget, CellDiagrams::intersection)?;
+        self.intersections.insert(key, intersection);
+        Ok(intersection)
     }
 
     fn difference(&mut self, left: SetId, right: SetId, budget: &mut Budget) -> Result<SetId, BudgetExhausted> {
@@ -206,11 +206,14 @@ impl CellDiagrams {
         for (position, child) in node.children.iter().enumerate() {
             let is_fixed = |block: &(DecodedIndex, DecodedIndex)| block.0.direction().is_none();
             let is_known_fixed = self.dimensions[node.dimension].blocks.get(position).is_some_and(is_fixed);
-            let above = any_fixed
+            let general_position = any_fixed
                 .filter(|any_fixed_position| *any_fixed_position != position && is_known_fixed)
                 .unwrap_or(blocks);
-            let exclusive_set =
-                if position == blocks { *child } else { self.difference(*child, node.children[above], budget)? };
+            let exclusive_set = if position == blocks {
+                *child
+            } else {
+                self.difference(*child, node.children[general_position], budget)?
+            };
             let tails = self.representative_cells(exclusive_set, budget)?;
             budget.spend(tails.len() * self.dimensions.len())?;
             cells.extend(tails.iter().map(|tail| [&[position], tail.as_slice()].concat()));
@@ -260,11 +263,11 @@ impl Sections for CellDiagrams {
         let mut sections: Vec<SetId> = contained_blocks.map(|(_, child)| *child).collect();
         sections.sort_unstable();
         sections.dedup();
-        let Some(mut common) = sections.pop() else { return Ok(EMPTY) };
+        let Some(mut intersection) = sections.pop() else { return Ok(EMPTY) };
         for section in sections {
-            common = self.intersection(section, common, budget)?;
+            intersection = self.intersection(section, intersection, budget)?;
         }
-        Ok(common)
+        Ok(intersection)
     }
 }
 
@@ -317,8 +320,8 @@ fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
     let cuts: BTreeSet<i64> = ends.flat_map(|cut| [cut, 1 - cut]).collect();
     let Some(members) = IntegerSet::from_ranges(ranges) else { return Vec::new() };
     let cuts: Vec<i64> = cuts.into_iter().collect();
-    let between = cuts.windows(2).map(|cuts| (cuts[0], cuts[1] - 1));
-    between.filter(|(first, _)| members.contains(*first)).collect()
+    let segments = cuts.windows(2).map(|cuts| (cuts[0], cuts[1] - 1));
+    segments.filter(|(first, _)| members.contains(*first)).collect()
 }
 
 /// Returns the intervals along a direction that consist of whole blocks and that one region constant can denote.
@@ -330,17 +333,18 @@ fn intervals(direction: Direction, blocks: &[(i64, i64)]) -> Vec<Interval> {
     for is_above in [true, false] {
         let blocks: Vec<(i64, i64)> = side(is_above).collect();
         for run in blocks.chunk_by(|previous, next| previous.1 + 1 == next.0) {
-            let bounds = (0..run.len()).flat_map(|from| run[from..].iter().map(move |to| (run[from].0, to.1)));
+            let bounds = (0..run.len())
+                .flat_map(|start| run[start..].iter().map(move |last_block| (run[start].0, last_block.1)));
             intervals.extend(bounds.map(|(lower, upper)| Interval::from_offsets(direction, lower, upper)));
         }
     }
     let adjacent_intervals: Vec<Interval> =
         intervals.iter().copied().filter(|interval| interval.shift() == 0).collect();
-    let mirrored = |above: &Interval| {
-        let below = Interval::from_offsets(direction, -above.upper(), -1);
-        adjacent_intervals.contains(&below).then(|| above.hull(&below)).flatten()
+    let centred_hull = |forward_interval: &Interval| {
+        let backward_interval = Interval::from_offsets(direction, -forward_interval.upper(), -1);
+        adjacent_intervals.contains(&backward_interval).then(|| forward_interval.hull(&backward_interval)).flatten()
     };
-    intervals.extend(adjacent_intervals.iter().filter(|interval| interval.upper() > 0).filter_map(mirrored));
+    intervals.extend(adjacent_intervals.iter().filter(|interval| interval.upper() > 0).filter_map(centred_hull));
     if blocks.contains(&(0, 0)) {
         let origin = Interval::from_offsets(direction, 0, 0);
         let adjacent_intervals = intervals.iter().filter(|interval| interval.shift() == 0);

@@ -35,26 +35,26 @@ struct CoverSearch<'a> {
 /// identified by number. Each element must be in at least one product. `budget` limits only the preparation of the
 /// search.
 pub(super) fn minimal_cover(
-    elements: usize,
+    element_count: usize,
     products: &[IntervalScheme],
     covers: impl Fn(usize, usize) -> bool,
     budget: &mut Budget,
 ) -> Result<Vec<IntervalScheme>, BudgetExhausted> {
-    budget.spend(products.len() * elements)?;
+    budget.spend(products.len() * element_count)?;
     let holders = |element| -> FixedBitSet {
-        let mut set = FixedBitSet::with_capacity(products.len());
-        (0..products.len()).filter(|product| covers(*product, element)).for_each(|product| set.insert(product));
-        set
+        let mut holders = FixedBitSet::with_capacity(products.len());
+        (0..products.len()).filter(|product| covers(*product, element)).for_each(|product| holders.insert(product));
+        holders
     };
-    let hardest_elements = essential_elements((0..elements).map(holders).collect(), budget)?;
-    let covered = |product: usize| -> FixedBitSet {
-        let mut set = FixedBitSet::with_capacity(hardest_elements.len());
+    let hardest_elements = essential_elements((0..element_count).map(holders).collect(), budget)?;
+    let coverage = |product: usize| -> FixedBitSet {
+        let mut covered_elements = FixedBitSet::with_capacity(hardest_elements.len());
         (0..hardest_elements.len())
             .filter(|element| hardest_elements[*element].contains(product))
-            .for_each(|element| set.insert(element));
-        set
+            .for_each(|element| covered_elements.insert(element));
+        covered_elements
     };
-    let covered_by = (0..products.len()).map(covered).collect();
+    let covered_by = (0..products.len()).map(coverage).collect();
     let candidates = hardest_elements.iter().map(|holders| holders.ones().collect()).collect();
     let mut search = CoverSearch {
         products,
@@ -63,19 +63,19 @@ pub(super) fn minimal_cover(
         best: None,
         budget: Budget::new(MAX_COVER_STEPS),
     };
-    let mut open = FixedBitSet::with_capacity(hardest_elements.len());
-    open.insert_range(..);
-    search.best = Some(search.greedy_cost(open.clone()));
-    search.branch(&open, &mut Vec::new());
-    let chosen = search.best.map(|(_, _, _, chosen)| chosen).unwrap_or_default();
-    Ok(chosen.into_iter().map(|product| products[product].clone()).collect())
+    let mut uncovered_elements = FixedBitSet::with_capacity(hardest_elements.len());
+    uncovered_elements.insert_range(..);
+    search.best = Some(search.greedy_cost(uncovered_elements.clone()));
+    search.branch(&uncovered_elements, &mut Vec::new());
+    let selection = search.best.map(|(_, _, _, selection)| selection).unwrap_or_default();
+    Ok(selection.into_iter().map(|product| products[product].clone()).collect())
 }
 
 /// Drops the elements that need not be covered explicitly, because covering another element always covers them too.
 /// Each element is given as the set of products that contain it.
 fn essential_elements(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedBitSet>, BudgetExhausted> {
-    let distinct: BTreeSet<Vec<usize>> = elements.iter().map(|holders| holders.ones().collect()).collect();
-    let mut fewest_first: Vec<Vec<usize>> = distinct.into_iter().collect();
+    let distinct_sets: BTreeSet<Vec<usize>> = elements.iter().map(|holders| holders.ones().collect()).collect();
+    let mut fewest_first: Vec<Vec<usize>> = distinct_sets.into_iter().collect();
     fewest_first.sort_by_key(Vec::len);
     let mut minimal_sets: Vec<FixedBitSet> = Vec::new();
     for holders in fewest_first {
@@ -89,64 +89,66 @@ fn essential_elements(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result
 }
 
 impl CoverSearch<'_> {
-    fn cost(&self, chosen: &[usize]) -> Cost {
-        let mut sorted = chosen.to_vec();
-        sorted.sort_unstable();
-        let products = || sorted.iter().map(|product| &self.products[*product]);
-        let constants = products().map(IntervalScheme::constant_count).sum();
+    fn cost(&self, selection: &[usize]) -> Cost {
+        let mut sorted_selection = selection.to_vec();
+        sorted_selection.sort_unstable();
+        let products = || sorted_selection.iter().map(|product| &self.products[*product]);
+        let constant_count = products().map(IntervalScheme::constant_count).sum();
         let size = products().fold(0u128, |sum, product| sum.saturating_add(product.size()));
-        (sorted.len(), constants, Reverse(size), sorted)
+        (sorted_selection.len(), constant_count, Reverse(size), sorted_selection)
     }
 
     /// Builds a cover greedily, by repeatedly taking the product that contains the most uncovered elements, and returns
     /// the cover's cost.
-    fn greedy_cost(&self, mut open: FixedBitSet) -> Cost {
-        let mut chosen = Vec::new();
-        while !open.is_clear() {
-            let gain = |product: &usize| self.covered_elements[*product].intersection_count(&open);
+    fn greedy_cost(&self, mut uncovered_elements: FixedBitSet) -> Cost {
+        let mut selection = Vec::new();
+        while !uncovered_elements.is_clear() {
+            let gain = |product: &usize| self.covered_elements[*product].intersection_count(&uncovered_elements);
             let Some(next) = (0..self.products.len()).max_by_key(|product| (gain(product), Reverse(*product))) else {
                 break;
             };
             if gain(&next) == 0 {
                 break;
             }
-            open.difference_with(&self.covered_elements[next]);
-            chosen.push(next);
+            uncovered_elements.difference_with(&self.covered_elements[next]);
+            selection.push(next);
         }
-        self.cost(&chosen)
+        self.cost(&selection)
     }
 
     /// Picks the uncovered element that is in the fewest products, and tries each of those products.
-    fn branch(&mut self, open: &FixedBitSet, chosen: &mut Vec<usize>) {
+    fn branch(&mut self, uncovered_elements: &FixedBitSet, selection: &mut Vec<usize>) {
         // The lower bound below visits each uncovered element and its candidates.
-        if self.budget.spend(4 * (open.len() + self.products.len())).is_err() {
+        if self.budget.spend(4 * (uncovered_elements.len() + self.products.len())).is_err() {
             return;
         }
-        let Some(hardest_element) = open.ones().min_by_key(|element| self.candidates[*element].len()) else {
-            let cost = self.cost(chosen);
+        let Some(hardest_element) = uncovered_elements.ones().min_by_key(|element| self.candidates[*element].len())
+        else {
+            let cost = self.cost(selection);
             if self.best.as_ref().is_none_or(|best| cost < *best) {
                 self.best = Some(cost);
             }
             return;
         };
-        if self.best.as_ref().is_some_and(|best| chosen.len() + self.lower_bound(open) > best.0) {
+        if self.best.as_ref().is_some_and(|best| selection.len() + self.lower_bound(uncovered_elements) > best.0) {
             return;
         }
-        let mut order = self.candidates[hardest_element].clone();
-        order.sort_by_key(|product| Reverse(self.covered_elements[*product].intersection_count(open)));
-        for product in order {
-            let mut rest = open.clone();
+        let mut candidates = self.candidates[hardest_element].clone();
+        candidates
+            .sort_by_key(|product| Reverse(self.covered_elements[*product].intersection_count(uncovered_elements)));
+        for product in candidates {
+            let mut rest = uncovered_elements.clone();
             rest.difference_with(&self.covered_elements[product]);
-            chosen.push(product);
-            self.branch(&rest, chosen);
-            chosen.pop();
+            selection.push(product);
+            self.branch(&rest, selection);
+            selection.pop();
         }
     }
 
     /// Returns a lower bound on the products still needed: the size of a set of uncovered elements in which no two
     /// share a product.
-    fn lower_bound(&self, open: &FixedBitSet) -> usize {
-        let mut left = open.clone();
+    fn lower_bound(&self, uncovered_elements: &FixedBitSet) -> usize {
+        let mut left = uncovered_elements.clone();
         let mut count = 0;
         while let Some(element) = left.ones().min_by_key(|element| self.candidates[*element].len()) {
             count += 1;

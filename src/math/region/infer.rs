@@ -113,18 +113,18 @@ fn infer_extended(rank: usize, corners: &[Corner], union: UnionNormalForm<Intege
     };
     if !bounds.are_equal && corners.iter().flatten().all(has_integer) {
         let products = minimal_products(&coalesce(union), &mut Budget::new(MAX_SHAPE_STEPS));
-        let exact = products.map(|products| to_printable(UnionNormalForm::new(rank, products)));
-        if let Some(exact) = exact.ok().filter(|regions| !is_long(regions)) {
-            return InferredRegions::Exact(exact);
+        let regions = products.map(|products| to_printable(UnionNormalForm::new(rank, products)));
+        if let Some(exact_regions) = regions.ok().filter(|regions| !is_long(regions)) {
+            return InferredRegions::Exact(exact_regions);
         }
     }
-    let inferred = bounds.into_regions(rank);
-    match inferred {
+    let inferred_regions = bounds.into_regions(rank);
+    match inferred_regions {
         InferredRegions::Exact(regions) if is_long(&regions) && corners.iter().any(has_known_fixed) => {
             without_fixed_values(rank, corners, Some(regions.clone()), regions)
         }
         InferredRegions::Bounds { at_least, at_most } => without_fixed_values(rank, corners, at_least, at_most),
-        InferredRegions::Exact(_) | InferredRegions::Nothing => inferred,
+        InferredRegions::Exact(_) | InferredRegions::Nothing => inferred_regions,
     }
 }
 
@@ -217,17 +217,17 @@ impl BoundingStaircases {
 /// dimension or an unknown fixed index can cover another.
 fn distinct_reads(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
     let same_rank_reads = reads.iter().filter(|read| read.rank() == rank);
-    let distinct: BTreeSet<&SubscriptScheme> = same_rank_reads.collect();
+    let unique_reads: BTreeSet<&SubscriptScheme> = same_rank_reads.collect();
     let is_several = |component: &Component<i64>| match component {
         Component::Within(code) => DecodedIndex::decode(*code) == DecodedIndex::UnknownFixed,
         Component::Unconstrained => true,
     };
     let covering_reads: Vec<_> =
-        distinct.iter().copied().filter(|read| read.components.iter().any(is_several)).collect();
+        unique_reads.iter().copied().filter(|read| read.components.iter().any(is_several)).collect();
     let is_outermost = |read: &&SubscriptScheme| {
         !covering_reads.iter().any(|covering_read| covering_read != read && read.is_subset(covering_read))
     };
-    distinct.iter().copied().filter(is_outermost).collect()
+    unique_reads.iter().copied().filter(is_outermost).collect()
 }
 
 /// Returns whether every offset of a read is -1, 0 or 1, so that extending the read to the origin adds no elements.
@@ -259,9 +259,9 @@ fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<C
             Component::Unconstrained => vec![Component::Unconstrained],
         };
         budget.spend(corners.len() * values.len())?;
-        let extended =
+        let longer_corners =
             corners.iter().flat_map(|corner| values.iter().map(|value| [corner.as_slice(), &[*value]].concat()));
-        corners = extended.collect();
+        corners = longer_corners.collect();
     }
     Ok(corners)
 }
@@ -270,9 +270,9 @@ fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<C
 /// more products.
 fn cover_staircase(rank: usize, corners: &[Corner], budget: &mut Budget) -> UnionNormalForm<Interval> {
     minimal_regions(rank, corners, budget).unwrap_or_else(|BudgetExhausted| {
-        let reaching = |component: &Component<DecodedIndex>| component.map(|index| Interval::spanning_to(*index));
-        let elongated = corners.iter().map(|corner| Scheme::new(corner.iter().map(reaching).collect()));
-        to_printable(UnionNormalForm::new(rank, elongated))
+        let elongate = |component: &Component<DecodedIndex>| component.map(|index| Interval::spanning_to(*index));
+        let products = corners.iter().map(|corner| Scheme::new(corner.iter().map(elongate).collect()));
+        to_printable(UnionNormalForm::new(rank, products))
     })
 }
 

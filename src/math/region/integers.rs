@@ -21,16 +21,16 @@ impl IntegerSet {
     /// Returns the union of inclusive ranges in any order, or `None` if it is empty. A range with `first > last` is
     /// empty.
     pub fn from_ranges(ranges: impl IntoIterator<Item = (i64, i64)>) -> Option<Self> {
-        let mut sorted: Vec<_> = ranges.into_iter().filter(|(first, last)| first <= last).collect();
-        sorted.sort_unstable();
-        let mut merged: Vec<(i64, i64)> = Vec::with_capacity(sorted.len());
-        for (first, last) in sorted {
-            match merged.last_mut() {
+        let mut sorted_ranges: Vec<_> = ranges.into_iter().filter(|(first, last)| first <= last).collect();
+        sorted_ranges.sort_unstable();
+        let mut merged_ranges: Vec<(i64, i64)> = Vec::with_capacity(sorted_ranges.len());
+        for (first, last) in sorted_ranges {
+            match merged_ranges.last_mut() {
                 Some(previous) if first <= previous.1.saturating_add(1) => previous.1 = previous.1.max(last),
-                _ => merged.push((first, last)),
+                _ => merged_ranges.push((first, last)),
             }
         }
-        (!merged.is_empty()).then_some(IntegerSet { ranges: merged })
+        (!merged_ranges.is_empty()).then_some(IntegerSet { ranges: merged_ranges })
     }
 
     /// Returns the ranges, in ascending order, both ends included.
@@ -64,22 +64,22 @@ impl IntegerSet {
         let mut rest = Vec::new();
         let mut removed_ranges = other.ranges.iter().peekable();
         for &(first, last) in &self.ranges {
-            // `from` is the first undecided element, or `None` after the greatest integer.
-            let mut from = Some(first);
-            while let (Some(start), Some(&&(low, high))) = (from, removed_ranges.peek()) {
+            // `cursor` is the first undecided element, or `None` after the greatest integer.
+            let mut cursor = Some(first);
+            while let (Some(start), Some(&&(low, high))) = (cursor, removed_ranges.peek()) {
                 if high < start {
                     removed_ranges.next();
                 } else if low > last {
                     break;
                 } else {
                     rest.extend((start < low).then(|| (start, low - 1)));
-                    from = high.checked_add(1);
+                    cursor = high.checked_add(1);
                     if high > last {
                         break;
                     }
                 }
             }
-            rest.extend(from.filter(|start| *start <= last).map(|start| (start, last)));
+            rest.extend(cursor.filter(|start| *start <= last).map(|start| (start, last)));
         }
         IntegerSet::from_ranges(rest)
     }
@@ -88,16 +88,16 @@ impl IntegerSet {
 impl Extent for IntegerSet {
     fn intersection(&self, other: &Self) -> Option<Self> {
         let (mut left, mut right) = (self.ranges.iter().peekable(), other.ranges.iter().peekable());
-        let mut common = Vec::new();
-        while let (Some(&&(a, b)), Some(&&(right_first, right_last))) = (left.peek(), right.peek()) {
-            common.push((a.max(right_first), b.min(right_last)));
-            if b < right_last {
+        let mut overlaps = Vec::new();
+        while let (Some(&&(left_first, left_last)), Some(&&(right_first, right_last))) = (left.peek(), right.peek()) {
+            overlaps.push((left_first.max(right_first), left_last.min(right_last)));
+            if left_last < right_last {
                 left.next();
             } else {
                 right.next();
             }
         }
-        IntegerSet::from_ranges(common)
+        IntegerSet::from_ranges(overlaps)
     }
 
     fn is_subset(&self, other: &Self) -> bool {

@@ -51,8 +51,8 @@ impl Interval {
     /// Creates an interval relative to the default loop variable. Returns `None` unless `lower <= 0 <= upper` and the
     /// interval is non-empty.
     pub fn new(lower: i64, upper: i64, contains_zero: bool) -> Option<Self> {
-        let touches = lower <= 0 && 0 <= upper;
-        (touches && (contains_zero || lower < upper)).then_some(Interval {
+        let touches_origin = lower <= 0 && 0 <= upper;
+        (touches_origin && (contains_zero || lower < upper)).then_some(Interval {
             lower,
             upper,
             contains_zero,
@@ -207,8 +207,8 @@ impl Interval {
     pub fn extreme_indices(&self) -> impl Iterator<Item = DecodedIndex> {
         let ends = self.direction.map(|direction| {
             let ends = [(self.lower, self.lower < 0), (0, self.contains_zero), (self.upper, self.upper > 0)];
-            let present = ends.into_iter().filter(|(_, is_present)| *is_present);
-            present.map(move |(value, _)| DecodedIndex::Offset(direction, value))
+            let present_ends = ends.into_iter().filter(|(_, is_present)| *is_present);
+            present_ends.map(move |(value, _)| DecodedIndex::Offset(direction, value))
         });
         ends.into_iter().flatten().chain(self.fixed_index())
     }
@@ -256,8 +256,8 @@ impl Interval {
 
     fn sort_key(&self) -> (IntervalKind, bool, i64, u64, i64, i64, bool, Option<Direction>) {
         let is_any = *self == Interval::ANY_FIXED;
-        let (amount, hole) = (self.shift(), !self.contains_zero);
-        (self.kind(), is_any, amount, self.depth(), self.upper.saturating_neg(), self.lower, hole, self.direction)
+        let (amount, has_hole) = (self.shift(), !self.contains_zero);
+        (self.kind(), is_any, amount, self.depth(), self.upper.saturating_neg(), self.lower, has_hole, self.direction)
     }
 }
 
@@ -277,14 +277,15 @@ impl PartialOrd for Interval {
 
 impl Extent for Interval {
     fn intersection(&self, other: &Self) -> Option<Self> {
-        let common = Interval {
+        let intersection = Interval {
             direction: self.direction,
             lower: self.lower.max(other.lower),
             upper: self.upper.min(other.upper),
             contains_zero: self.contains_zero && other.contains_zero,
         };
-        let is_hole = (common.lower, common.upper, common.contains_zero) == (0, 0, false);
-        (self.direction == other.direction && common.lower <= common.upper && !is_hole).then_some(common)
+        let is_hole = (intersection.lower, intersection.upper, intersection.contains_zero) == (0, 0, false);
+        (self.direction == other.direction && intersection.lower <= intersection.upper && !is_hole)
+            .then_some(intersection)
     }
 
     fn is_subset(&self, other: &Self) -> bool {

@@ -92,19 +92,19 @@ fn search_maximal<S: Sections>(
             sections.push((first, section));
         }
     }
-    let larger =
+    let is_larger =
         |first: &Component<Interval>, candidate: &Component<Interval>| first != candidate && first.is_subset(candidate);
     let mut products = Vec::new();
     for (first, section) in &sections {
-        let above: Vec<_> = sections.iter().filter(|(candidate, _)| larger(first, candidate)).collect();
-        if above.iter().any(|(_, carried)| carried == section) {
+        let larger_sections: Vec<_> = sections.iter().filter(|(candidate, _)| is_larger(first, candidate)).collect();
+        if larger_sections.iter().any(|(_, larger_section)| larger_section == section) {
             continue;
         }
         for tail in search_maximal(space, section, rank - 1, cache, budget)?.iter() {
             budget.spend(1)?;
             let mut is_maximal = true;
-            for (_, carried) in &above {
-                is_maximal = is_maximal && !space.contains_product(carried, tail, budget)?;
+            for (_, larger_section) in &larger_sections {
+                is_maximal = is_maximal && !space.contains_product(larger_section, tail, budget)?;
             }
             if is_maximal {
                 products.push([*first].iter().chain(tail).copied().collect());

@@ -42,10 +42,10 @@ impl<T: Extent> Component<T> {
 
 impl<T> Component<T> {
     /// Converts the component's set to another representation.
-    pub fn map<U>(&self, form: impl FnOnce(&T) -> U) -> Component<U> {
+    pub fn map<U>(&self, convert: impl FnOnce(&T) -> U) -> Component<U> {
         match self {
             Component::Unconstrained => Component::Unconstrained,
-            Component::Within(set) => Component::Within(form(set)),
+            Component::Within(set) => Component::Within(convert(set)),
         }
     }
 
@@ -112,8 +112,8 @@ impl<T: Extent> Scheme<T> {
     }
 
     /// Converts the set in every constrained dimension to another representation.
-    pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> Scheme<U> {
-        Scheme::new(self.components.iter().map(|component| component.map(&mut form)).collect())
+    pub fn map<U: Extent>(&self, mut convert: impl FnMut(&T) -> U) -> Scheme<U> {
+        Scheme::new(self.components.iter().map(|component| component.map(&mut convert)).collect())
     }
 }
 

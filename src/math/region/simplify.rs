@@ -30,7 +30,7 @@ fn merge<T: Extent>(union: UnionNormalForm<T>, unite: impl Fn(&T, &T) -> Option<
     let rank = union.rank();
     let mut current = union;
     loop {
-        let before = current.schemes().len();
+        let old_count = current.schemes().len();
         for dimension in 0..rank {
             let mut groups: BTreeMap<Vec<Component<T>>, Vec<Component<T>>> = BTreeMap::new();
             for scheme in current.schemes() {
@@ -38,17 +38,17 @@ fn merge<T: Extent>(union: UnionNormalForm<T>, unite: impl Fn(&T, &T) -> Option<
                 let component = other_components.remove(dimension);
                 insert_merging(groups.entry(other_components).or_default(), component, &unite);
             }
-            let rebuilt = groups.into_iter().flat_map(|(other_components, merged)| {
-                merged.into_iter().map(move |component| {
+            let schemes = groups.into_iter().flat_map(|(other_components, merged_components)| {
+                merged_components.into_iter().map(move |component| {
                     let mut components = other_components.clone();
                     components.insert(dimension, component);
                     Scheme::new(components)
                 })
             });
-            current = UnionNormalForm::new(rank, rebuilt);
+            current = UnionNormalForm::new(rank, schemes);
         }
         current = current.drop_subsumed();
-        if current.schemes().len() == before {
+        if current.schemes().len() == old_count {
             return current;
         }
     }
@@ -61,12 +61,12 @@ fn insert_merging<T: Extent>(
     mut new: Component<T>,
     unite: &impl Fn(&T, &T) -> Option<T>,
 ) {
-    let united = |left: &Component<T>, right: &Component<T>| match (left, right) {
+    let unite_components = |left: &Component<T>, right: &Component<T>| match (left, right) {
         (Component::Within(left), Component::Within(right)) => unite(left, right).map(Component::Within),
         (Component::Unconstrained, _) | (_, Component::Unconstrained) => Some(Component::Unconstrained),
     };
     while let Some((position, union)) =
-        sets.iter().enumerate().find_map(|(position, set)| Some((position, united(set, &new)?)))
+        sets.iter().enumerate().find_map(|(position, set)| Some((position, unite_components(set, &new)?)))
     {
         sets.swap_remove(position);
         new = union;
@@ -77,23 +77,23 @@ fn insert_merging<T: Extent>(
 /// Splits each asymmetric interval of a scheme at the origin, such as `[-2..1]` into `[-2..0]` and `[0..1]`. The union
 /// of the resulting schemes equals the original, and region constants can denote each of them.
 pub fn split(scheme: &IntervalScheme) -> Vec<IntervalScheme> {
-    let mut parts = vec![Vec::with_capacity(scheme.rank())];
+    let mut products = vec![Vec::with_capacity(scheme.rank())];
     for component in &scheme.components {
         let alternatives = match component {
             Component::Within(interval) => halves(interval).into_iter().map(Component::Within).collect(),
             Component::Unconstrained => vec![Component::Unconstrained],
         };
-        let extended = parts.iter().flat_map(|part: &Vec<Component<Interval>>| {
-            alternatives.iter().map(move |last| part.iter().chain([last]).copied().collect())
+        let longer_products = products.iter().flat_map(|prefix: &Vec<Component<Interval>>| {
+            alternatives.iter().map(move |last| prefix.iter().chain([last]).copied().collect())
         });
-        parts = extended.collect();
+        products = longer_products.collect();
     }
-    parts.into_iter().map(Scheme::new).collect()
+    products.into_iter().map(Scheme::new).collect()
 }
 
 fn halves(interval: &Interval) -> Vec<Interval> {
     let Some(direction) = interval.direction().filter(|_| !interval.is_printable()) else { return vec![*interval] };
-    let zero = interval.contains_zero();
-    let sides = [Interval::new(interval.lower(), 0, zero), Interval::new(0, interval.upper(), zero)];
+    let contains_zero = interval.contains_zero();
+    let sides = [Interval::new(interval.lower(), 0, contains_zero), Interval::new(0, interval.upper(), contains_zero)];
     sides.into_iter().flatten().filter_map(|side| side.with_direction(direction)).collect()
 }

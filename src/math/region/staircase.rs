@@ -76,9 +76,10 @@ fn distance_key(vector: &Corner) -> (usize, usize, u128) {
         Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed)
         | Component::Unconstrained => 0,
     };
-    let unknown = |component: &&Component<DecodedIndex>| **component == Component::Within(DecodedIndex::UnknownFixed);
-    let unconstrained = vector.iter().filter(|component| component.is_unconstrained()).count();
-    (unconstrained, vector.iter().filter(unknown).count(), vector.iter().map(magnitude).sum())
+    let is_unknown =
+        |component: &&Component<DecodedIndex>| **component == Component::Within(DecodedIndex::UnknownFixed);
+    let unconstrained_count = vector.iter().filter(|component| component.is_unconstrained()).count();
+    (unconstrained_count, vector.iter().filter(is_unknown).count(), vector.iter().map(magnitude).sum())
 }
 
 /// The loop variable of an offset and the offset's side of the origin, or `None` for a fixed index.
@@ -101,26 +102,26 @@ impl Staircase {
         vectors: impl IntoIterator<Item = Corner>,
         budget: &mut Budget,
     ) -> Result<Self, BudgetExhausted> {
-        let distinct: BTreeSet<Corner> = vectors.into_iter().collect();
-        let mut farthest_first: Vec<Corner> = distinct.into_iter().collect();
+        let distinct_vectors: BTreeSet<Corner> = vectors.into_iter().collect();
+        let mut farthest_first: Vec<Corner> = distinct_vectors.into_iter().collect();
         farthest_first.sort_by_cached_key(|vector| Reverse(distance_key(vector)));
         // Only a farther vector can reach this one, so it is enough to test those already retained. A vector without
         // unconstrained dimensions reaches only vectors on the same sides, while the others may reach any.
         let mut by_sides: FxHashMap<Vec<HalfAxis>, Vec<Corner>> = FxHashMap::default();
-        let mut unconstrained: Vec<Corner> = Vec::new();
+        let mut unconstrained_corners: Vec<Corner> = Vec::new();
         for vector in farthest_first {
             let sides = half_axes(&vector);
             let same_side_corners = sides.as_ref().and_then(|sides| by_sides.get(sides)).map_or(&[][..], Vec::as_slice);
-            budget.spend(same_side_corners.len() + unconstrained.len() + STEPS_PER_VECTOR)?;
-            if same_side_corners.iter().chain(&unconstrained).any(|corner| corner_reaches(corner, &vector)) {
+            budget.spend(same_side_corners.len() + unconstrained_corners.len() + STEPS_PER_VECTOR)?;
+            if same_side_corners.iter().chain(&unconstrained_corners).any(|corner| corner_reaches(corner, &vector)) {
                 continue;
             }
             match sides {
                 Some(sides) => by_sides.entry(sides).or_default().push(vector),
-                None => unconstrained.push(vector),
+                None => unconstrained_corners.push(vector),
             }
         }
-        let mut corners: Vec<Corner> = by_sides.into_values().flatten().chain(unconstrained).collect();
+        let mut corners: Vec<Corner> = by_sides.into_values().flatten().chain(unconstrained_corners).collect();
         corners.sort_unstable();
         Ok(Staircase { corners })
     }
@@ -140,10 +141,10 @@ impl Staircase {
         }
         budget.spend(self.corners.len() * other.corners.len() * 8)?;
         let pairs = self.corners.iter().flat_map(|left| other.corners.iter().map(move |right| (left, right)));
-        let common = |(left, right): (&Corner, &Corner)| -> Option<Corner> {
+        let common_corner = |(left, right): (&Corner, &Corner)| -> Option<Corner> {
             left.iter().zip(right).map(|(left, right)| meet(left, right)).collect()
         };
-        Staircase::enclosing(pairs.filter_map(common), budget)
+        Staircase::enclosing(pairs.filter_map(common_corner), budget)
     }
 
     /// Returns the slice of the staircase in which the first dimension equals `value`. The slice has one dimension
@@ -171,18 +172,18 @@ impl Sections for Staircases {
     /// corners of the staircase, because no other depth can be maximal.
     fn first_components(&self, set: &Staircase, _: &mut Budget) -> Result<Vec<Component<Interval>>, BudgetExhausted> {
         let mut directions: BTreeMap<Direction, BTreeSet<i64>> = BTreeMap::new();
-        let mut fixed: BTreeSet<DecodedIndex> = BTreeSet::new();
+        let mut fixed_indices: BTreeSet<DecodedIndex> = BTreeSet::new();
         for first in set.corners.iter().filter_map(|corner| corner.first()) {
             match *first {
                 Component::Within(DecodedIndex::Offset(direction, value)) => {
                     directions.entry(direction).or_default().insert(value);
                 }
-                Component::Within(index) => drop(fixed.insert(index)),
+                Component::Within(index) => drop(fixed_indices.insert(index)),
                 Component::Unconstrained => {}
             }
         }
         let origin_intervals = directions.iter().flat_map(|(direction, values)| touching_intervals(*direction, values));
-        let intervals = origin_intervals.chain(fixed.into_iter().map(Interval::from_index));
+        let intervals = origin_intervals.chain(fixed_indices.into_iter().map(Interval::from_index));
         Ok(intervals.map(Component::Within).chain([Component::Unconstrained]).collect())
     }
 
@@ -195,31 +196,32 @@ impl Sections for Staircases {
         budget: &mut Budget,
     ) -> Result<Staircase, BudgetExhausted> {
         let Component::Within(interval) = component else { return set.section(&Component::Unconstrained, budget) };
-        let mut common: Option<Staircase> = None;
+        let mut intersection: Option<Staircase> = None;
         for endpoint in interval.extreme_indices() {
             let section = set.section(&Component::Within(endpoint), budget)?;
-            common = Some(match common {
-                Some(earlier) => earlier.intersection(&section, budget)?,
+            intersection = Some(match intersection {
+                Some(intersection) => intersection.intersection(&section, budget)?,
                 None => section,
             });
         }
-        Ok(common.unwrap_or(Staircase { corners: Vec::new() }))
+        Ok(intersection.unwrap_or(Staircase { corners: Vec::new() }))
     }
 }
 
 /// Returns the intervals along `direction` that touch the origin and end at one of `values`. If there are both positive
 /// and negative values, an interval may also end at the negation of a value.
 fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Interval> {
-    let (below, above) = (values.range(..0), values.range(1..));
+    let (negatives, positives) = (values.range(..0), values.range(1..));
     let mirror = |value: &i64| value.checked_neg();
-    let centred_depths = above.clone().copied().chain(below.clone().filter_map(mirror)).filter(|depth| {
+    let centred_depths = positives.clone().copied().chain(negatives.clone().filter_map(mirror)).filter(|depth| {
         // A centered interval needs both sides; beyond the farthest corner there is none.
         values.last().is_some_and(|value| value >= depth) && values.first().is_some_and(|value| *value <= -depth)
     });
     let centred_depths: BTreeSet<i64> = centred_depths.collect();
-    let sides = below.map(|value| (*value, 0)).chain(above.map(|value| (0, *value)));
+    let sides = negatives.map(|value| (*value, 0)).chain(positives.map(|value| (0, *value)));
     let bounds = sides.chain(centred_depths.iter().map(|depth| (-depth, *depth))).chain([(0, 0)]);
-    let intervals = bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero)));
+    let intervals =
+        bounds.flat_map(|(lower, upper)| [true, false].map(|contains_zero| Interval::new(lower, upper, contains_zero)));
     intervals.flatten().filter_map(|interval| interval.with_direction(direction)).collect()
 }
 
@@ -232,12 +234,12 @@ pub(super) fn exact_part(reads: &[Corner], budget: &mut Budget) -> Result<Stairc
 
 fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Result<Staircase, BudgetExhausted> {
     budget.spend(tails.len() + 1)?;
-    let mut unconstrained = Vec::new();
+    let mut unconstrained_tails = Vec::new();
     let mut tails_by_index: BTreeMap<DecodedIndex, Vec<&[Component<DecodedIndex>]>> = BTreeMap::new();
     for tail in tails {
         match tail.split_first() {
             Some((Component::Within(index), rest)) => tails_by_index.entry(*index).or_default().push(rest),
-            Some((Component::Unconstrained, rest)) => unconstrained.push(rest),
+            Some((Component::Unconstrained, rest)) => unconstrained_tails.push(rest),
             // No dimension is left: the section holds its one (empty) vector.
             None => return Ok(Staircase { corners: vec![Vec::new()] }),
         }
@@ -246,43 +248,43 @@ fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Res
     let mut extend = |first: Component<DecodedIndex>, section: &Staircase| {
         corners.extend(section.corners.iter().map(|tail| [first].iter().chain(tail).copied().collect::<Corner>()));
     };
-    if !unconstrained.is_empty() {
-        extend(Component::Unconstrained, &exact_tails(&unconstrained, budget)?);
+    if !unconstrained_tails.is_empty() {
+        extend(Component::Unconstrained, &exact_tails(&unconstrained_tails, budget)?);
     }
     let any_fixed = tails_by_index.get(&DecodedIndex::UnknownFixed).cloned().unwrap_or_default();
     let section = |index: DecodedIndex, budget: &mut Budget| match tails_by_index.get(&index) {
         Some(own_tails) => {
-            let above = if matches!(index, DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) {
+            let inherited_tails = if matches!(index, DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) {
                 any_fixed.as_slice()
             } else {
                 &[]
             };
-            exact_tails(&[own_tails, above, &unconstrained].concat(), budget).map(Some)
+            exact_tails(&[own_tails, inherited_tails, &unconstrained_tails].concat(), budget).map(Some)
         }
         // Only products that were entered through a larger component get here.
         None => Ok(None),
     };
-    let fixed = tails_by_index.keys().filter(|index| index.direction().is_none());
+    let fixed_indices = tails_by_index.keys().filter(|index| index.direction().is_none());
     let directions: BTreeSet<Direction> = tails_by_index.keys().filter_map(|index| index.direction()).collect();
     let origins = directions.iter().map(|direction| DecodedIndex::Offset(*direction, 0));
-    for index in fixed.copied().chain(origins) {
+    for index in fixed_indices.copied().chain(origins) {
         if let Some(staircase) = section(index, budget)? {
             extend(Component::Within(index), &staircase);
         }
     }
     for (direction, sign) in directions.iter().flat_map(|direction| [(*direction, 1), (*direction, -1)]) {
         let mut value = sign;
-        let mut common: Option<Staircase> = None;
+        let mut common_section: Option<Staircase> = None;
         while let Some(next) = section(DecodedIndex::Offset(direction, value), budget)? {
-            let intersection = match common {
-                Some(earlier) => earlier.intersection(&next, budget)?,
+            let intersection = match common_section {
+                Some(common_section) => common_section.intersection(&next, budget)?,
                 None => next,
             };
             if intersection.is_empty() {
                 break;
             }
             extend(Component::Within(DecodedIndex::Offset(direction, value)), &intersection);
-            common = Some(intersection);
+            common_section = Some(intersection);
             value += sign;
         }
     }

@@ -65,14 +65,17 @@ impl<T: Extent> UnionNormalForm<T> {
         self.schemes.sort_unstable();
         self.schemes.dedup();
         let schemes = &self.schemes;
-        let maximal =
+        let is_maximal =
             |scheme: &&Scheme<T>| !schemes.iter().any(|candidate| *scheme != candidate && scheme.is_subset(candidate));
-        UnionNormalForm { rank: self.rank, schemes: schemes.iter().filter(maximal).cloned().collect() }
+        UnionNormalForm { rank: self.rank, schemes: schemes.iter().filter(is_maximal).cloned().collect() }
     }
 
     /// Converts the set in every constrained dimension to another representation.
-    pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> UnionNormalForm<U> {
-        UnionNormalForm { rank: self.rank, schemes: self.schemes.iter().map(|scheme| scheme.map(&mut form)).collect() }
+    pub fn map<U: Extent>(&self, mut convert: impl FnMut(&T) -> U) -> UnionNormalForm<U> {
+        UnionNormalForm {
+            rank: self.rank,
+            schemes: self.schemes.iter().map(|scheme| scheme.map(&mut convert)).collect(),
+        }
     }
 }
 
@@ -141,23 +144,26 @@ fn subtract(
         budget.spend(covering_schemes.len() + 1)?;
         let mut overlapping_schemes: Vec<_> =
             covering_schemes.iter().copied().filter(|cover| part.overlaps(cover)).collect();
-        let cuts = |cover: &IndexScheme| {
+        let cut_count = |cover: &IndexScheme| {
             part.components
                 .iter()
                 .zip(&cover.components)
                 .filter(|(part_component, cover_component)| !part_component.is_subset(cover_component))
                 .count()
         };
-        let Some(position) = (0..overlapping_schemes.len()).min_by_key(|position| cuts(overlapping_schemes[*position]))
+        let Some(position) =
+            (0..overlapping_schemes.len()).min_by_key(|position| cut_count(overlapping_schemes[*position]))
         else {
             if visit(part) {
                 continue;
             }
             return Ok(());
         };
-        let nearest = overlapping_schemes.remove(position);
-        let remaining: Rc<[&IndexScheme]> = overlapping_schemes.into();
-        pending.extend(scheme_difference(&part, nearest).into_iter().map(|piece| (piece, Rc::clone(&remaining))));
+        let best_cover = overlapping_schemes.remove(position);
+        let remaining_schemes: Rc<[&IndexScheme]> = overlapping_schemes.into();
+        pending.extend(
+            scheme_difference(&part, best_cover).into_iter().map(|piece| (piece, Rc::clone(&remaining_schemes))),
+        );
     }
     Ok(())
 }
@@ -174,8 +180,8 @@ fn scheme_difference(scheme: &IndexScheme, cover: &IndexScheme) -> Vec<IndexSche
             part.components[dimension] = remainder;
             parts.push(part);
         }
-        if let Some(common) = component.intersection(cover_component) {
-            core.components[dimension] = common;
+        if let Some(intersection) = component.intersection(cover_component) {
+            core.components[dimension] = intersection;
         }
     }
     parts

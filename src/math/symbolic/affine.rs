@@ -233,21 +233,21 @@ mod tests {
     proptest! {
         #[test]
         fn operations_commute_with_evaluation(left in sums(), right in sums(), factor in -9..10_i64, point in points()) {
-            let added = left.clone().checked_add_multiple(&right, factor).expect("fits");
-            prop_assert_eq!(value(&added, &point), value(&left, &point) + i128::from(factor) * value(&right, &point));
+            let sum = left.clone().checked_add_multiple(&right, factor).expect("fits");
+            prop_assert_eq!(value(&sum, &point), value(&left, &point) + i128::from(factor) * value(&right, &point));
             let multiplied = left.clone().checked_mul(factor).expect("fits");
             prop_assert_eq!(value(&multiplied, &point), i128::from(factor) * value(&left, &point));
             let shifted_sum = left.clone().checked_add_constant(factor).expect("fits");
             prop_assert_eq!(value(&shifted_sum, &point), value(&left, &point) + i128::from(factor));
-            prop_assert!([added, multiplied, shifted_sum].iter().all(is_canonical));
+            prop_assert!([sum, multiplied, shifted_sum].iter().all(is_canonical));
         }
 
         #[test]
         fn equal_is_identical(terms in prop::collection::vec((0..4_usize, -3..4_i64), 0..6), constant in -9..10_i64) {
-            let mut reversed = terms.clone();
-            reversed.reverse();
+            let mut reversed_terms = terms.clone();
+            reversed_terms.reverse();
             let sum = sum_of(&terms, constant).expect("fits");
-            prop_assert_eq!(&sum, &sum_of(&reversed, constant).expect("fits"));
+            prop_assert_eq!(&sum, &sum_of(&reversed_terms, constant).expect("fits"));
             prop_assert_eq!(sum.clone().checked_add_multiple(&sum, -1).expect("fits"), Affine::constant(0));
         }
 
@@ -261,9 +261,9 @@ mod tests {
 
         #[test]
         fn replacing_atoms_is_evaluating_elsewhere(sum in sums(), mapping in prop::array::uniform4(0..4_usize), point in points()) {
-            let replaced = sum.map_atoms(|&atom| Ok::<_, ()>(mapping[atom])).expect("fits").expect("fits");
-            prop_assert!(is_canonical(&replaced));
-            prop_assert_eq!(value(&replaced, &point), value(&sum, &mapping.map(|atom| point[atom])));
+            let mapped_sum = sum.map_atoms(|&atom| Ok::<_, ()>(mapping[atom])).expect("fits").expect("fits");
+            prop_assert!(is_canonical(&mapped_sum));
+            prop_assert_eq!(value(&mapped_sum, &point), value(&sum, &mapping.map(|atom| point[atom])));
         }
 
         #[test]
@@ -281,16 +281,16 @@ mod tests {
         assert_eq!(largest_term.checked_mul(0), Some(Affine::constant(0)));
         assert_eq!(Affine::<char>::constant(i64::MAX).checked_add_constant(1), None);
         assert_eq!(Affine::<char>::constant(i64::MIN).distance_from(&Affine::constant(1)), None);
-        let added = Affine::constant(1).checked_add_multiple(&Affine::<char>::constant(i64::MIN), -1);
-        assert_eq!(added, None);
+        let sum = Affine::constant(1).checked_add_multiple(&Affine::<char>::constant(i64::MIN), -1);
+        assert_eq!(sum, None);
     }
 
     #[test]
     fn single_terms_and_constants_are_distinguished_from_sums() {
-        let shifted: Affine<char> = Affine::atom('i').checked_add_constant(-1).expect("fits");
-        assert_eq!(shifted.single_term(), Some((&'i', 1)));
-        assert_eq!(shifted.as_constant(), None);
-        assert_eq!(format!("{shifted:?}"), "{'i': 1}-1");
+        let shifted_sum: Affine<char> = Affine::atom('i').checked_add_constant(-1).expect("fits");
+        assert_eq!(shifted_sum.single_term(), Some((&'i', 1)));
+        assert_eq!(shifted_sum.as_constant(), None);
+        assert_eq!(format!("{shifted_sum:?}"), "{'i': 1}-1");
         assert_eq!(Affine::<char>::constant(3).as_constant(), Some(3));
         assert_eq!(sum_of(&[(0, 1), (1, 2)], 0).expect("fits").single_term(), None);
     }

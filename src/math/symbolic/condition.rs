@@ -79,22 +79,22 @@ impl Condition {
             Condition::False => Condition::True,
             Condition::Compare(Relation::NotNegative, term) => term.negation(|| {
                 // The numbers are far from overflowing, and the negated term is normalised too.
-                let negative = Term::clone(term).checked_mul(-1).and_then(|term| term.checked_add_constant(-1));
-                Condition::Compare(Relation::NotNegative, share_term(negative.unwrap_or_default()))
+                let complement = Term::clone(term).checked_mul(-1).and_then(|term| term.checked_add_constant(-1));
+                Condition::Compare(Relation::NotNegative, share_term(complement.unwrap_or_default()))
             }),
             Condition::Compare(Relation::Zero, term) => Condition::Compare(Relation::NotZero, term.clone()),
             Condition::Compare(Relation::NotZero, term) => Condition::Compare(Relation::Zero, term.clone()),
             Condition::Logical(variable, value) => Condition::Logical(*variable, !value),
-            Condition::All(parts) => parts.negation(|| Condition::any(parts.iter().map(Condition::not))),
-            Condition::Any(parts) => parts.negation(|| Condition::all(parts.iter().map(Condition::not))),
+            Condition::All(conjuncts) => conjuncts.negation(|| Condition::any(conjuncts.iter().map(Condition::not))),
+            Condition::Any(disjuncts) => disjuncts.negation(|| Condition::all(disjuncts.iter().map(Condition::not))),
         }
     }
 
     /// Returns whether `other` is identical to the negation of this condition.
     fn is_negated_by(&self, other: &Condition) -> bool {
-        let are_complementary = |parts: &[Condition], other_parts: &[Condition]| {
-            parts.len() == other_parts.len()
-                && parts.iter().all(|part| other_parts.iter().any(|other_part| part.is_negated_by(other_part)))
+        let are_complementary = |operands: &[Condition], other_parts: &[Condition]| {
+            operands.len() == other_parts.len()
+                && operands.iter().all(|operand| other_parts.iter().any(|other_part| operand.is_negated_by(other_part)))
         };
         match (self, other) {
             (Condition::Logical(left, left_value), Condition::Logical(right, right_value)) => {
@@ -105,48 +105,48 @@ impl Condition {
                 (Relation::Zero, Relation::NotZero) | (Relation::NotZero, Relation::Zero) => left_term == right_term,
                 (Relation::NotNegative | Relation::Zero | Relation::NotZero, _) => false,
             },
-            (Condition::All(parts), Condition::Any(other_parts))
-            | (Condition::Any(parts), Condition::All(other_parts)) => are_complementary(parts, other_parts),
+            (Condition::All(operands), Condition::Any(other_parts))
+            | (Condition::Any(operands), Condition::All(other_parts)) => are_complementary(operands, other_parts),
             (Condition::True, Condition::False) | (Condition::False, Condition::True) => true,
             _ => false,
         }
     }
 
-    pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
-        let mut flat = match flatten_parts(true, parts) {
-            ControlFlow::Continue(flat) => flat,
+    pub fn all(operands: impl IntoIterator<Item = Condition>) -> Condition {
+        let mut conjuncts = match flatten_parts(true, operands) {
+            ControlFlow::Continue(conjuncts) => conjuncts,
             ControlFlow::Break(result) => return result,
         };
-        if has_complements(&flat) {
+        if has_complements(&conjuncts) {
             return Condition::False;
         }
-        match flat.len() {
+        match conjuncts.len() {
             0 => Condition::True,
-            1 => flat.remove(0),
-            _ => Condition::All(share_parts(flat)),
+            1 => conjuncts.remove(0),
+            _ => Condition::All(share_parts(conjuncts)),
         }
     }
 
-    pub fn any(parts: impl IntoIterator<Item = Condition>) -> Condition {
-        let mut flat = match flatten_parts(false, parts) {
-            ControlFlow::Continue(flat) => flat,
+    pub fn any(operands: impl IntoIterator<Item = Condition>) -> Condition {
+        let mut disjuncts = match flatten_parts(false, operands) {
+            ControlFlow::Continue(disjuncts) => disjuncts,
             ControlFlow::Break(result) => return result,
         };
-        while let Some((first, second, merged)) = find_mergeable(&flat) {
-            flat.remove(second);
-            flat.remove(first);
-            match merged {
+        while let Some((first, second, merged_disjunct)) = find_mergeable(&disjuncts) {
+            disjuncts.remove(second);
+            disjuncts.remove(first);
+            match merged_disjunct {
                 Condition::True => return Condition::True,
-                Condition::Any(inner) => flat.extend(inner.iter().cloned()),
-                merged => flat.push(merged),
+                Condition::Any(nested_disjuncts) => disjuncts.extend(nested_disjuncts.iter().cloned()),
+                disjunct => disjuncts.push(disjunct),
             }
-            flat.sort_unstable();
-            flat.dedup();
+            disjuncts.sort_unstable();
+            disjuncts.dedup();
         }
-        match flat.len() {
+        match disjuncts.len() {
             0 => Condition::False,
-            1 => flat.remove(0),
-            _ => Condition::Any(share_parts(flat)),
+            1 => disjuncts.remove(0),
+            _ => Condition::Any(share_parts(disjuncts)),
         }
     }
 
@@ -158,7 +158,7 @@ impl Condition {
     pub fn conjuncts(&self) -> &[Condition] {
         match self {
             Condition::True => &[],
-            Condition::All(parts) => parts,
+            Condition::All(conjuncts) => conjuncts,
             Condition::False | Condition::Compare(..) | Condition::Logical(..) | Condition::Any(_) => {
                 std::slice::from_ref(self)
             }
@@ -167,7 +167,7 @@ impl Condition {
 
     /// Returns the parts of a disjunction, or else the condition itself.
     pub fn disjuncts(&self) -> &[Condition] {
-        if let Condition::Any(parts) = self { parts } else { std::slice::from_ref(self) }
+        if let Condition::Any(disjuncts) = self { disjuncts } else { std::slice::from_ref(self) }
     }
 
     /// Returns the number of comparisons and Boolean variables.
@@ -175,7 +175,7 @@ impl Condition {
         match self {
             Condition::True | Condition::False => 0,
             Condition::Compare(..) | Condition::Logical(..) => 1,
-            Condition::All(parts) | Condition::Any(parts) => parts.size(),
+            Condition::All(operands) | Condition::Any(operands) => operands.size(),
         }
     }
 
@@ -194,13 +194,13 @@ impl Condition {
                 None => self.clone(),
                 Some(term) => boolean_condition(&term, *value)?,
             },
-            Condition::All(parts) | Condition::Any(parts) => {
+            Condition::All(operands) | Condition::Any(operands) => {
                 let mut new_parts: SmallVec<[_; 8]> = SmallVec::new();
-                for part in parts.iter() {
-                    new_parts.push(part.substitute(replace)?);
+                for operand in operands.iter() {
+                    new_parts.push(operand.substitute(replace)?);
                 }
                 match self {
-                    _ if *new_parts == ***parts => self.clone(),
+                    _ if *new_parts == ***operands => self.clone(),
                     Condition::All(_) => Condition::all(new_parts),
                     _ => Condition::any(new_parts),
                 }
@@ -216,7 +216,9 @@ impl Condition {
     pub fn mentions(&self, variable: SymbolicVariable) -> bool {
         self.variable_mask() & variable_bit(variable) != 0
             && match self {
-                Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.mentions(variable)),
+                Condition::All(operands) | Condition::Any(operands) => {
+                    operands.iter().any(|operand| operand.mentions(variable))
+                }
                 _ => self.any_variable(&mut |candidate| candidate == variable),
             }
     }
@@ -226,7 +228,7 @@ impl Condition {
             Condition::True | Condition::False => 0,
             Condition::Compare(_, term) => term.variable_mask(),
             Condition::Logical(variable, _) => variable_bit(*variable),
-            Condition::All(parts) | Condition::Any(parts) => parts.variable_mask(),
+            Condition::All(operands) | Condition::Any(operands) => operands.variable_mask(),
         }
     }
 
@@ -238,12 +240,14 @@ impl Condition {
         });
     }
 
-    pub fn any_variable(&self, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
+    pub fn any_variable(&self, predicate: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
         match self {
             Condition::True | Condition::False => false,
-            Condition::Compare(_, term) => any_variable(term, test),
-            Condition::Logical(variable, _) => test(*variable),
-            Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.any_variable(test)),
+            Condition::Compare(_, term) => any_variable(term, predicate),
+            Condition::Logical(variable, _) => predicate(*variable),
+            Condition::All(operands) | Condition::Any(operands) => {
+                operands.iter().any(|operand| operand.any_variable(predicate))
+            }
         }
     }
 
@@ -275,9 +279,13 @@ impl Condition {
                 })
             }
             Condition::Logical(variable, value) => Some((values(*variable) != 0) == *value),
-            Condition::All(parts) | Condition::Any(parts) => {
-                let neutral = Some(matches!(self, Condition::All(_)));
-                parts.iter().map(|part| part.evaluate(values)).find(|value| *value != neutral).unwrap_or(neutral)
+            Condition::All(operands) | Condition::Any(operands) => {
+                let identity = Some(matches!(self, Condition::All(_)));
+                operands
+                    .iter()
+                    .map(|operand| operand.evaluate(values))
+                    .find(|value| *value != identity)
+                    .unwrap_or(identity)
             }
         }
     }
@@ -287,28 +295,28 @@ impl Condition {
 /// result if one part determines it.
 fn flatten_parts(
     is_conjunction: bool,
-    parts: impl IntoIterator<Item = Condition>,
+    operands: impl IntoIterator<Item = Condition>,
 ) -> ControlFlow<Condition, Vec<Condition>> {
-    let (neutral, decisive) =
+    let (identity, annihilator) =
         if is_conjunction { (Condition::True, Condition::False) } else { (Condition::False, Condition::True) };
-    let mut parts: SmallVec<[Condition; 8]> = parts.into_iter().filter(|part| *part != neutral).collect();
-    if parts.contains(&decisive) {
-        return ControlFlow::Break(decisive);
+    let mut operands: SmallVec<[Condition; 8]> = operands.into_iter().filter(|operand| *operand != identity).collect();
+    if operands.contains(&annihilator) {
+        return ControlFlow::Break(annihilator);
     }
-    if parts.len() <= 1 {
-        return ControlFlow::Break(parts.pop().unwrap_or(neutral));
+    if operands.len() <= 1 {
+        return ControlFlow::Break(operands.pop().unwrap_or(identity));
     }
-    let inner = if is_conjunction { Condition::conjuncts } else { Condition::disjuncts };
-    let mut flat = Vec::with_capacity(parts.iter().map(|part| inner(part).len()).sum());
-    for part in parts {
-        match inner(&part) {
-            [_] => flat.push(part),
-            nested_parts => flat.extend_from_slice(nested_parts),
+    let operands_of = if is_conjunction { Condition::conjuncts } else { Condition::disjuncts };
+    let mut flat_operands = Vec::with_capacity(operands.iter().map(|operand| operands_of(operand).len()).sum());
+    for operand in operands {
+        match operands_of(&operand) {
+            [_] => flat_operands.push(operand),
+            nested_parts => flat_operands.extend_from_slice(nested_parts),
         }
     }
-    flat.sort_unstable();
-    flat.dedup();
-    ControlFlow::Continue(flat)
+    flat_operands.sort_unstable();
+    flat_operands.dedup();
+    ControlFlow::Continue(flat_operands)
 }
 
 /// Returns the term if its coefficients and constant are small enough to transform comparisons without overflow.
@@ -333,25 +341,25 @@ fn boolean_condition(term: &Term, value: bool) -> Option<Condition> {
 
 /// Returns whether `term` equals `-other_term - 1`, so that `term >= 0` is the negation of `other_term >= 0`.
 fn is_complement(term: &Term, other_term: &Term) -> bool {
-    let opposite = |((left, factor), (right, right_factor)): ((_, i64), (_, i64))| {
+    let are_opposite = |((left, factor), (right, right_factor)): ((_, i64), (_, i64))| {
         left == right && factor.checked_neg() == Some(right_factor)
     };
     term.constant_term().checked_add(other_term.constant_term()) == Some(-1)
         && term.atoms().count() == other_term.atoms().count()
-        && term.terms().zip(other_term.terms()).all(opposite)
+        && term.terms().zip(other_term.terms()).all(are_opposite)
 }
 
 fn is_simple(condition: &Condition) -> bool {
     matches!(condition, Condition::Compare(..) | Condition::Logical(..))
 }
 
-/// Returns whether the sorted `parts` contain both a comparison or Boolean variable and its negation.
-fn has_complements(parts: &[Condition]) -> bool {
-    let bits: SmallVec<[u64; 16]> =
-        parts.iter().take_while(|part| is_simple(part)).map(Condition::variable_mask).collect();
-    (0..bits.len()).any(|position| {
+/// Returns whether the sorted `operands` contain both a comparison or Boolean variable and its negation.
+fn has_complements(operands: &[Condition]) -> bool {
+    let masks: SmallVec<[u64; 16]> =
+        operands.iter().take_while(|operand| is_simple(operand)).map(Condition::variable_mask).collect();
+    (0..masks.len()).any(|position| {
         (0..position).any(|earlier_position| {
-            bits[position] == bits[earlier_position] && parts[position].is_negated_by(&parts[earlier_position])
+            masks[position] == masks[earlier_position] && operands[position].is_negated_by(&operands[earlier_position])
         })
     })
 }
@@ -373,10 +381,10 @@ fn normalised_comparison(relation: Relation, mut term: Term) -> Condition {
 }
 
 /// Wraps the parts of a conjunction or disjunction in a shared node that caches their size and variables.
-fn share_parts(parts: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
-    let size = parts.iter().map(Condition::size).sum();
-    let variable_bits = parts.iter().fold(0, |bits, part| bits | part.variable_mask());
-    Shared::new(parts, size, variable_bits)
+fn share_parts(operands: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
+    let size = operands.iter().map(Condition::size).sum();
+    let variable_bits = operands.iter().fold(0, |mask, operand| mask | operand.variable_mask());
+    Shared::new(operands, size, variable_bits)
 }
 
 /// Wraps the term of a comparison in a shared node that caches its variables.
@@ -396,15 +404,15 @@ fn variable_bit(variable: SymbolicVariable) -> u64 {
 
 /// Finds two disjuncts that can be merged, and returns their indices and the merged condition. Two disjuncts can be
 /// merged if one subsumes the other, or if they have the forms `a and c` and `a and not c`.
-fn find_mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
+fn find_mergeable(disjuncts: &[Condition]) -> Option<(usize, usize, Condition)> {
     // Control-flow joins have few predecessors, so longer lists are not worth simplifying.
-    if parts.len() > 12 {
+    if disjuncts.len() > 12 {
         return None;
     }
     // Try the complete merge first, because its result may merge again.
     for merge in [merge_disjuncts, drop_negated_conjunct] {
-        for (first, left) in parts.iter().enumerate() {
-            for (second, right) in parts.iter().enumerate().skip(first + 1) {
+        for (first, left) in disjuncts.iter().enumerate() {
+            for (second, right) in disjuncts.iter().enumerate().skip(first + 1) {
                 if left.variable_mask() & right.variable_mask() == 0 {
                     continue;
                 }
@@ -412,8 +420,8 @@ fn find_mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
                     if left.is_negated_by(right) {
                         return Some((first, second, Condition::True));
                     }
-                } else if let Some(merged) = merge(left, right) {
-                    return Some((first, second, merged));
+                } else if let Some(disjunct) = merge(left, right) {
+                    return Some((first, second, disjunct));
                 }
             }
         }
@@ -467,11 +475,11 @@ fn merge_disjuncts(left: &Condition, right: &Condition) -> Option<Condition> {
     }
     let negates = |conjunct: &Condition, other_conjuncts: &[&Condition]| match (conjunct, other_conjuncts) {
         (_, [other_conjunct]) => conjunct.is_negated_by(other_conjunct),
-        (Condition::Any(parts), other_conjuncts) => {
-            parts.len() == other_conjuncts.len()
-                && parts
+        (Condition::Any(disjuncts), other_conjuncts) => {
+            disjuncts.len() == other_conjuncts.len()
+                && disjuncts
                     .iter()
-                    .all(|part| other_conjuncts.iter().any(|other_conjunct| part.is_negated_by(other_conjunct)))
+                    .all(|disjunct| other_conjuncts.iter().any(|other_conjunct| disjunct.is_negated_by(other_conjunct)))
         }
         _ => false,
     };
@@ -480,23 +488,29 @@ fn merge_disjuncts(left: &Condition, right: &Condition) -> Option<Condition> {
         _ => false,
     };
     is_negation.then(|| {
-        let common = left.conjuncts().iter().filter(|part| only_left.binary_search(part).is_err()).cloned();
-        Condition::all(common)
+        let shared_conjuncts =
+            left.conjuncts().iter().filter(|conjunct| only_left.binary_search(conjunct).is_err()).cloned();
+        Condition::all(shared_conjuncts)
     })
 }
 
 /// Simplifies `c or (not c and rest)` to `c or rest`.
 fn drop_negated_conjunct(left: &Condition, right: &Condition) -> Option<Condition> {
     let (only_left, only_right) = unique_conjuncts(left, right)?;
-    let simplified = |short: &[&Condition], long: &[&Condition]| -> Option<Condition> {
-        let [conjunct] = short else { return None };
-        let position = long.iter().position(|part| conjunct.is_negated_by(part))?;
-        let rest = long.iter().enumerate().filter(|(index, _)| *index != position).map(|(_, part)| (*part).clone());
-        let choice = Condition::any([(*conjunct).clone(), Condition::all(rest)]);
-        let common = left.conjuncts().iter().filter(|part| right.conjuncts().binary_search(part).is_ok()).cloned();
-        Some(Condition::all(common.chain([choice])))
+    let simplify = |short_side: &[&Condition], long_side: &[&Condition]| -> Option<Condition> {
+        let [conjunct] = short_side else { return None };
+        let position = long_side.iter().position(|candidate| conjunct.is_negated_by(candidate))?;
+        let rest = long_side
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| *index != position)
+            .map(|(_, conjunct)| (*conjunct).clone());
+        let disjunction = Condition::any([(*conjunct).clone(), Condition::all(rest)]);
+        let shared_conjuncts =
+            left.conjuncts().iter().filter(|conjunct| right.conjuncts().binary_search(conjunct).is_ok()).cloned();
+        Some(Condition::all(shared_conjuncts.chain([disjunction])))
     };
-    simplified(&only_left, &only_right).or_else(|| simplified(&only_right, &only_left))
+    simplify(&only_left, &only_right).or_else(|| simplify(&only_right, &only_left))
 }
 
 #[cfg(test)]
@@ -523,11 +537,11 @@ mod tests {
             (relation, terms, -4..5_i64).prop_map(|(relation, terms, number)| Tree::Compare(relation, terms, number)),
             (2..4_u32).prop_map(Tree::Logical),
         ];
-        leaf.prop_recursive(4, 24, 3, |inner| {
+        leaf.prop_recursive(4, 24, 3, |subtree| {
             prop_oneof![
-                inner.clone().prop_map(|tree| Tree::Not(Box::new(tree))),
-                prop::collection::vec(inner.clone(), 0..4).prop_map(Tree::All),
-                prop::collection::vec(inner, 0..4).prop_map(Tree::Any),
+                subtree.clone().prop_map(|tree| Tree::Not(Box::new(tree))),
+                prop::collection::vec(subtree.clone(), 0..4).prop_map(Tree::All),
+                prop::collection::vec(subtree, 0..4).prop_map(Tree::Any),
             ]
         })
     }
@@ -542,9 +556,9 @@ mod tests {
         match tree {
             Tree::Compare(relation, terms, number) => Condition::compare(*relation, term(terms, *number)),
             Tree::Logical(variable) => Condition::Logical(SymbolicVariable(*variable), true),
-            Tree::Not(inner) => condition(inner).not(),
-            Tree::All(parts) => Condition::all(parts.iter().map(condition)),
-            Tree::Any(parts) => Condition::any(parts.iter().map(condition)),
+            Tree::Not(operand) => condition(operand).not(),
+            Tree::All(conjuncts) => Condition::all(conjuncts.iter().map(condition)),
+            Tree::Any(disjuncts) => Condition::any(disjuncts.iter().map(condition)),
         }
     }
 
@@ -560,9 +574,9 @@ mod tests {
                 }
             }
             Tree::Logical(variable) => point[*variable as usize] != 0,
-            Tree::Not(inner) => !holds(inner, point),
-            Tree::All(parts) => parts.iter().all(|part| holds(part, point)),
-            Tree::Any(parts) => parts.iter().any(|part| holds(part, point)),
+            Tree::Not(operand) => !holds(operand, point),
+            Tree::All(conjuncts) => conjuncts.iter().all(|conjunct| holds(conjunct, point)),
+            Tree::Any(disjuncts) => disjuncts.iter().any(|disjunct| holds(disjunct, point)),
         }
     }
 
@@ -573,8 +587,8 @@ mod tests {
             let valuation = |variable: SymbolicVariable| point[variable.0 as usize];
             let simplified_condition = condition(&tree);
             prop_assert_eq!(simplified_condition.evaluate(&valuation), Some(holds(&tree, &point)));
-            let replaced = simplified_condition.substitute(&|variable| Some(constant(valuation(variable)))).expect("small");
-            prop_assert_eq!(replaced, if holds(&tree, &point) { Condition::True } else { Condition::False });
+            let ground_condition = simplified_condition.substitute(&|variable| Some(constant(valuation(variable)))).expect("small");
+            prop_assert_eq!(ground_condition, if holds(&tree, &point) { Condition::True } else { Condition::False });
         }
     }
 

@@ -45,8 +45,8 @@ impl<T: Hash, N: Clone> Shared<T, N> {
     }
 
     /// Returns the negation, which is computed on first use.
-    pub(super) fn negation(&self, make: impl FnOnce() -> N) -> N {
-        self.0.negation.get_or_init(make).clone()
+    pub(super) fn negation(&self, negate: impl FnOnce() -> N) -> N {
+        self.0.negation.get_or_init(negate).clone()
     }
 }
 

@@ -78,7 +78,7 @@ pub fn difference(left: &Term, right: &Term) -> Option<Term> {
 pub fn term_size(term: &Term) -> usize {
     let size = |atom: &Atom| match atom {
         Atom::SymbolicVariable(_) => 1,
-        Atom::Application(applied) => 1 + applied.operands.iter().map(term_size).sum::<usize>(),
+        Atom::Application(application) => 1 + application.operands.iter().map(term_size).sum::<usize>(),
     };
     term.atoms().map(size).sum()
 }
@@ -103,16 +103,16 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
     }
     let mut result = constant(left.constant_term().checked_mul(right.constant_term())?);
     for (atom, coefficient) in left.terms() {
-        let single = Affine::atom(atom.clone());
-        result = result.checked_add_multiple(&single, coefficient.checked_mul(right.constant_term())?)?;
+        let atom_term = Affine::atom(atom.clone());
+        result = result.checked_add_multiple(&atom_term, coefficient.checked_mul(right.constant_term())?)?;
         for (right_atom, factor) in right.terms() {
             let monomial = monomial(atom, right_atom)?;
             result = result.checked_add_multiple(&monomial, coefficient.checked_mul(factor)?)?;
         }
     }
     for (atom, coefficient) in right.terms() {
-        let single = Affine::atom(atom.clone());
-        result = result.checked_add_multiple(&single, coefficient.checked_mul(left.constant_term())?)?;
+        let atom_term = Affine::atom(atom.clone());
+        result = result.checked_add_multiple(&atom_term, coefficient.checked_mul(left.constant_term())?)?;
     }
     Some(result)
 }
@@ -238,7 +238,7 @@ pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term
     let is_changed = |operand: &Term| any_variable(operand, &mut |variable| replace(variable).is_some());
     let mut result = constant(term.constant_term());
     for (atom, factor) in term.terms() {
-        let replaced = match atom {
+        let replacement = match atom {
             Atom::SymbolicVariable(variable) => replace(*variable).unwrap_or_else(|| variable_term(*variable)),
             Atom::Application(application) if !application.operands.iter().any(is_changed) => {
                 Affine::atom(atom.clone())
@@ -249,7 +249,7 @@ pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term
                 apply(application.operation, operands)?
             }
         };
-        result = result.checked_add_multiple(&replaced, factor)?;
+        result = result.checked_add_multiple(&replacement, factor)?;
     }
     Some(result)
 }
@@ -262,10 +262,10 @@ pub fn collect_variables(term: &Term, variables: &mut Vec<SymbolicVariable>) {
     });
 }
 
-pub fn any_variable(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
+pub fn any_variable(term: &Term, predicate: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
     term.atoms().any(|atom| match atom {
-        Atom::SymbolicVariable(variable) => test(*variable),
-        Atom::Application(application) => application.operands.iter().any(|operand| any_variable(operand, test)),
+        Atom::SymbolicVariable(variable) => predicate(*variable),
+        Atom::Application(application) => application.operands.iter().any(|operand| any_variable(operand, predicate)),
     })
 }
 
@@ -316,8 +316,8 @@ mod tests {
 
     fn trees() -> impl Strategy<Value = Tree> {
         let leaf = prop_oneof![(-4..5_i64).prop_map(Tree::Number), (0..3_u32).prop_map(Tree::SymbolicVariable)];
-        leaf.prop_recursive(3, 12, 2, |inner| {
-            let pair = prop::collection::vec(inner.clone(), 2);
+        leaf.prop_recursive(3, 12, 2, |subtree| {
+            let operands = prop::collection::vec(subtree.clone(), 2);
             let operation = prop_oneof![
                 Just(Operation::Product),
                 Just(Operation::Quotient),
@@ -327,9 +327,9 @@ mod tests {
                 Just(Operation::Maximum),
             ];
             prop_oneof![
-                (operation, pair).prop_map(|(operation, operands)| Tree::Apply(operation, operands)),
-                inner.clone().prop_map(|operand| Tree::Apply(Operation::Absolute, vec![operand])),
-                (inner.clone(), inner).prop_map(|(left, right)| Tree::Sum(Box::new(left), Box::new(right))),
+                (operation, operands).prop_map(|(operation, operands)| Tree::Apply(operation, operands)),
+                subtree.clone().prop_map(|operand| Tree::Apply(Operation::Absolute, vec![operand])),
+                (subtree.clone(), subtree).prop_map(|(left, right)| Tree::Sum(Box::new(left), Box::new(right))),
             ]
         })
     }
@@ -364,8 +364,8 @@ mod tests {
             if let (Some(term), Some(expected)) = (term(&tree), value(&tree, &point)) {
                 let valuation = |variable: SymbolicVariable| point[variable.0 as usize];
                 prop_assert_eq!(evaluate_term(&term, &valuation), Some(expected));
-                let replaced = substitute(&term, &|variable| Some(constant(valuation(variable))));
-                prop_assert_eq!(replaced.and_then(|term| term.as_constant()), Some(expected));
+                let substituted_term = substitute(&term, &|variable| Some(constant(valuation(variable))));
+                prop_assert_eq!(substituted_term.and_then(|term| term.as_constant()), Some(expected));
             }
         }
     }

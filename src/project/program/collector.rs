@@ -29,9 +29,9 @@ pub struct Collector<'p, 'c> {
 pub struct CollectedFiles<T>(Vec<(PathBuf, T)>);
 
 impl<T> CollectedFiles<T> {
-    /// Applies `part` to the data of each file, and returns the results with the files' paths.
-    pub fn parts<'s, P>(&'s self, part: impl Fn(&'s T) -> &'s P) -> Vec<(&'s Path, &'s P)> {
-        self.0.iter().map(|(path, data)| (path.as_path(), part(data))).collect()
+    /// Applies `select` to the data of each file, and returns the results with the files' paths.
+    pub fn parts<'s, P>(&'s self, select: impl Fn(&'s T) -> &'s P) -> Vec<(&'s Path, &'s P)> {
+        self.0.iter().map(|(path, data)| (path.as_path(), select(data))).collect()
     }
 }
 
@@ -64,47 +64,47 @@ impl<'p, 'c> Collector<'p, 'c> {
     ) -> CollectedFiles<T> {
         // Only a command has a driver. The editor's project lasts longer than one run.
         let (project, is_single_run) = (self.project, self.driver.is_some());
-        let replaced = self.replacement.map(FileView::path);
-        let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
+        let replaced_path = self.replacement.map(FileView::path);
+        let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced_path).collect();
         let _phase = tracing::info_span!("collect", files = paths.len()).entered();
-        let entries = |view: &FileView<'_>| -> Vec<(PathBuf, T)> {
+        let collect_file = |view: &FileView<'_>| -> Vec<(PathBuf, T)> {
             view.configurations().iter().map(|view| (view.path().to_path_buf(), collect(view))).collect()
         };
         let visit = |&path: &&Path| {
             let Ok(view) = project.read(path) else { return Vec::new() };
             let compute = || {
-                let entries = entries(&view);
+                let results = collect_file(&view);
                 if is_single_run {
                     view.cache_for_run();
                 }
-                entries
+                results
             };
             catch_unwind(AssertUnwindSafe(|| view.cached(&compute))).unwrap_or_default()
         };
         let visit = |path: &&Path| Traced::new(|| visit(path));
         let mut files = Vec::with_capacity(paths.len() + 1);
-        let mut take = |file: Traced<Vec<(PathBuf, T)>>| {
+        let mut consume = |file: Traced<Vec<(PathBuf, T)>>| {
             files.extend(file.into_inner());
             self.progress.iter_mut().for_each(|progress| progress());
         };
         match self.driver {
             Some(driver) => {
                 driver.for_each(&paths, visit, |file| {
-                    take(file);
+                    consume(file);
                     ControlFlow::<()>::Continue(())
                 });
             }
-            None => paths.iter().map(visit).for_each(take),
+            None => paths.iter().map(visit).for_each(consume),
         }
-        files.extend(self.replacement.into_iter().flat_map(entries));
+        files.extend(self.replacement.into_iter().flat_map(collect_file));
         CollectedFiles(files)
     }
 
     /// Applies `visit` to the primary configuration of every file, without the cache. Files are omitted as in
     /// [`Collector::collect`].
     pub fn map<T: Send>(&self, visit: &(dyn Fn(&FileView<'_>) -> T + Sync)) -> Vec<T> {
-        let (project, replaced) = (self.project, self.replacement.map(FileView::path));
-        let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
+        let (project, replaced_path) = (self.project, self.replacement.map(FileView::path));
+        let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced_path).collect();
         let visit_file =
             |path: &&Path| catch_unwind(AssertUnwindSafe(|| project.read(path).ok().map(|view| visit(&view))));
         let visit_traced = |path: &&Path| Traced::new(|| visit_file(path));

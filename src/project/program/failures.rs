@@ -68,7 +68,7 @@ pub struct FailureOptions {
 impl FailureOptions {
     /// Returns the entry of `fatal_procedures` for a lower-case procedure name.
     pub fn fatal_procedure(&self, name: &str) -> Option<&FatalProcedure> {
-        self.fatal_procedures.iter().find(|fatal| fatal.name == name)
+        self.fatal_procedures.iter().find(|procedure| procedure.name == name)
     }
 }
 
@@ -161,8 +161,8 @@ mod tests {
         let unconditional_procedure = FatalProcedure { name: "endrun".to_owned(), only_if: None };
         assert_eq!(FatalProcedure::parse("EndRun"), Ok(unconditional_procedure));
         let condition = FatalArgument { argument: "level".to_owned(), value: "fatal".to_owned() };
-        let conditional = FatalProcedure { name: "mom_error".to_owned(), only_if: Some(condition) };
-        assert_eq!(FatalProcedure::parse("mom_error(level = FATAL)"), Ok(conditional));
+        let conditional_procedure = FatalProcedure { name: "mom_error".to_owned(), only_if: Some(condition) };
+        assert_eq!(FatalProcedure::parse("mom_error(level = FATAL)"), Ok(conditional_procedure));
         for invalid_text in ["", "a b", "a(", "a(b)", "a(=1)", "a(b=)"] {
             assert!(FatalProcedure::parse(invalid_text).is_err(), "{invalid_text}");
         }

@@ -40,12 +40,15 @@ impl FileGraph {
     pub(super) fn collect(scan: &FileScan<'_>) -> Self {
         let paths = scan.units.iter().map(|&unit| scan.tree.unit_path(unit)).chain([String::new()]);
         let mut procedures: Vec<_> = paths.map(|path| ProcedureCallees { path, callees: Vec::new() }).collect();
-        let (text, untimed) = (scan.text, scan.units.len());
+        let (text, untimed_index) = (scan.text, scan.units.len());
         let calls = text.mentions.iter().map(|mention| {
-            (scan.procedure_index(mention.statement).filter(|_| mention.is_called).unwrap_or(untimed), mention.callee)
+            (
+                scan.procedure_index(mention.statement).filter(|_| mention.is_called).unwrap_or(untimed_index),
+                mention.callee,
+            )
         });
         let mut seen_calls = FxHashSet::default();
-        for (caller, callee) in calls.chain(text.hidden.callees.iter().map(|&callee| (untimed, callee))) {
+        for (caller, callee) in calls.chain(text.hidden.callees.iter().map(|&callee| (untimed_index, callee))) {
             if seen_calls.insert((caller, callee)) {
                 procedures[caller].callees.push(callee);
             }
@@ -178,8 +181,8 @@ impl CallGraph {
     pub(super) fn resolve_aliases<'n>(&'n self, name: &'n str) -> Vec<&'n str> {
         let (mut names, mut next) = (vec![name], 0);
         let mut seen = FxHashSet::default();
-        while let Some(&current) = names.get(next) {
-            let targets = self.aliases.get(current).into_iter().flatten().map(String::as_str);
+        while let Some(&alias) = names.get(next) {
+            let targets = self.aliases.get(alias).into_iter().flatten().map(String::as_str);
             names.extend(targets.filter(|&target| target != name && seen.insert(target)));
             next += 1;
         }
@@ -200,11 +203,11 @@ impl CallGraph {
         self.by_name.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Adds a hash of the meanings of each name. `describe` returns a hash of the effects of a procedure.
-    pub(super) fn add_digests(&self, digests: &mut FactDigests, describe: &dyn Fn(usize) -> u128) {
+    /// Adds a hash of the meanings of each name. `digest_effects` returns a hash of the effects of a procedure.
+    pub(super) fn add_digests(&self, digests: &mut FactDigests, digest_effects: &dyn Fn(usize) -> u128) {
         // The effects of the untimed procedures are facts about the variables that they change.
         for (path, nodes) in self.by_path.iter().filter(|(path, _)| !path.is_empty()) {
-            nodes.iter().for_each(|&node| digests.add(procedure_key(simple_name(path)), &(path, describe(node))));
+            nodes.iter().for_each(|&node| digests.add(procedure_key(simple_name(path)), &(path, digest_effects(node))));
         }
         for (alias, targets) in &self.aliases {
             targets.iter().for_each(|target| digests.add(procedure_key(alias), target));
@@ -228,8 +231,8 @@ impl CallGraph {
 
     /// Returns all called names as they are written, except for the names of procedure pointers and dummy procedures.
     pub(super) fn called_names(&self) -> FxHashSet<&str> {
-        let named = self.targets.iter().filter(|targets| targets.form != CalleeForm::Indirect);
-        named.map(|targets| targets.name.as_str()).collect()
+        let named_targets = self.targets.iter().filter(|targets| targets.form != CalleeForm::Indirect);
+        named_targets.map(|targets| targets.name.as_str()).collect()
     }
 
     /// Returns whether a procedure may directly call code outside the project.
@@ -258,13 +261,13 @@ impl CallGraph {
         start: Vec<usize>,
         add_next: &dyn Fn(usize, &mut Vec<usize>),
     ) -> FixedBitSet {
-        let (mut reached, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
+        let (mut reachable_nodes, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
         while let Some(node) = pending.pop() {
-            if !reached.put(node) {
+            if !reachable_nodes.put(node) {
                 add_next(node, &mut pending);
             }
         }
-        reached
+        reachable_nodes
     }
 }
 

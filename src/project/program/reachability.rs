@@ -52,8 +52,8 @@ impl FileEntries {
     /// Finds the possible callers of the procedures of a file.
     pub(super) fn collect(scan: &FileScan<'_>) -> Self {
         let (tree, lacks_code) = (scan.tree, may_lack_code(scan.tree));
-        let aliased = scan.text.aliases.iter().map(|(_, target)| target);
-        let aliased: FxHashSet<&str> = aliased.chain(&scan.text.self_aliased).map(String::as_str).collect();
+        let alias_targets = scan.text.aliases.iter().map(|(_, target)| target);
+        let alias_targets: FxHashSet<&str> = alias_targets.chain(&scan.text.self_aliased).map(String::as_str).collect();
         let callers = |&id: &UnitId| {
             let unit = &tree.units[id];
             if unit.kind == UnitKind::MainProgram && !tree.is_fragment(id) {
@@ -61,7 +61,7 @@ impl FileEntries {
             }
             let Some(subprogram) = tree.subprogram(id) else { return Callers::Unseen };
             let name = tree.names.text(subprogram.name.name);
-            let is_unseen = lacks_code || subprogram.suffix.bind.is_some() || aliased.contains(name);
+            let is_unseen = lacks_code || subprogram.suffix.bind.is_some() || alias_targets.contains(name);
             match unit.parent.map(|host| (host, tree.module_name(host))) {
                 _ if is_unseen || intrinsics::procedure(name).is_some() => Callers::Unseen,
                 Some((_, Some(module))) if scan.is_private(module, subprogram.name.name) => Callers::Private,
@@ -78,9 +78,10 @@ impl FileEntries {
 }
 
 fn directive_words(source: &Prescanned) -> BTreeSet<String> {
-    let inactive = source.inactive_spans.iter().flat_map(|&span| source.texts.bytes(span).split(|&byte| byte == b'\n'));
+    let inactive_lines =
+        source.inactive_spans.iter().flat_map(|&span| source.texts.bytes(span).split(|&byte| byte == b'\n'));
     let definitions =
-        inactive.filter_map(|line| line.trim_ascii().strip_prefix(b"#")?.trim_ascii().strip_prefix(b"define"));
+        inactive_lines.filter_map(|line| line.trim_ascii().strip_prefix(b"#")?.trim_ascii().strip_prefix(b"define"));
     let replacements = definitions.flat_map(|definition| camfort_source::words(definition).skip(1));
     let clauses =
         source.directives.iter().flat_map(|directive| camfort_source::words(source.texts.bytes(directive.span)));
@@ -117,18 +118,19 @@ impl Reachability {
             callers.extend(configurations.iter().flat_map(|(_, file)| &file.procedures).copied());
             files.push(FileNodes { path: configurations[0].0, nodes: start..callers.len(), lacks_code });
         }
-        let omitted = project.options().build.unbuilt_files(&Vec::from_iter(files.iter().map(|file| file.path)));
-        let is_built = |file: &&FileNodes<'_>| !omitted.contains(file.path) || !project.includers(file.path).is_empty();
-        let (built, unbuilt): (Vec<_>, Vec<_>) = files.iter().partition(is_built);
+        let omitted_paths = project.options().build.unbuilt_files(&Vec::from_iter(files.iter().map(|file| file.path)));
+        let is_built =
+            |file: &&FileNodes<'_>| !omitted_paths.contains(file.path) || !project.includers(file.path).is_empty();
+        let (built_files, unbuilt_files): (Vec<_>, Vec<_>) = files.iter().partition(is_built);
         let nodes = |files: &[&FileNodes<'_>], caller_kind: Callers| -> Vec<usize> {
             files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == caller_kind).collect()
         };
-        let (layout, main_programs) = (project.options().headers.layout(), nodes(&built, Callers::System));
+        let (layout, main_programs) = (project.options().headers.layout(), nodes(&built_files, Callers::System));
         let reach = |start| {
             graph.transitive_closure(start, &|node, next| next.extend(linked_callees(graph, &files, &layout, node)))
         };
         let mut by_home: FilesByProgramDirectory<'_> = FxHashMap::default();
-        built.iter().for_each(|&file| by_home.entry(layout.program_directory(file.path)).or_default().push(file));
+        built_files.iter().for_each(|&file| by_home.entry(layout.program_directory(file.path)).or_default().push(file));
         // The main loop of a program may be written in C.
         let mut drivers = main_programs.clone();
         for (program_directory, files) in &by_home {
@@ -139,12 +141,13 @@ impl Reachability {
         let libraries = library_files(by_home, &callers, &reach(drivers));
         let words = entries.iter().flat_map(|(_, file)| &file.directive_words);
         let directive_targets = Vec::from_iter(words.flat_map(|word| graph.procedures_named(word)).copied());
-        let (unseen, public) = (nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public));
-        let reached = reach([main_programs, directive_targets, unseen, public].concat());
-        let built = built.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
-        let files = built.chain(unbuilt.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
+        let (unseen_entries, public_entries) =
+            (nodes(&built_files, Callers::Unseen), nodes(&libraries, Callers::Public));
+        let reachable_nodes = reach([main_programs, directive_targets, unseen_entries, public_entries].concat());
+        let built_files = built_files.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
+        let files = built_files.chain(unbuilt_files.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
         let files = files.map(|(file, reason)| (file.path.to_path_buf(), (file.nodes.clone(), reason))).collect();
-        Reachability { files, callers, reached, layout, unanalysed_words: TracedCell::default() }
+        Reachability { files, callers, reached: reachable_nodes, layout, unanalysed_words: TracedCell::default() }
     }
 
     /// Adds a hash of each unreached procedure, and one of the calls between such procedures.
@@ -209,11 +212,11 @@ fn linked_callees(graph: &CallGraph, files: &[FileNodes<'_>], layout: &ProgramLa
     let path = |node: usize| files[index(node)].path;
     let is_near = |node: usize| path(node).parent() == path(caller).parent();
     let is_replaced = |callee: usize| {
-        let namesakes = graph.procedures_named(graph.name(callee));
+        let same_name_procedures = graph.procedures_named(graph.name(callee));
         let file = &files[index(callee)];
-        namesakes.iter().any(|candidate| !file.nodes.contains(candidate))
+        same_name_procedures.iter().any(|candidate| !file.nodes.contains(candidate))
             && layout.is_foreign(file.path, path(caller))
-            && namesakes
+            && same_name_procedures
                 .iter()
                 .any(|&candidate| is_near(candidate) && graph.callees(caller).any(|target| target == candidate))
     };
@@ -230,9 +233,10 @@ fn library_files<'f>(
     let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| reached.contains(node));
     let mut libraries = Vec::new();
     for (program_directory, files) in by_home {
-        let public = files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == Callers::Public);
+        let public_nodes =
+            files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == Callers::Public);
         let is_application = program_directory.is_some()
-            && 2 * public.clone().filter(|&node| reached.contains(node)).count() >= public.count()
+            && 2 * public_nodes.clone().filter(|&node| reached.contains(node)).count() >= public_nodes.count()
             && !files.iter().any(|file| file.lacks_code && is_linked(file));
         libraries.extend(files.into_iter().filter(|file| !is_application || !is_linked(file)));
     }

@@ -31,9 +31,9 @@ pub fn analyse_branches<O>(
     let mut primary = analyse(view);
     let mut further_outcomes: Vec<O> = view.configurations()[1..].iter().map(analyse).collect();
     if !further_outcomes.is_empty() {
-        let take = |outcome: &mut O| std::mem::take(findings(outcome));
-        let lists = [&mut primary].into_iter().chain(&mut further_outcomes).map(take).collect();
-        *findings(&mut primary) = merge(view, lists, &|view| take(&mut analyse(view)));
+        let take_findings = |outcome: &mut O| std::mem::take(findings(outcome));
+        let finding_lists = [&mut primary].into_iter().chain(&mut further_outcomes).map(take_findings).collect();
+        *findings(&mut primary) = merge(view, finding_lists, &|view| take_findings(&mut analyse(view)));
     }
     (primary, further_outcomes)
 }
@@ -72,16 +72,17 @@ fn group_by_identity(findings: impl Iterator<Item = Finding>) -> FindingGroups {
 /// Merges the findings of the configurations of a file, and sorts them by location.
 fn merge(
     view: &FileView<'_>,
-    lists: Vec<Vec<Finding>>,
+    finding_lists: Vec<Vec<Finding>>,
     analyse: &dyn Fn(&FileView<'_>) -> Vec<Finding>,
 ) -> Vec<Finding> {
     let views = view.configurations();
-    let groups: Vec<FindingGroups> = lists.iter().map(|list| group_by_identity(list.iter().cloned())).collect();
+    let groups: Vec<FindingGroups> =
+        finding_lists.iter().map(|findings| group_by_identity(findings.iter().cloned())).collect();
     let mut confirmation = FindingConfirmation { view, analyse, analysed: Vec::new(), parsed: Vec::new() };
-    let (mut merged, mut reported) = (Vec::new(), FxHashSet::default());
-    for ((current_view, current_groups), list) in views.iter().zip(&groups).zip(&lists) {
+    let (mut merged_findings, mut reported) = (Vec::new(), FxHashSet::default());
+    for ((current_view, current_groups), findings) in views.iter().zip(&groups).zip(&finding_lists) {
         let (mut visited, mut combinations) = (FxHashSet::default(), None);
-        for finding in list {
+        for finding in findings {
             let key = identity(finding);
             if reported.contains(&key) || !visited.insert(key.clone()) {
                 continue;
@@ -96,7 +97,7 @@ fn merge(
             {
                 continue;
             }
-            let accepted = if finding.rule.needs_all_configurations {
+            let accepted_findings = if finding.rule.needs_all_configurations {
                 let has_same_notes = |counterpart: &Option<&Finding>| {
                     counterpart.is_some_and(|counterpart| counterpart.notes == finding.notes)
                 };
@@ -108,23 +109,23 @@ fn merge(
                 let combinations = combinations.get_or_insert_with(named_combinations);
                 confirmation.confirm(current_view, combinations, &current_groups[&key])
             };
-            let Some(mut accepted) = accepted else { continue };
-            if depends_on_combination(finding, &views, &lists) {
-                for finding in accepted.iter_mut().filter(|finding| finding.severity > Severity::Note) {
+            let Some(mut accepted_findings) = accepted_findings else { continue };
+            if depends_on_combination(finding, &views, &finding_lists) {
+                for finding in accepted_findings.iter_mut().filter(|finding| finding.severity > Severity::Note) {
                     finding.lower_severity(ReadingReason::ValidElsewhere);
                 }
             }
             // A comment is only rewritten if the new text is right in every configuration.
-            let fix = &accepted[0].fix;
+            let fix = &accepted_findings[0].fix;
             if !counterparts.iter().all(|counterpart| counterpart.is_some_and(|counterpart| counterpart.fix == *fix)) {
-                accepted.iter_mut().for_each(|finding| finding.fix = None);
+                accepted_findings.iter_mut().for_each(|finding| finding.fix = None);
             }
-            merged.extend(accepted);
+            merged_findings.extend(accepted_findings);
             reported.insert(key);
         }
     }
-    sort_findings(&mut merged);
-    merged
+    sort_findings(&mut merged_findings);
+    merged_findings
 }
 
 /// Returns whether a finding cannot change a result in its own configuration. It may still do so in another.
@@ -132,9 +133,9 @@ fn is_harmless(finding: &Finding) -> bool {
     Harmless::for_finding(finding).is_some()
 }
 
-/// Returns whether a finding is a syntax error on a line that another configuration reads without an error. `lists`
-/// holds the findings of each view in `views`.
-fn depends_on_combination(finding: &Finding, views: &[FileView<'_>], lists: &[Vec<Finding>]) -> bool {
+/// Returns whether a finding is a syntax error on a line that another configuration reads without an error.
+/// `finding_lists` holds the findings of each view in `views`.
+fn depends_on_combination(finding: &Finding, views: &[FileView<'_>], finding_lists: &[Vec<Finding>]) -> bool {
     let is_syntax_error = |candidate: &Finding| {
         [&rules::STATEMENT_NOT_UNDERSTOOD, &rules::UNBALANCED_CONSTRUCT].contains(&candidate.rule)
     };
@@ -144,7 +145,10 @@ fn depends_on_combination(finding: &Finding, views: &[FileView<'_>], lists: &[Ve
         is_syntax_error(candidate) && candidate_path == path && (start.line..=end.line).contains(&line)
     };
     is_syntax_error(finding)
-        && views.iter().zip(lists).any(|(view, list)| view.is_active(path, line) && !list.iter().any(is_on_line))
+        && views
+            .iter()
+            .zip(finding_lists)
+            .any(|(view, findings)| view.is_active(path, line) && !findings.iter().any(is_on_line))
 }
 
 /// Returns whether a finding is about reading a module or an included file. Many files report the same finding, and
@@ -178,17 +182,19 @@ impl FindingConfirmation<'_> {
         let locations = [finding.suspect_location(), &finding.location].into_iter().chain(marks);
         let lines: Vec<_> = locations.map(|location| (location.path.as_path(), location.start.line)).collect();
         // A wrong specification must never go unreported, even if a limit is reached.
-        let unconfirmed = || keeps_severity(finding).then(|| with_condition(group, further_view.configuration()));
+        let unconfirmed_findings =
+            || keeps_severity(finding).then(|| with_condition(group, further_view.configuration()));
         for (attempt, combination) in combinations.candidates_near(&lines).enumerate() {
             if combination == *further_view.configuration() {
                 return self.is_reliable(further_view, finding).then(|| with_condition(group, &combination));
             }
             let is_front_end = rules::ALL.contains(&finding.rule);
             let results = if is_front_end { &self.parsed } else { &self.analysed };
-            let (count, cached) = (results.len(), results.iter().position(|(tried, _)| *tried == combination));
-            if cached.is_none() {
+            let (count, cache_index) =
+                (results.len(), results.iter().position(|(configuration, _)| *configuration == combination));
+            if cache_index.is_none() {
                 if attempt == 0 && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS) {
-                    return unconfirmed();
+                    return unconfirmed_findings();
                 }
                 if attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {
                     continue;
@@ -196,15 +202,15 @@ impl FindingConfirmation<'_> {
                 self.analyse_in(combination, is_front_end);
             }
             let results = if is_front_end { &self.parsed } else { &self.analysed };
-            let (combination, groups) = &results[cached.unwrap_or(count)];
-            if let Some(confirmed) = groups.get(&identity(finding))
-                && (is_harmless(finding) || !confirmed.iter().all(is_harmless))
+            let (combination, groups) = &results[cache_index.unwrap_or(count)];
+            if let Some(confirmed_findings) = groups.get(&identity(finding))
+                && (is_harmless(finding) || !confirmed_findings.iter().all(is_harmless))
             {
                 // The findings of the front end alone lack the severities that the analysis has given them.
-                return Some(with_condition(if is_front_end { group } else { confirmed }, combination));
+                return Some(with_condition(if is_front_end { group } else { confirmed_findings }, combination));
             }
         }
-        combinations.is_exhausted().then(unconfirmed).flatten()
+        combinations.is_exhausted().then(unconfirmed_findings).flatten()
     }
 
     /// Runs the analysis, or only the front end, on the file in a configuration, and stores the findings.

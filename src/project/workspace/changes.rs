@@ -33,29 +33,29 @@ impl LineMap {
 /// Maps the old path of each renamed file to the new one. An added file continues the removed file with which it shares
 /// the most lines, if these are at least half of the lines of each.
 pub(super) fn renames(
-    removed: &[(&PathBuf, &[u8])],
-    added: impl Iterator<Item = (PathBuf, Vec<u8>)>,
+    removed_files: &[(&PathBuf, &[u8])],
+    added_files: impl Iterator<Item = (PathBuf, Vec<u8>)>,
 ) -> FxHashMap<PathBuf, PathBuf> {
     fn lines(text: &[u8]) -> FxHashSet<&[u8]> {
         text.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii).filter(|line| !line.is_empty()).collect()
     }
-    let mut unpaired: Vec<_> = removed.iter().map(|(_, text)| Some(lines(text))).collect();
+    let mut unpaired_files: Vec<_> = removed_files.iter().map(|(_, text)| Some(lines(text))).collect();
     let mut origins: FxHashMap<&[u8], Vec<usize>> = FxHashMap::default();
-    for (index, old) in unpaired.iter().flatten().enumerate() {
+    for (index, old) in unpaired_files.iter().flatten().enumerate() {
         old.iter().for_each(|&line| origins.entry(line).or_default().push(index));
     }
-    let pair = |(path, text): (PathBuf, Vec<u8>)| {
+    let find_rename = |(path, text): (PathBuf, Vec<u8>)| {
         let (new, mut votes) = (lines(&text), FxHashMap::<usize, usize>::default());
-        let proposed = new.iter().filter_map(|&line| origins.get(line)).filter(|files| files.len() <= MAX_ORIGINS);
-        for &index in proposed.flatten().filter(|&&index| unpaired[index].is_some()) {
+        let candidates = new.iter().filter_map(|&line| origins.get(line)).filter(|files| files.len() <= MAX_ORIGINS);
+        for &index in candidates.flatten().filter(|&&index| unpaired_files[index].is_some()) {
             *votes.entry(index).or_default() += 1;
         }
-        let is_namesake = |index: usize| removed[index].0.file_stem() == path.file_stem();
-        let (best, _) = votes.into_iter().max_by_key(|&(index, count)| (count, is_namesake(index), index))?;
-        unpaired[best].take_if(|old| 2 * new.intersection(old).count() >= old.len().max(new.len()))?;
-        Some((removed[best].0.clone(), path))
+        let is_namesake = |index: usize| removed_files[index].0.file_stem() == path.file_stem();
+        let (best_index, _) = votes.into_iter().max_by_key(|&(index, count)| (count, is_namesake(index), index))?;
+        unpaired_files[best_index].take_if(|old| 2 * new.intersection(old).count() >= old.len().max(new.len()))?;
+        Some((removed_files[best_index].0.clone(), path))
     };
-    added.filter_map(pair).collect()
+    added_files.filter_map(find_rename).collect()
 }
 
 #[cfg(test)]

@@ -48,9 +48,12 @@ impl Coverage {
             unbalanced_files: usize::from(!view.tree().nesting_errors.is_empty()),
             ..Coverage::default()
         };
-        let mut best = vec![LineCoverage::Inactive; view.texts().root().line_count() as usize];
+        let mut best_coverage = vec![LineCoverage::Inactive; view.texts().root().line_count() as usize];
         for view in view.configurations() {
-            best.iter_mut().zip(line_coverage(&view)).for_each(|(best, line)| *best = line.max(*best));
+            best_coverage
+                .iter_mut()
+                .zip(line_coverage(&view))
+                .for_each(|(best_coverage, line)| *best_coverage = line.max(*best_coverage));
             coverage.missing_modules.extend(view.names().notes.iter().filter_map(|(_, note)| {
                 if let NameNote::ModuleNotFound(module) = note { Some(module.to_ascii_lowercase()) } else { None }
             }));
@@ -63,9 +66,9 @@ impl Coverage {
             }));
         }
         Coverage {
-            lines: best.len(),
-            unreached_lines: unreached_lines(view, &best),
-            unparsed_lines: best.iter().filter(|&&line| line == LineCoverage::Unparsed).count(),
+            lines: best_coverage.len(),
+            unreached_lines: unreached_lines(view, &best_coverage),
+            unparsed_lines: best_coverage.iter().filter(|&&line| line == LineCoverage::Unparsed).count(),
             ..coverage
         }
     }
@@ -73,16 +76,16 @@ impl Coverage {
     /// Returns a summary such as `3 files, 2,670 lines; 98 % analysed (39 lines are in branches that no configuration
     /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
     pub fn summary(&self, lists_details: bool) -> String {
-        let analysed = self.lines.saturating_sub(self.unreached_lines + self.unparsed_lines);
+        let analysed_lines = self.lines.saturating_sub(self.unreached_lines + self.unparsed_lines);
         // Rounded down, so that 100 % means every line.
-        let percent = (100 * analysed).checked_div(self.lines).unwrap_or(100);
-        let branches = if self.has_all_branches {
+        let percent = (100 * analysed_lines).checked_div(self.lines).unwrap_or(100);
+        let branch_phrase = if self.has_all_branches {
             "in branches that no configuration reaches"
         } else {
             "in inactive preprocessor branches"
         };
         let gaps = [
-            (self.unreached_lines, "line is", "lines are", branches),
+            (self.unreached_lines, "line is", "lines are", branch_phrase),
             (self.unparsed_lines, "line", "lines", "could not be parsed"),
             (self.unbalanced_files, "file has", "files have", "unbalanced constructs"),
             (self.missing_modules.len(), "module is", "modules are", "missing"),
@@ -120,9 +123,9 @@ fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
     let (tree, texts) = (view.tree(), view.texts());
     let root = texts.root();
     let mut lines = vec![LineCoverage::Analysed; root.line_count() as usize];
-    let unparsed = tree.unparsed_statements().map(|(span, _)| (span, LineCoverage::Unparsed));
-    let inactive = tree.source.inactive_spans.iter().map(|&span| (span, LineCoverage::Inactive));
-    for (span, coverage) in unparsed.chain(inactive).filter(|&(span, _)| texts.is_in_root(span)) {
+    let unparsed_spans = tree.unparsed_statements().map(|(span, _)| (span, LineCoverage::Unparsed));
+    let inactive_spans = tree.source.inactive_spans.iter().map(|&span| (span, LineCoverage::Inactive));
+    for (span, coverage) in unparsed_spans.chain(inactive_spans).filter(|&(span, _)| texts.is_in_root(span)) {
         let (first, last) = (root.line_at(span.start), root.line_at(span.end.saturating_sub(1)));
         lines.get_mut(first as usize - 1..last as usize).unwrap_or_default().fill(coverage);
     }
@@ -133,16 +136,16 @@ fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
 /// between two directives if they are all comments: there is nothing in them to analyse.
 fn unreached_lines(view: &FileView<'_>, lines: &[LineCoverage]) -> usize {
     let (root, form) = (view.texts().root(), view.tree().source.form);
-    let (mut count, mut comments, mut has_code, mut continues_directive) = (0, 0, false, false);
+    let (mut count, mut comment_count, mut has_code, mut continues_directive) = (0, 0, false, false);
     for (number, &coverage) in (1..).zip(lines) {
         let line = (coverage == LineCoverage::Inactive).then(|| root.line(number));
         let role = line.filter(|_| !continues_directive).map_or(LineRole::Directive, |line| line_role(line, form));
         continues_directive = role == LineRole::Directive && line.is_some_and(|line| line.ends_with(b"\\"));
         match role {
-            LineRole::Directive => (comments, has_code) = (0, false),
-            LineRole::Comment if !has_code => comments += 1,
+            LineRole::Directive => (comment_count, has_code) = (0, false),
+            LineRole::Comment if !has_code => comment_count += 1,
             LineRole::Comment | LineRole::Annotation | LineRole::Code => {
-                count += std::mem::take(&mut comments) + 1;
+                count += std::mem::take(&mut comment_count) + 1;
                 has_code = true;
             }
         }

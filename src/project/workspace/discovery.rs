@@ -85,27 +85,33 @@ pub struct Exclusions {
 impl Exclusions {
     /// Compiles the globs from the command line and the globs that are relative to a directory.
     pub fn new(
-        typed: &[String],
-        below: &(PathBuf, Vec<String>),
+        argument_globs: &[String],
+        relative_globs: &(PathBuf, Vec<String>),
         output: Option<&Path>,
         roots: SourceRoots,
     ) -> anyhow::Result<Self> {
         let (mut names, mut paths, mut paths_below) =
             (GlobSetBuilder::new(), GlobSetBuilder::new(), GlobSetBuilder::new());
-        for text in typed {
+        for text in argument_globs {
             let (glob, is_path) = glob(text).with_context(|| format!("--exclude '{text}'"))?;
             if is_path { &mut paths } else { &mut names }.add(glob);
         }
-        for text in &below.1 {
+        for text in &relative_globs.1 {
             let (glob, is_path) = glob(text).with_context(|| format!("exclude '{text}'"))?;
             if is_path { &mut paths_below } else { &mut names }.add(glob);
         }
         // Each glob is valid, but together they can exceed the matcher's size limit.
-        let key = if below.1.is_empty() { "--exclude" } else { "exclude" };
+        let key = if relative_globs.1.is_empty() { "--exclude" } else { "exclude" };
         let build = |globs: &GlobSetBuilder| globs.build().with_context(|| format!("{key}: too many globs"));
-        let below = (below.0.clone(), build(&paths_below)?);
+        let relative_globs = (relative_globs.0.clone(), build(&paths_below)?);
         let output = output.and_then(|path| fs::canonicalize(path).ok());
-        Ok(Exclusions { names: build(&names)?, paths: build(&paths)?, configuration_globs: below, output, roots })
+        Ok(Exclusions {
+            names: build(&names)?,
+            paths: build(&paths)?,
+            configuration_globs: relative_globs,
+            output,
+            roots,
+        })
     }
 
     /// Returns the reason for skipping a directory entry, or `None` if the entry is not skipped.
@@ -117,19 +123,19 @@ impl Exclusions {
     }
 
     fn excludes_path(&self, path: &Path, root: &Path) -> bool {
-        let below = path.strip_prefix(root).unwrap_or(path);
+        let relative_path = path.strip_prefix(root).unwrap_or(path);
         let full_path = path.strip_prefix(".").unwrap_or(path);
         path.file_name().is_some_and(|name| self.names.is_match(name))
-            || self.paths.is_match(below)
+            || self.paths.is_match(relative_path)
             || self.paths.is_match(full_path)
             || self.is_excluded_below(path)
     }
 
-    /// Returns whether a search for source files from `root` would skip a file at the relative path `below`. The file
-    /// need not exist.
-    pub fn skips(&self, root: &Path, below: &Path) -> bool {
+    /// Returns whether a search for source files from `root` would skip a file at the relative path `relative_path`.
+    /// The file need not exist.
+    pub fn skips(&self, root: &Path, relative_path: &Path) -> bool {
         let mut path = root.to_path_buf();
-        let names: Vec<_> = below.iter().collect();
+        let names: Vec<_> = relative_path.iter().collect();
         names.iter().enumerate().any(|(position, name)| {
             path.push(name);
             skip_reason(&name.to_string_lossy(), position + 1 < names.len()).is_some()
@@ -140,14 +146,16 @@ impl Exclusions {
     /// Returns whether a file is at or below one of `named_paths` and is not excluded.
     pub fn includes(&self, named_paths: &[PathBuf], file: &Path) -> bool {
         let file = paths::normalised(file);
-        let is_below =
-            |path: &PathBuf| file.strip_prefix(paths::normalised(path)).is_ok_and(|below| !self.skips(path, below));
+        let is_below = |path: &PathBuf| {
+            file.strip_prefix(paths::normalised(path)).is_ok_and(|relative_path| !self.skips(path, relative_path))
+        };
         named_paths.iter().any(is_below)
     }
 
     fn is_excluded_below(&self, path: &Path) -> bool {
         let (directory, globs) = &self.configuration_globs;
-        let matches = |path: &Path| path.strip_prefix(directory).is_ok_and(|below| globs.is_match(below));
+        let matches =
+            |path: &Path| path.strip_prefix(directory).is_ok_and(|relative_path| globs.is_match(relative_path));
         !globs.is_empty() && matches(&paths::normalised(path))
     }
 }
@@ -171,12 +179,12 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
             Err(error) => discovered.unreadable.push((path.clone(), error_text(&error))),
         }
     }
-    let (mut seen, mut real) = (HashSet::new(), RealPaths::default());
+    let (mut seen, mut resolver) = (HashSet::new(), RealPaths::default());
     let DiscoveredFiles { files, unreadable, skipped } = &mut discovered;
     skipped.sort();
     let mut candidates = Vec::with_capacity(files.len());
     for path in files.drain(..) {
-        let real_path = real.real_path(&path);
+        let real_path = resolver.real_path(&path);
         if exclusions.roots.contains_real_path(&real_path) {
             candidates.push((path, real_path));
         } else {
@@ -194,10 +202,10 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
 /// ones: relative to the working directory, unless all named paths are absolute.
 pub fn other_project_files(named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
     let working_directory = named_paths.iter().any(|path| path.is_relative()).then(|| paths::canonical(Path::new(".")));
-    let mut real = RealPaths::default();
-    let named_files: HashSet<PathBuf> = named_paths.iter().map(|path| real.real_path(path)).collect();
+    let mut resolver = RealPaths::default();
+    let named_files: HashSet<PathBuf> = named_paths.iter().map(|path| resolver.real_path(path)).collect();
     let mut files = find(exclusions.roots.projects(), exclusions).files;
-    files.retain(|path| !named_files.contains(&real.real_path(path)));
+    files.retain(|path| !named_files.contains(&resolver.real_path(path)));
     match working_directory {
         Some(working_directory) => files.iter().map(|path| paths::relative(&working_directory, path)).collect(),
         None => files,
@@ -238,7 +246,7 @@ impl RealPaths {
 }
 
 fn search(root: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles) {
-    let (mut skipped, mut escaping) = (Vec::new(), Vec::new());
+    let (mut skipped, mut escaping_links) = (Vec::new(), Vec::new());
     let is_wanted = |entry: &DirEntry| match exclusions.skip_reason(entry, root).filter(|_| entry.depth() > 0) {
         Some(reason) => {
             if entry.file_type().is_dir() || is_fortran(entry.path()) {
@@ -247,7 +255,7 @@ fn search(root: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles
             false
         }
         None if entry.path_is_symlink() && entry.file_type().is_dir() && !exclusions.roots.contains(entry.path()) => {
-            escaping.push(entry.path().to_path_buf());
+            escaping_links.push(entry.path().to_path_buf());
             false
         }
         None => true,
@@ -277,11 +285,11 @@ fn search(root: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles
     discovered.skipped.append(&mut skipped);
     // Only the link is reported, so that no name from outside is shown. A link to a directory of data is not an error.
     let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.contains(entry.path());
-    escaping.retain(|link| {
+    escaping_links.retain(|link| {
         let is_searched = |entry: &DirEntry| entry.depth() == 0 || exclusions.skip_reason(entry, root).is_none();
         WalkDir::new(link).into_iter().filter_entry(is_searched).flatten().any(is_lost)
     });
-    discovered.unreadable.extend(escaping.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
+    discovered.unreadable.extend(escaping_links.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
 }
 
 /// Returns the system's error message without its error number.

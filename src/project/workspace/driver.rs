@@ -55,17 +55,17 @@ impl FileFailure {
 }
 
 impl Driver {
-    /// Starts `threads` threads, or one per core if it is `None`.
+    /// Starts `thread_count` threads, or one per core if it is `None`.
     ///
     /// # Errors
     ///
     /// When the system cannot start the threads.
-    pub fn new(threads: Option<u16>) -> anyhow::Result<Self> {
-        let builder = rayon_core::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from));
+    pub fn new(thread_count: Option<u16>) -> anyhow::Result<Self> {
+        let builder = rayon_core::ThreadPoolBuilder::new().num_threads(thread_count.map_or(0, usize::from));
         // The error has the same text as its source, which would be printed after it.
         let not_started = |error| anyhow!("the threads could not be started: {error}");
-        let threads = builder.stack_size(STACK_BYTES).build().map_err(not_started)?;
-        Ok(Driver { threads })
+        let pool = builder.stack_size(STACK_BYTES).build().map_err(not_started)?;
+        Ok(Driver { threads: pool })
     }
 
     /// Returns a thread count that keeps all cores busy while some threads wait for the summaries of other files.
@@ -78,16 +78,16 @@ impl Driver {
         self.threads.install(work)
     }
 
-    /// Processes all items in parallel, and passes the results to `take` in item order on the calling thread, which
-    /// must not be one of the driver's threads. If `take` returns `Break`, no further item is started and the break
+    /// Processes all items in parallel, and passes the results to `consume` in item order on the calling thread, which
+    /// must not be one of the driver's threads. If `consume` returns `Break`, no further item is started and the break
     /// value is returned.
     pub fn for_each<T: Sync, R: Send, B: Send>(
         &self,
         items: &[T],
         work: impl Fn(&T) -> R + Sync,
-        take: impl FnMut(R) -> ControlFlow<B>,
+        consume: impl FnMut(R) -> ControlFlow<B>,
     ) -> Option<B> {
-        process_in_order(&self.threads, items, work, take)
+        process_in_order(&self.threads, items, work, consume)
     }
 
     /// Processes all items in parallel and returns the results in item order.
@@ -100,18 +100,18 @@ impl Driver {
         results
     }
 
-    /// Builds the project for `paths`, indexing the modules of the `indexed` files and, if needed, of `other_files`.
-    /// Calls `on_indexed` after each file is indexed.
+    /// Builds the project for `paths`, indexing the modules of the `indexed_paths` files and, if needed, of
+    /// `other_files`. Calls `on_indexed` after each file is indexed.
     pub fn build_project(
         &self,
         paths: &[PathBuf],
-        indexed: &[PathBuf],
+        indexed_paths: &[PathBuf],
         options: SourceOptions,
         other_files: OtherFiles<'_>,
         cache: Option<&ResultCache>,
         mut on_indexed: impl FnMut(),
     ) -> Project {
-        let _phase = tracing::info_span!("index", files = indexed.len()).entered();
+        let _phase = tracing::info_span!("index", files = indexed_paths.len()).entered();
         let (mut modules, mut used_modules, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
         let search = ModuleSearch::new(&options);
         let index_file = |path: &PathBuf| match cache {
@@ -119,7 +119,7 @@ impl Driver {
             None => search.scan_file(path),
         };
         let index_with_path = |path: &PathBuf| (path.clone(), index_file(path));
-        self.for_each(indexed, index_with_path, |(path, file_modules)| {
+        self.for_each(indexed_paths, index_with_path, |(path, file_modules)| {
             inclusions.push((path, file_modules.included_files));
             modules.extend(file_modules.modules);
             used_modules.extend(file_modules.used_modules);
@@ -154,7 +154,7 @@ impl Driver {
         files: &[T],
         path: impl Fn(&T) -> &Path + Sync,
         work: impl Fn(&T, &FileView<'_>) -> R + Sync,
-        mut take: impl FnMut(&T, Result<R, FileFailure>) -> ControlFlow<B>,
+        mut consume: impl FnMut(&T, Result<R, FileFailure>) -> ControlFlow<B>,
     ) -> Option<B> {
         let _phase = tracing::info_span!("analyse", files = files.len()).entered();
         let process_file = |file: &T| {
@@ -166,7 +166,7 @@ impl Driver {
         };
         let mut remaining_files = files.iter();
         self.for_each(files, process_file, |result| match remaining_files.next() {
-            Some(file) => take(file, result),
+            Some(file) => consume(file, result),
             None => ControlFlow::Continue(()),
         })
     }

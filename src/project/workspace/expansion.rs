@@ -35,19 +35,19 @@ impl ExpansionCommand {
 
     /// Runs the command on the contents of a file. The error is a message for the user.
     pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<ExpandedText, String> {
-        let failed =
+        let failure_message =
             |reason: String| format!("'{self}' could not expand this file, so it is read unexpanded: {reason}");
-        let output = self.output(path, text).map_err(|error| failed(super::discovery::error_text(&error)))?;
+        let output = self.output(path, text).map_err(|error| failure_message(super::discovery::error_text(&error)))?;
         if !output.status.success() {
             let error_output = String::from_utf8_lossy(&output.stderr);
             let last = error_output.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("no reason given");
-            return Err(failed(format!("{}, {}", output.status, last.trim())));
+            return Err(failure_message(format!("{}, {}", output.status, last.trim())));
         }
         if text.len() + output.stdout.len() > MAX_BYTES {
-            return Err(failed("its output is too large".to_owned()));
+            return Err(failure_message("its output is too large".to_owned()));
         }
         ExpandedText::new(text, output.stdout)
-            .ok_or_else(|| failed("its output has no line markers (with fypp, option -n)".to_owned()))
+            .ok_or_else(|| failure_message("its output has no line markers (with fypp, option -n)".to_owned()))
     }
 
     fn output(&self, path: &Path, text: &[u8]) -> io::Result<std::process::Output> {
@@ -96,8 +96,8 @@ impl ExpandedText {
     /// Reads the line markers in the expanded `text`. Returns `None` if the text has no markers and differs from
     /// `original`.
     fn new(original: &[u8], text: Vec<u8>) -> Option<ExpandedText> {
-        let originals = lines(original);
-        let mut expanded = Vec::new();
+        let original_lines = lines(original);
+        let mut expanded_lines = Vec::new();
         let mut uses: HashMap<u32, usize> = HashMap::new();
         // The first marker names the command's input file.
         let mut root: Option<Vec<u8>> = None;
@@ -111,23 +111,25 @@ impl ExpandedText {
                 // Text from another file is attributed to the line that includes it.
                 number = if in_root { marker_line.max(1) } else { number };
             }
-            let original_number = number.min(originals.len() as u32);
-            let from = originals.get(original_number as usize - 1).copied().unwrap_or_default();
-            let original_line = slice(original, from);
-            let first_character = from.start + (original_line.len() - original_line.trim_ascii_start().len()) as u32;
+            let original_number = number.min(original_lines.len() as u32);
+            let original_span = original_lines.get(original_number as usize - 1).copied().unwrap_or_default();
+            let original_line = slice(original, original_span);
+            let first_character =
+                original_span.start + (original_line.len() - original_line.trim_ascii_start().len()) as u32;
             let is_unchanged = in_root && !is_marker && original_line == line;
             let count = uses.entry(original_number).or_default();
             *count += usize::from(!is_marker);
             let (start, is_first) = (span.start, *count == 1);
-            let line = ExpandedLine { start, original: from, first_character, is_unchanged, is_first, is_only: true };
-            expanded.push((line, original_number));
+            let line =
+                ExpandedLine { start, original: original_span, first_character, is_unchanged, is_first, is_only: true };
+            expanded_lines.push((line, original_number));
             number += u32::from(in_root && !is_marker);
         }
         if root.is_none() && text != original {
             return None;
         }
         let with_uses = |(line, number)| ExpandedLine { is_only: uses.get(&number) == Some(&1), ..line };
-        let lines = expanded.into_iter().map(with_uses).collect();
+        let lines = expanded_lines.into_iter().map(with_uses).collect();
         Some(ExpandedText { text, original: original.to_vec(), lines })
     }
 
@@ -239,9 +241,9 @@ fn slice(text: &[u8], span: Span) -> &[u8] {
 fn line_marker(line: &[u8]) -> Option<(u32, &[u8])> {
     let rest = line.strip_prefix(b"#")?;
     let rest = rest.strip_prefix(b"line").unwrap_or(rest).trim_ascii_start();
-    let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
-    let number = std::str::from_utf8(&rest[..digits]).ok()?.parse().ok()?;
-    let name = rest[digits..].trim_ascii_start().strip_prefix(b"\"")?;
+    let digit_count = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    let number = std::str::from_utf8(&rest[..digit_count]).ok()?.parse().ok()?;
+    let name = rest[digit_count..].trim_ascii_start().strip_prefix(b"\"")?;
     let length = memchr::memchr(b'"', name)?;
     Some((number, &name[..length]))
 }

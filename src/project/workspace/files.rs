@@ -103,15 +103,15 @@ impl Files {
     /// Adds a cache of missing files. Use it for one run only: a file that is created later is not found.
     #[must_use]
     pub fn with_missing_file_cache(self) -> Self {
-        let missing: Mutex<FxHashSet<PathBuf>> = Mutex::default();
+        let missing_paths: Mutex<FxHashSet<PathBuf>> = Mutex::default();
         Files::new(move |path| {
-            let missing = || missing.lock().unwrap_or_else(PoisonError::into_inner);
-            if missing().contains(path) {
+            let lock_missing = || missing_paths.lock().unwrap_or_else(PoisonError::into_inner);
+            if lock_missing().contains(path) {
                 return Err(io::ErrorKind::NotFound.into());
             }
             let result = self.read(path);
             if result.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::NotFound) {
-                missing().insert(path.to_path_buf());
+                lock_missing().insert(path.to_path_buf());
             }
             result
         })
@@ -152,8 +152,8 @@ mod tests {
 
     #[test]
     fn a_text_can_replace_the_bytes_of_a_file() {
-        let below = Files::new(|path| Ok(path.to_string_lossy().into_owned().into_bytes()));
-        let files = below.with_overlay(|path| (path == Path::new("b.f90")).then(|| b"unsaved".to_vec()));
+        let base_files = Files::new(|path| Ok(path.to_string_lossy().into_owned().into_bytes()));
+        let files = base_files.with_overlay(|path| (path == Path::new("b.f90")).then(|| b"unsaved".to_vec()));
         assert_eq!(files.read(Path::new("a.f90")).ok().as_deref(), Some(&b"a.f90"[..]));
         assert_eq!(files.read(Path::new("b.f90")).ok().as_deref(), Some(&b"unsaved"[..]));
     }

@@ -92,8 +92,8 @@ impl PerFileSettings {
             return file;
         }
         let path = paths::normalised(path);
-        let Ok(below) = path.strip_prefix(&self.base) else { return file };
-        for number in self.globs.matches(below) {
+        let Ok(relative_path) = path.strip_prefix(&self.base) else { return file };
+        for number in self.globs.matches(relative_path) {
             let GlobOverrides { form, fixed_line_length, type_macros, defines, expansion, .. } =
                 &self.overrides[number];
             file.form = form.or(file.form);
@@ -122,9 +122,9 @@ mod tests {
             glob_overrides("old/**", Some(FormChoice::Fixed), Some(FixedLineLength::Unlimited)),
             glob_overrides("./old/new/*", Some(FormChoice::Free), None),
         ];
-        let forms = PerFileSettings::new(working_directory.clone(), overrides).expect("globs");
+        let settings = PerFileSettings::new(working_directory.clone(), overrides).expect("globs");
         let layout_of = |path: &Path| {
-            let file = forms.overrides_for(path);
+            let file = settings.overrides_for(path);
             (file.form.unwrap_or(FormChoice::Auto), file.fixed_line_length.unwrap_or_default())
         };
         assert_eq!(layout_of(Path::new("a.f90")), (FormChoice::Auto, FixedLineLength::Auto));
@@ -137,7 +137,7 @@ mod tests {
     #[test]
     fn a_bad_glob_is_named() {
         let overrides = vec![glob_overrides("a", None, None), glob_overrides("[", None, None)];
-        let forms = PerFileSettings::new(PathBuf::new(), overrides);
-        assert_eq!(forms.map(|_| ()).map_err(|(number, _)| number), Err(1));
+        let settings = PerFileSettings::new(PathBuf::new(), overrides);
+        assert_eq!(settings.map(|_| ()).map_err(|(number, _)| number), Err(1));
     }
 }

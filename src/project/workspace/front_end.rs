@@ -23,12 +23,12 @@ pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> V
     for (span, note) in &tree.source.notes {
         let is_customary =
             matches!(note, SourceNote::AmbiguousInclude { .. }) && project.options().headers.has_variants();
-        let doubt = is_customary.then_some(ReadingReason::ManyVersions);
-        findings.push(UnlocatedFinding { doubt, ..source_note_finding(tree, note, *span) });
+        let reason = is_customary.then_some(ReadingReason::ManyVersions);
+        findings.push(UnlocatedFinding { doubt: reason, ..source_note_finding(tree, note, *span) });
     }
     let is_included = || !project.includers(&tree.source.texts.root().path).is_empty();
-    for SyntaxFault { rule, span, message, doubt } in syntax_faults(tree, &is_included) {
-        findings.push(UnlocatedFinding { doubt, ..UnlocatedFinding::new(rule, span, message) });
+    for SyntaxFault { rule, span, message, doubt: reason } in syntax_faults(tree, &is_included) {
+        findings.push(UnlocatedFinding { doubt: reason, ..UnlocatedFinding::new(rule, span, message) });
     }
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
@@ -68,8 +68,8 @@ fn source_note_finding(tree: &Tree, note: &SourceNote, span: Span) -> UnlocatedF
         SourceNote::AmbiguousInclude { file, alternatives } => {
             ambiguous_include(file, &tree.source.texts.text_at(span.start).path, alternatives, span)
         }
-        SourceNote::FormGuessed { used } => {
-            let form = match used {
+        SourceNote::FormGuessed { used: used_form } => {
+            let form = match used_form {
                 SourceForm::Fixed => "fixed",
                 SourceForm::Free => "free",
             };
@@ -99,12 +99,12 @@ fn ambiguous_include(name: &str, chosen_file: &Path, alternatives: &[PathBuf], s
         let help = Some(format!("make '{name}' from the template, or pass its directory to -I"));
         return UnlocatedFinding { help, ..UnlocatedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) };
     }
-    let quoted = alternatives.iter().take(MAX_LISTED_ALTERNATIVES).map(|path| format!("'{}'", paths::text(path)));
-    let omitted_count = alternatives.len() - quoted.len();
+    let quoted_paths = alternatives.iter().take(MAX_LISTED_ALTERNATIVES).map(|path| format!("'{}'", paths::text(path)));
+    let omitted_count = alternatives.len() - quoted_paths.len();
     let suffix = if omitted_count > 0 { format!(" and {omitted_count} more") } else { String::new() };
-    let list = Vec::from_iter(quoted).join(", ");
-    let message = format!("The nearest '{name}' is used, but the project has other versions: {list}{suffix}");
-    let depth = Path::new(name).iter().filter(|part| *part != ".").count();
+    let listing = Vec::from_iter(quoted_paths).join(", ");
+    let message = format!("The nearest '{name}' is used, but the project has other versions: {listing}{suffix}");
+    let depth = Path::new(name).iter().filter(|component| *component != ".").count();
     let directory = chosen_file.ancestors().nth(depth).map(paths::text).filter(|text| !text.is_empty());
     let directory = directory.as_deref().unwrap_or(".");
     let help = format!("confirm this choice with '-I {directory}', or pass the directory of another version to -I");
@@ -112,11 +112,11 @@ fn ambiguous_include(name: &str, chosen_file: &Path, alternatives: &[PathBuf], s
 }
 
 /// Limits the number of findings per rule, and adds one finding that counts the omitted ones.
-fn limit_per_rule(tree: &Tree, unlocated: Vec<UnlocatedFinding>) -> Vec<Finding> {
+fn limit_per_rule(tree: &Tree, unlocated_findings: Vec<UnlocatedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {
         let mut rule_findings: Vec<&UnlocatedFinding> =
-            unlocated.iter().filter(|finding| finding.rule == *rule).collect();
+            unlocated_findings.iter().filter(|finding| finding.rule == *rule).collect();
         if rule_findings.len() > MAX_FINDINGS_PER_RULE {
             // Neither notes nor repeated causes may displace a warning.
             let mut causes = BTreeSet::new();
@@ -125,12 +125,12 @@ fn limit_per_rule(tree: &Tree, unlocated: Vec<UnlocatedFinding>) -> Vec<Finding>
             });
             rule_findings = [first, rest].concat();
         }
-        for UnlocatedFinding { rule, span, message, cause, help, doubt } in
+        for UnlocatedFinding { rule, span, message, cause, help, doubt: reason } in
             rule_findings.iter().take(MAX_FINDINGS_PER_RULE)
         {
             let mut finding = Finding::new(rule, Location::from_span(&tree.source.texts, *span), message.clone());
             (finding.cause, finding.help) = (cause.clone(), help.clone());
-            if let Some(reason) = doubt {
+            if let Some(reason) = reason {
                 finding.lower_severity(reason.clone());
             }
             findings.push(finding);

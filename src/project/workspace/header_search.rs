@@ -84,7 +84,9 @@ impl HeaderSearch {
 
     /// Returns whether the project has files of this name with different contents.
     pub(super) fn has_versions(&self, name: &str) -> bool {
-        self.0.as_ref().is_some_and(|index| index.candidates(name).windows(2).any(|pair| pair[0].1 != pair[1].1))
+        self.0
+            .as_ref()
+            .is_some_and(|index| index.candidates(name).windows(2).any(|neighbours| neighbours[0].1 != neighbours[1].1))
     }
 
     /// Returns the include file names that were searched for so far.
@@ -120,23 +122,26 @@ impl HeaderSearch {
         let (all_candidates, layout) = (index.candidates(name), &index.layout().0);
         let candidates = Vec::from_iter(all_candidates.iter().filter(|(path, _)| !layout.is_foreign(path, source)));
         let display_path = |path: &Path| paths::strip_root(&index.working_directory, path);
-        let single = |path: &Path| HeaderChoice { path: display_path(path), alternatives: Vec::new() };
+        let sole_choice = |path: &Path| HeaderChoice { path: display_path(path), alternatives: Vec::new() };
         if let [(path, _)] = candidates[..] {
-            return Some(single(path));
+            return Some(sole_choice(path));
         }
         let samples = layout.samples_of(Path::new(name)).filter(|path| !layout.is_foreign(path, source));
         let source = LazyCell::new(|| paths::canonical(source));
         let distance = |path: &Path| {
-            let shared = path.components().zip(source.components()).take_while(|(left, right)| left == right).count();
-            (Reverse(shared), path.components().count())
+            let shared_depth =
+                path.components().zip(source.components()).take_while(|(left, right)| left == right).count();
+            (Reverse(shared_depth), path.components().count())
         };
         let Some((nearest, hash)) = candidates.iter().min_by_key(|(path, _)| distance(path)) else {
-            return Some(single(samples.min_by_key(|path| distance(path))?));
+            return Some(sole_choice(samples.min_by_key(|path| distance(path))?));
         };
         // A header beside the source is the right one, unless it is a default that experiments further down replace.
         let is_deeper = |path: &PathBuf| path.components().count() > nearest.components().count();
-        let is_default =
-            || candidates.iter().all(|(path, other)| other == hash || is_deeper(path)) && self.has_variants();
+        let is_default = || {
+            candidates.iter().all(|(path, candidate_hash)| candidate_hash == hash || is_deeper(path))
+                && self.has_variants()
+        };
         // Parallel trees, such as `river/inc` and `lake/inc`, each have their own version.
         let Reverse(depth) = distance(nearest).0;
         let is_parallel = |path: &PathBuf| path.components().skip(depth).eq(nearest.components().skip(depth));
@@ -165,9 +170,9 @@ impl HeaderIndex {
         }
         let suffix = paths::strip_root(Path::new(""), Path::new(name));
         let same_name_files = suffix.file_name().and_then(|file_name| self.files().get(file_name));
-        let matching = same_name_files.into_iter().flatten().filter(|path| path.ends_with(&suffix));
-        let hashed = matching.filter_map(|path| Some((path.clone(), digest(&files::read(path).ok()?))));
-        let candidates: HeaderCandidates = Arc::new(hashed.collect());
+        let matching_paths = same_name_files.into_iter().flatten().filter(|path| path.ends_with(&suffix));
+        let hashed_paths = matching_paths.filter_map(|path| Some((path.clone(), digest(&files::read(path).ok()?))));
+        let candidates: HeaderCandidates = Arc::new(hashed_paths.collect());
         cache().insert(name.to_owned(), Arc::clone(&candidates));
         candidates
     }

@@ -14,33 +14,33 @@ const ITEMS_PER_THREAD: usize = 64;
 /// a small file.
 const RESULT_BATCH_SIZE: usize = 16;
 
-/// Processes all items on the threads, and passes the results to `take` in item order as they become ready. The calling
-/// thread must not be one of the workers. If `take` returns `Break`, no further item is started and the break value is
-/// returned.
+/// Processes all items on the threads, and passes the results to `consume` in item order as they become ready. The
+/// calling thread must not be one of the workers. If `consume` returns `Break`, no further item is started and the
+/// break value is returned.
 ///
 /// # Panics
 ///
 /// When `work` panics, after the earlier results have been taken.
 pub(super) fn process_in_order<T: Sync, R: Send, B: Send>(
-    threads: &rayon_core::ThreadPool,
+    pool: &rayon_core::ThreadPool,
     items: &[T],
     work: impl Fn(&T) -> R + Sync,
-    mut take: impl FnMut(R) -> ControlFlow<B>,
+    mut consume: impl FnMut(R) -> ControlFlow<B>,
 ) -> Option<B> {
-    let thread_count = threads.current_num_threads();
+    let thread_count = pool.current_num_threads();
     let queue = ResultQueue::new(items.len(), ITEMS_PER_THREAD * thread_count);
     let serve = || {
         while let Some(number) = queue.start_item() {
             queue.finish_item(number, catch_unwind(AssertUnwindSafe(|| work(&items[number]))));
         }
     };
-    threads.in_place_scope(|scope| {
+    pool.in_place_scope(|scope| {
         (0..thread_count).for_each(|_| scope.spawn(|_| serve()));
         // However this ends, the workers must stop waiting for room.
         let _stop = StopGuard(&queue);
         for _ in items {
             let result = queue.next().unwrap_or_else(|panic| resume_unwind(panic));
-            if let ControlFlow::Break(value) = take(result) {
+            if let ControlFlow::Break(value) = consume(result) {
                 return Some(value);
             }
         }
@@ -164,27 +164,27 @@ mod tests {
             }
             item * 2
         };
-        let broken = process_in_order(&threads(), &items, work, |result| {
+        let break_value = process_in_order(&threads(), &items, work, |result| {
             results.push(result);
             ControlFlow::<()>::Continue(())
         });
-        assert_eq!(broken, None);
+        assert_eq!(break_value, None);
         assert_eq!(results, items.iter().map(|item| item * 2).collect::<Vec<_>>());
     }
 
     #[test]
     fn no_more_items_are_begun_than_there_is_room_for() {
         let items = vec![(); 10_000];
-        let begun = AtomicUsize::new(0);
+        let start_count = AtomicUsize::new(0);
         let mut result_count = 0;
-        let work = |_: &()| begun.fetch_add(1, Ordering::SeqCst);
-        let broken = process_in_order(&threads(), &items, work, |_| {
+        let work = |_: &()| start_count.fetch_add(1, Ordering::SeqCst);
+        let break_value = process_in_order(&threads(), &items, work, |_| {
             result_count += 1;
-            assert!(begun.load(Ordering::SeqCst) < result_count + 3 * ITEMS_PER_THREAD + 1);
+            assert!(start_count.load(Ordering::SeqCst) < result_count + 3 * ITEMS_PER_THREAD + 1);
             if result_count == 500 { ControlFlow::Break("enough") } else { ControlFlow::Continue(()) }
         });
-        assert_eq!((broken, result_count), (Some("enough"), 500));
-        assert!(begun.load(Ordering::SeqCst) < 500 + 3 * ITEMS_PER_THREAD + 1);
+        assert_eq!((break_value, result_count), (Some("enough"), 500));
+        assert!(start_count.load(Ordering::SeqCst) < 500 + 3 * ITEMS_PER_THREAD + 1);
     }
 
     #[test]

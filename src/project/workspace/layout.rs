@@ -73,18 +73,21 @@ impl ProgramLayout {
     pub(crate) fn program_directory(&self, file: &Path) -> Option<PathBuf> {
         let directory = file.parent().filter(|_| !self.program_directories.is_empty())?;
         let find = || {
-            let real = paths::canonical(&directory.join("."));
-            real.ancestors().find(|&ancestor| self.program_directories.contains(ancestor)).map(Path::to_path_buf)
+            let real_directory = paths::canonical(&directory.join("."));
+            real_directory
+                .ancestors()
+                .find(|&ancestor| self.program_directories.contains(ancestor))
+                .map(Path::to_path_buf)
         };
-        let mut homes = self.program_directory_cache.lock().unwrap_or_else(PoisonError::into_inner);
-        homes.entry(directory.as_os_str().to_owned()).or_insert_with(find).clone()
+        let mut cache = self.program_directory_cache.lock().unwrap_or_else(PoisonError::into_inner);
+        cache.entry(directory.as_os_str().to_owned()).or_insert_with(find).clone()
     }
 
     /// Returns the other sources that lie directly in a directory.
     pub(crate) fn other_sources_in(&self, directory: &Path) -> impl Iterator<Item = &PathBuf> {
-        let below =
+        let descendants =
             self.other_sources.range(directory.to_path_buf()..).take_while(move |path| path.starts_with(directory));
-        below.filter(move |path| path.parent() == Some(directory))
+        descendants.filter(move |path| path.parent() == Some(directory))
     }
 
     /// Returns whether `file` belongs to another program than `user`, so that the two are not built together.
@@ -106,8 +109,9 @@ impl ProgramLayout {
     /// Returns whether a file of one program has a template outside that program. Other programs then make their own
     /// version of the file.
     pub(super) fn is_private_copy(&self, file: &Path) -> bool {
-        let is_outside =
-            |template: &PathBuf| self.program_directory(file).is_some_and(|home| !template.starts_with(home));
+        let is_outside = |template: &PathBuf| {
+            self.program_directory(file).is_some_and(|program_directory| !template.starts_with(program_directory))
+        };
         self.templates_of(file).any(is_outside)
     }
 
@@ -122,7 +126,8 @@ impl ProgramLayout {
 }
 
 fn has_extension(path: &Path, extensions: &[&str]) -> bool {
-    path.extension().is_some_and(|extension| extensions.iter().any(|listed| extension.eq_ignore_ascii_case(listed)))
+    path.extension()
+        .is_some_and(|extension| extensions.iter().any(|candidate| extension.eq_ignore_ascii_case(candidate)))
 }
 
 /// Returns whether the first program unit of a text is a main program. One that follows other units is usually a test

@@ -56,7 +56,7 @@ impl<'o> ModuleSearch<'o> {
         let may_export = self.may_export(path, &bytes, &scan);
         let modules = if may_export { self.summaries(path, &bytes, &scan) } else { Vec::new() };
         let mut used_modules = HashSet::new();
-        used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
+        used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|import| import.module.clone()));
         let mut included_files = HashSet::new();
         self.record_uses(&self.source(path), path, &scan, &mut used_modules, &mut included_files);
         FileModules { modules, used_modules, included_files }
@@ -114,10 +114,10 @@ impl<'o> ModuleSearch<'o> {
     ) {
         used_modules.extend(scan.used_modules.iter().cloned());
         for name in scan.included_names.iter().flatten() {
-            if let Some((included, scan)) = self.scan_included(source, path, name)
-                && seen.insert(included.clone())
+            if let Some((included_path, scan)) = self.scan_included(source, path, name)
+                && seen.insert(included_path.clone())
             {
-                self.record_uses(source, &included, &scan, used_modules, seen);
+                self.record_uses(source, &included_path, &scan, used_modules, seen);
             }
         }
     }
@@ -126,16 +126,16 @@ impl<'o> ModuleSearch<'o> {
     fn scan_included(
         &self,
         source: &IncludingSource<'_>,
-        including: &Path,
+        includer: &Path,
         name: &str,
     ) -> Option<(PathBuf, Arc<QuickScan>)> {
         let cache = || self.included.lock().unwrap_or_else(PoisonError::into_inner);
         let in_project =
             std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
-        include_candidates(including, name, &source.include_path).chain(in_project).find_map(|path| {
+        include_candidates(includer, name, &source.include_path).chain(in_project).find_map(|path| {
             record_file(&path);
-            let cached = cache().get(&path).cloned();
-            let scan = cached.unwrap_or_else(|| {
+            let cached_scan = cache().get(&path).cloned();
+            let scan = cached_scan.unwrap_or_else(|| {
                 let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.contains(&path));
                 let scan = bytes.map(|bytes| Arc::new(QuickScan::from_text(&bytes)));
                 cache().insert(path.clone(), scan.clone());
@@ -156,9 +156,10 @@ impl<'o> ModuleSearch<'o> {
 
     /// Returns whether a preprocessed file may get a module from an included file or a macro.
     fn may_get_module(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> bool {
-        let defined = || self.options.defines.iter().any(|define| contains_word(define.as_bytes(), b"mod"));
-        let included = || self.may_include_module(&self.source(path), path, &scan.included_names, &mut HashSet::new());
-        if !(defined() || scan.uses_token_pasting || included()) {
+        let may_define = || self.options.defines.iter().any(|define| contains_word(define.as_bytes(), b"mod"));
+        let may_include =
+            || self.may_include_module(&self.source(path), path, &scan.included_names, &mut HashSet::new());
+        if !(may_define() || scan.uses_token_pasting || may_include()) {
             return false;
         }
         let prescan = |configuration: &Configuration| first_prescan(path, bytes, self.options, configuration);
@@ -173,7 +174,7 @@ impl<'o> ModuleSearch<'o> {
         &self,
         source: &IncludingSource<'_>,
         path: &Path,
-        included: &[Option<String>],
+        included_names: &[Option<String>],
         seen: &mut HashSet<PathBuf>,
     ) -> bool {
         let may_have_module = |name: &str, seen: &mut HashSet<PathBuf>| {
@@ -183,7 +184,7 @@ impl<'o> ModuleSearch<'o> {
                     || scan.uses_token_pasting
                     || self.may_include_module(source, &path, &scan.included_names, seen))
         };
-        included.iter().any(|name| name.as_ref().is_none_or(|name| may_have_module(name, seen)))
+        included_names.iter().any(|name| name.as_ref().is_none_or(|name| may_have_module(name, seen)))
     }
 }
 

@@ -52,8 +52,8 @@ impl QuickScan {
             return;
         }
         let text = &text[indentation(text)..];
-        let begin = text.iter().position(|byte| *byte > b' ' && !byte.is_ascii_digit());
-        let text = &text[begin.unwrap_or(text.len())..];
+        let start = text.iter().position(|byte| *byte > b' ' && !byte.is_ascii_digit());
+        let text = &text[start.unwrap_or(text.len())..];
         let Some(first) = text.first().map(u8::to_ascii_lowercase) else { return };
         match first {
             b'#' => {
@@ -65,7 +65,7 @@ impl QuickScan {
             b'&' | b'$' | b'+' => self.may_have_function |= contains_word(text, FUNCTION),
             b'i' if begins_with(text, INCLUDE) => self.record_include(text, false),
             b'u' if begins_with(text, USE) => self.used_modules.extend(used_module(&text[USE.len()..])),
-            _ if function_prefixes(first).iter().any(|word| begins_with(text, word)) => {
+            _ if function_prefixes(first).iter().any(|prefix| begins_with(text, prefix)) => {
                 let is_submodule = begins_with(text, SUBMODULE);
                 self.may_have_module |= is_submodule || begins_with(text, MODULE);
                 if is_submodule && let Some(ancestor) = text[SUBMODULE.len()..].trim_ascii_start().strip_prefix(b"(") {
@@ -83,13 +83,13 @@ impl QuickScan {
             return;
         }
         let text = text[INCLUDE.len()..].trim_ascii_start();
-        let close = match text.first() {
+        let closing_delimiter = match text.first() {
             Some(&quote @ (b'"' | b'\'')) => quote,
             Some(b'<') => b'>',
             _ if by_directive => return self.included_names.push(None),
             _ => return,
         };
-        if let Some(length) = memchr::memchr(close, &text[1..]) {
+        if let Some(length) = memchr::memchr(closing_delimiter, &text[1..]) {
             self.included_names.push(Some(String::from_utf8_lossy(&text[1..=length]).trim().to_owned()));
         }
     }
@@ -136,8 +136,8 @@ fn leading_name(text: &[u8]) -> Option<String> {
     String::from_utf8(name).ok().filter(|name| !name.is_empty())
 }
 
-fn begins_with(text: &[u8], word: &[u8]) -> bool {
-    text.get(..word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word))
+fn begins_with(text: &[u8], prefix: &[u8]) -> bool {
+    text.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix))
 }
 
 /// Returns whether a text contains a lower-case word, ignoring case.

@@ -104,10 +104,10 @@ impl DependencyOrder {
         if low_link < number {
             return Some(low_link);
         }
-        let closed = search_path.open.split_off(number);
-        search_path.index_by_file.retain(|_, open| *open < number);
-        let is_alone = closed.len() == 1;
-        if self.complete_component(closed)
+        let members = search_path.open.split_off(number);
+        search_path.index_by_file.retain(|_, index| *index < number);
+        let is_alone = members.len() == 1;
+        if self.complete_component(members)
             && let Some(view) = view.filter(|_| is_alone)
         {
             (exploration.on_acyclic_file)(view);
@@ -119,10 +119,10 @@ impl DependencyOrder {
     fn complete_component(&self, mut files: Vec<(PathBuf, Arc<[PathBuf]>)>) -> bool {
         // The feedback edges must not depend on the file at which the search began.
         files.sort();
-        let earlier = without_feedback_edges(&files);
+        let acyclic_dependencies = without_feedback_edges(&files);
         let mut positions = self.positions.lock().unwrap_or_else(PoisonError::into_inner);
         let component = SccId(positions.len());
-        for ((file, _), earlier_dependencies) in files.into_iter().zip(earlier) {
+        for ((file, _), earlier_dependencies) in files.into_iter().zip(acyclic_dependencies) {
             positions.entry(file).or_insert_with(|| Arc::new(GraphPosition { component, earlier_dependencies }));
         }
         positions.len() > component.0
@@ -135,10 +135,10 @@ fn without_feedback_edges(files: &[(PathBuf, Arc<[PathBuf]>)]) -> Vec<Vec<PathBu
     let index = |file: &PathBuf| files.binary_search_by(|(path, _)| path.cmp(file)).ok();
     let edges_from = |from: usize| files[from].1.iter().filter_map(index).map(move |to| (from, to));
     let graph = DiGraph::<(), (), usize>::from_edges((0..files.len()).flat_map(edges_from));
-    let feedback: HashSet<_> = greedy_feedback_arc_set(&graph).map(|edge| edge.id()).collect();
-    let mut earlier = vec![Vec::new(); files.len()];
-    for edge in graph.edge_references().filter(|edge| !feedback.contains(&edge.id())) {
-        earlier[edge.source().index()].push(files[edge.target().index()].0.clone());
+    let feedback_edges: HashSet<_> = greedy_feedback_arc_set(&graph).map(|edge| edge.id()).collect();
+    let mut dependencies = vec![Vec::new(); files.len()];
+    for edge in graph.edge_references().filter(|edge| !feedback_edges.contains(&edge.id())) {
+        dependencies[edge.source().index()].push(files[edge.target().index()].0.clone());
     }
-    earlier
+    dependencies
 }

@@ -21,16 +21,17 @@ pub struct FileOutline {
 
 impl FileOutline {
     pub(super) fn new(view: &FileView<'_>) -> Self {
-        let included = view.parsed_texts().all()[1..].iter().map(|text| text.path.clone()).collect();
-        FileOutline { statements: view.statement_count(), coverage: Coverage::new(view), included }
+        let included_paths = view.parsed_texts().all()[1..].iter().map(|text| text.path.clone()).collect();
+        FileOutline { statements: view.statement_count(), coverage: Coverage::new(view), included: included_paths }
     }
 
     /// Reads the texts of the file that this outline describes.
     pub(super) fn texts(&self, view: &FileView<'_>) -> SourceTexts {
         let mut texts = SourceTexts::new(view.path(), view.bytes().to_vec());
         for path in &self.included {
-            let earlier = texts.find_by_path(path).map(|text| text.bytes.clone());
-            texts.add(path, earlier.or_else(|| view.project().options().files.read(path).ok()).unwrap_or_default());
+            let loaded_bytes = texts.find_by_path(path).map(|text| text.bytes.clone());
+            texts
+                .add(path, loaded_bytes.or_else(|| view.project().options().files.read(path).ok()).unwrap_or_default());
         }
         texts
     }

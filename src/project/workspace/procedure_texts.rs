@@ -29,10 +29,10 @@ impl ProcedureTexts {
             use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
             matches!(tree.units[*unit].kind, MainProgram | Subroutine | Function | ModuleProcedure)
         };
-        let outermost = |unit: UnitId| {
+        let outermost_procedure = |unit: UnitId| {
             std::iter::successors(Some(unit), |&inner| tree.units[inner].parent).filter(is_procedure).last()
         };
-        let owners: Vec<Option<UnitId>> = tree.units.indices().map(outermost).collect();
+        let owners: Vec<Option<UnitId>> = tree.units.indices().map(outermost_procedure).collect();
         let mut context_hasher = WideHasher::default();
         for id in tree.statements.indices() {
             // The END of a module moves whenever a line is added to any of its procedures.
@@ -83,13 +83,14 @@ fn digest_of_procedure(tree: &Tree, resolved: &Resolved, unit: UnitId) -> u128 {
 
 /// Hashes a statement, and the comments and inactive lines between the `previous` statement and it.
 fn hash_statement(tree: &Tree, id: StatementId, previous: Option<Span>, hasher: &mut WideHasher) {
-    let (texts, logical) = (&tree.source.texts, &tree.source.statements[id.index()]);
-    let text = texts.text_at(logical.span.start);
-    let is_in_same_text = |previous: &Span| (text.base..=logical.span.start).contains(&previous.end);
+    let (texts, statement) = (&tree.source.texts, &tree.source.statements[id.index()]);
+    let text = texts.text_at(statement.span.start);
+    let is_in_same_text = |previous: &Span| (text.base..=statement.span.start).contains(&previous.end);
     let start = previous.filter(is_in_same_text).map(|previous| previous.end);
     if start.is_none() {
-        (text.path.as_os_str(), text.line_column(logical.span.start - text.base)).hash(hasher);
+        (text.path.as_os_str(), text.line_column(statement.span.start - text.base)).hash(hasher);
     }
-    let source_text = texts.bytes(Span::new(start.unwrap_or(logical.span.start), logical.span.end));
-    (tree.source.text(logical), source_text, logical.label, tree.source.is_replaceable(logical.span)).hash(hasher);
+    let source_text = texts.bytes(Span::new(start.unwrap_or(statement.span.start), statement.span.end));
+    (tree.source.text(statement), source_text, statement.label, tree.source.is_replaceable(statement.span))
+        .hash(hasher);
 }

@@ -34,10 +34,10 @@ pub struct Program {
 impl Program {
     /// Creates a program whose files are named relative to a directory.
     fn relative_to_directory(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
-        let real = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());
+        let real_directory = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());
         let name = |path: &Path| {
             let resolved = path.canonicalize().unwrap_or_else(|_| paths::normalised(path));
-            paths::text(resolved.strip_prefix(&real).unwrap_or(path))
+            paths::text(resolved.strip_prefix(&real_directory).unwrap_or(path))
         };
         let files = files.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
         Program { files, options: options.clone(), revision: None, roots: Vec::new() }
@@ -72,8 +72,8 @@ impl Program {
                         .metadata()
                         .is_ok_and(|metadata| metadata.is_file() && metadata.len() <= MAX_INCLUDE_BYTES);
                     if is_small && is_not_fortran(entry.path()) {
-                        let below = entry.path().strip_prefix(root).unwrap_or(entry.path()).to_path_buf();
-                        files.insert(below, entry.into_path());
+                        let relative_path = entry.path().strip_prefix(root).unwrap_or(entry.path()).to_path_buf();
+                        files.insert(relative_path, entry.into_path());
                     }
                 }
             }
@@ -81,7 +81,8 @@ impl Program {
         };
         let (own_files, other_files) = (non_fortran_files(self), non_fortran_files(other));
         let read = |path: Option<&PathBuf>| path.and_then(|path| files::read(path).ok());
-        let is_changed = |below: &&PathBuf| read(own_files.get(*below)) != read(other_files.get(*below));
+        let is_changed =
+            |relative_path: &&PathBuf| read(own_files.get(*relative_path)) != read(other_files.get(*relative_path));
         let mut names: Vec<String> =
             own_files.keys().chain(other_files.keys()).filter(is_changed).filter_map(|path| stem(path)).collect();
         names.sort();
@@ -110,9 +111,9 @@ pub fn versions_from_directory(
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
     let counterpart = |path: &Path| {
-        let below = base.join(path);
-        if path.is_relative() && below.exists() {
-            return Some(below);
+        let old_path = base.join(path);
+        if path.is_relative() && old_path.exists() {
+            return Some(old_path);
         }
         (named_paths.len() == 1 && path.is_dir()).then(|| base.to_path_buf())
     };
@@ -120,15 +121,15 @@ pub fn versions_from_directory(
     let mut roots = (Vec::new(), Vec::new());
     for path in named_paths {
         let label = |root: &Path, file: &Path| {
-            let below = file.strip_prefix(root).unwrap_or(file);
-            let full_path = if named_paths.len() == 1 { below.to_path_buf() } else { path.join(below) };
+            let relative_path = file.strip_prefix(root).unwrap_or(file);
+            let full_path = if named_paths.len() == 1 { relative_path.to_path_buf() } else { path.join(relative_path) };
             paths::text(&full_path)
         };
-        if let Some(before) = counterpart(path) {
-            let old_files = discovery::find(std::slice::from_ref(&before), exclusions);
-            let source_file = |file: PathBuf| SourceFile { name: label(&before, &file), path: file };
+        if let Some(old_root) = counterpart(path) {
+            let old_files = discovery::find(std::slice::from_ref(&old_root), exclusions);
+            let source_file = |file: PathBuf| SourceFile { name: label(&old_root, &file), path: file };
             programs.0.extend(old_files.files.into_iter().map(source_file));
-            roots.0.push(before);
+            roots.0.push(old_root);
         }
         let new_files = discovery::find(std::slice::from_ref(path), exclusions);
         programs.1.extend(new_files.files.into_iter().map(|file| SourceFile { name: label(path, &file), path: file }));

@@ -71,19 +71,20 @@ impl Project {
     /// Creates the project of these files from the modules that a [`ModuleSearch`] found, in file order.
     pub fn new(paths: &[PathBuf], modules: Vec<ModuleSummary>, mut options: SourceOptions) -> Project {
         options.files = options.files.with_missing_file_cache();
-        let (merged, primary): (Vec<_>, Vec<_>) = modules.into_iter().partition(|module| module.is_merged);
+        let (merged_modules, primary_modules): (Vec<_>, Vec<_>) =
+            modules.into_iter().partition(|module| module.is_merged);
         // The files of one directory belong to the same programs, so a small run need not look at the whole tree.
-        let mut directories = primary.iter().map(|module| &module.file).chain(paths).map(|file| file.parent());
-        let is_spread =
-            !primary.is_empty() && directories.next().is_some_and(|first| directories.any(|next| next != first));
+        let mut directories = primary_modules.iter().map(|module| &module.file).chain(paths).map(|file| file.parent());
+        let is_spread = !primary_modules.is_empty()
+            && directories.next().is_some_and(|first| directories.any(|next| next != first));
         let layout = if is_spread { options.headers.layout() } else { Arc::default() };
         let targets = Arc::new(ModuleTargets { build: Arc::clone(&options.build), layout });
         let index = |modules| ModuleIndex::with_targets(modules, Some(Arc::clone(&targets) as Arc<dyn BuildTargets>));
-        let varying_files: FxHashSet<PathBuf> = merged.iter().map(|module| module.file.clone()).collect();
-        let unmerged = primary.iter().filter(|module| !varying_files.contains(&module.file)).cloned();
+        let varying_files: FxHashSet<PathBuf> = merged_modules.iter().map(|module| module.file.clone()).collect();
+        let unmerged_modules = primary_modules.iter().filter(|module| !varying_files.contains(&module.file)).cloned();
         Project {
-            merged_index: (!merged.is_empty()).then(|| index(unmerged.chain(merged).collect())),
-            index: index(primary),
+            merged_index: (!merged_modules.is_empty()).then(|| index(unmerged_modules.chain(merged_modules).collect())),
+            index: index(primary_modules),
             targets,
             varying_files,
             module_macros: TracedCell::default(),
@@ -121,8 +122,8 @@ impl Project {
         let mut facts = FactDigests::default();
         indices.iter().flatten().for_each(|index| index.add_digests(&mut facts));
         facts.add(files_key(), &self.paths);
-        for (file, included) in &self.inclusions {
-            included.iter().for_each(|included| facts.add(files_key(), &(file, included)));
+        for (file, included_paths) in &self.inclusions {
+            included_paths.iter().for_each(|included_path| facts.add(files_key(), &(file, included_path)));
         }
         self.varying_files.iter().for_each(|file| facts.add(varying_files_key(), file));
         // Results contain the ids of derived types.
@@ -140,23 +141,23 @@ impl Project {
     #[must_use]
     pub fn retain_included(mut self, is_own: impl Fn(&Path) -> bool) -> Project {
         let mut cache: HashMap<PathBuf, bool> = HashMap::new();
-        for (_, included) in &mut self.inclusions {
-            included.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_own(path)));
+        for (_, included_paths) in &mut self.inclusions {
+            included_paths.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_own(path)));
         }
         self
     }
 
-    /// Returns the source files that include the file `included`, in path order. Only included files that belong to the
+    /// Returns the source files that include the file `file`, in path order. Only included files that belong to the
     /// project are tracked.
-    pub fn includers(&self, included: &Path) -> &[PathBuf] {
+    pub fn includers(&self, file: &Path) -> &[PathBuf] {
         files_key().record();
         let index = || {
             let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
             let mut includers: HashMap<PathBuf, Vec<PathBuf>> = HashMap::new();
-            for (including, paths) in &self.inclusions {
+            for (includer, paths) in &self.inclusions {
                 for path in paths {
-                    if let Some(real) = real_paths.entry(path).or_insert_with(|| path.canonicalize().ok()) {
-                        includers.entry(real.clone()).or_default().push(including.clone());
+                    if let Some(real_path) = real_paths.entry(path).or_insert_with(|| path.canonicalize().ok()) {
+                        includers.entry(real_path.clone()).or_default().push(includer.clone());
                     }
                 }
             }
@@ -166,8 +167,8 @@ impl Project {
         if includers.is_empty() {
             return &[];
         }
-        let real = self.resolver.lock().unwrap_or_else(PoisonError::into_inner).real_path(included);
-        includers.get(&real).map_or(&[], Vec::as_slice)
+        let real_path = self.resolver.lock().unwrap_or_else(PoisonError::into_inner).real_path(file);
+        includers.get(&real_path).map_or(&[], Vec::as_slice)
     }
 
     pub fn options(&self) -> &SourceOptions {
@@ -205,11 +206,12 @@ impl Project {
             varying_files_key().record();
             self.varying_files.iter().flat_map(|file| self.tested_macros(file).0.clone()).collect()
         };
-        let (own, in_modules) = (self.tested_macros(file), self.module_macros.get_or_init(collect_module_macros));
+        let (own_switches, in_modules) =
+            (self.tested_macros(file), self.module_macros.get_or_init(collect_module_macros));
         configuration
             .overrides
             .iter()
-            .any(|setting| own.0.contains(&setting.name) || in_modules.contains(&setting.name))
+            .any(|setting| own_switches.0.contains(&setting.name) || in_modules.contains(&setting.name))
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.
@@ -225,9 +227,9 @@ impl Project {
     /// Returns whether a file belongs to the project.
     pub fn contains_file(&self, path: &Path) -> bool {
         files_key().record();
-        let real = |path: &Path| path.canonicalize().ok();
-        let real_paths = || self.paths.iter().filter_map(|path| real(path)).collect();
-        real(path).is_some_and(|path| self.real_paths.get_or_init(real_paths).contains(&path))
+        let real_path = |path: &Path| path.canonicalize().ok();
+        let real_paths = || self.paths.iter().filter_map(|path| real_path(path)).collect();
+        real_path(path).is_some_and(|path| self.real_paths.get_or_init(real_paths).contains(&path))
     }
 
     /// Parses the declarations of a file. Executable statements may be omitted.

@@ -203,24 +203,24 @@ impl<'f> PendingFile<'f> {
             && tree.source.form == SourceForm::Fixed
             && tree.source.texts.all().iter().any(|text| has_marks(&text.bytes));
         let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
-        let free = self.parse(self.prescan(layout));
-        let faults = |tree: &Tree| failure_count(tree) + tree.nesting_errors.len();
-        let is_better = faults(&free) < faults(tree) && failure_count(&free) <= failure_count(tree);
-        is_better.then(|| with_layout_notes(free, self.path, layout))
+        let free_tree = self.parse(self.prescan(layout));
+        let fault_count = |tree: &Tree| failure_count(tree) + tree.nesting_errors.len();
+        let is_better = fault_count(&free_tree) < fault_count(tree) && failure_count(&free_tree) <= failure_count(tree);
+        is_better.then(|| with_layout_notes(free_tree, self.path, layout))
     }
 
     /// Parses a file that was prescanned with the first guess at its source form and line length. Tries other guesses
     /// if necessary.
     fn parse_from(&self, source: Prescanned) -> Tree {
         let tree = self.parse(source);
-        let failed = failure_count(&tree);
-        let is_parsed = failed == tree.unparsed_statements().count() && fails_only_by_design(&tree);
+        let failures = failure_count(&tree);
+        let is_parsed = failures == tree.unparsed_statements().count() && fails_only_by_design(&tree);
         if is_parsed && tree.nesting_errors.is_empty() {
             return tree;
         }
         let text = self.text();
-        if let Some(free) = self.with_free_continuations(&tree) {
-            return free;
+        if let Some(free_tree) = self.with_free_continuations(&tree) {
+            return free_tree;
         }
         if is_parsed {
             return tree;
@@ -229,7 +229,9 @@ impl<'f> PendingFile<'f> {
             .into_iter()
             .map(|layout| (self.parse(self.prescan(layout)), layout))
             // The other form must be clearly better, because a misread file rarely has only one bad statement.
-            .filter(|(alternative, _)| failure_count(alternative) * 4 < failed && may_replace(text, alternative, &tree))
+            .filter(|(alternative, _)| {
+                failure_count(alternative) * 4 < failures && may_replace(text, alternative, &tree)
+            })
             .min_by_key(|(alternative, _)| failure_count(alternative));
         best_alternative.map_or(tree, |(alternative, layout)| with_layout_notes(alternative, self.path, layout))
     }
@@ -241,7 +243,7 @@ fn with_layout_notes(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     let used_form = tree.source.form;
     let notes = &mut tree.source.notes;
     notes.retain(|(_, note)| !matches!(note, SourceNote::FormGuessed { .. }));
-    if form_of_extension(path).is_some_and(|suggested| suggested != used_form) {
+    if form_of_extension(path).is_some_and(|suggested_form| suggested_form != used_form) {
         notes.insert(0, (Span::default(), SourceNote::FormGuessed { used: used_form }));
     }
     if layout.columns == Some(EXTENDED_COLUMNS) && used_form == SourceForm::Fixed {
@@ -263,18 +265,18 @@ fn may_replace(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
         return true;
     }
     let loops = |tree: &Tree| tree.constructs.iter().filter(|construct| construct.kind == ConstructKind::Do).count();
-    let (allowed, is_required) = form_compatibility(form, bytes);
+    let (is_allowed, is_required) = form_compatibility(form, bytes);
     // A complete parse is evidence for free form, but not for fixed form, which ignores blanks and so accepts typing
     // errors.
     let is_complete = form == SourceForm::Free && failure_count(alternative) == 0;
     let is_required = is_required || is_complete && has_statement_in_column_six(bytes);
     // Without its blanks, almost anything looks like the use of an undefined macro, so that is not evidence.
-    let macros = |tree: &Tree| {
+    let macro_count = |tree: &Tree| {
         tree.statements.iter().filter(|statement| matches!(statement.kind, StatementKind::MacroStatement(_))).count()
     };
-    let guessed = macros(alternative).saturating_sub(macros(tree));
-    allowed
-        && (is_required || is_complete || failure_count(tree) >= MIN_FAILURES_WITHOUT_EVIDENCE + guessed)
+    let guessed_macros = macro_count(alternative).saturating_sub(macro_count(tree));
+    is_allowed
+        && (is_required || is_complete || failure_count(tree) >= MIN_FAILURES_WITHOUT_EVIDENCE + guessed_macros)
         && (is_required || form == SourceForm::Fixed || !has_long_lines(bytes))
         && loops(alternative) >= loops(tree)
         && alternative.nesting_errors.len() <= tree.nesting_errors.len()
@@ -295,18 +297,18 @@ fn has_long_lines(bytes: &[u8]) -> bool {
     };
     let is_long =
         |line: &[u8]| columns(line[..code(line)].trim_ascii_end()) > STANDARD_COLUMNS as usize && !is_comment(line);
-    let shortest = STANDARD_COLUMNS as usize - LABEL_FIELD;
-    bytes.split(|&byte| matches!(byte, b'\n' | b'\r')).any(|line| line.len() > shortest && is_long(line))
+    let minimum_length = STANDARD_COLUMNS as usize - LABEL_FIELD;
+    bytes.split(|&byte| matches!(byte, b'\n' | b'\r')).any(|line| line.len() > minimum_length && is_long(line))
 }
 
 /// Returns the other combinations of source form and line length in which a file could be read.
 fn alternative_layouts(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<LineLayout> {
     let is_fixed = tree.source.form == SourceForm::Fixed;
     let may_be_wide = length == FixedLineLength::Auto && has_long_lines(bytes);
-    let wide = LineLayout { form: FormChoice::Fixed, columns: Some(EXTENDED_COLUMNS) };
+    let wide_layout = LineLayout { form: FormChoice::Fixed, columns: Some(EXTENDED_COLUMNS) };
     let mut layouts = Vec::new();
     if may_be_wide && (is_fixed || form == FormChoice::Auto) {
-        layouts.push(wide);
+        layouts.push(wide_layout);
     }
     if form == FormChoice::Auto && may_be_in_other_form(tree) {
         let other_form = if is_fixed { FormChoice::Free } else { FormChoice::Fixed };
@@ -320,16 +322,17 @@ fn alternative_layouts(bytes: &[u8], tree: &Tree, form: FormChoice, length: Fixe
 /// compiler.
 fn may_be_in_other_form(tree: &Tree) -> bool {
     let texts = &tree.source.texts;
-    let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
-    let mut spans = tree.unparsed_statements().map(|(span, _)| span).chain(unread.map(|(span, _)| *span));
+    let malformed_notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
+    let mut spans = tree.unparsed_statements().map(|(span, _)| span).chain(malformed_notes.map(|(span, _)| *span));
     let has_own_statements = tree.statements.iter().any(|statement| texts.is_in_root(statement.span));
     spans.any(|span| texts.is_in_root(span) || !has_own_statements)
 }
 
 /// Counts the statements that could not be parsed, including text that does not form a statement.
 fn failure_count(tree: &Tree) -> usize {
-    let notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. })).count();
-    tree.unparsed_statements().count() + notes
+    let malformed_count =
+        tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. })).count();
+    tree.unparsed_statements().count() + malformed_count
 }
 
 #[cfg(test)]
@@ -342,8 +345,8 @@ mod tests {
         let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
         let options = SourceOptions::default();
         let mut summary_count = 0;
-        for folder in ["corpus/examples", "tests/fixtures"] {
-            let files = walkdir::WalkDir::new(root.join(folder)).into_iter().filter_map(Result::ok);
+        for directory in ["corpus/examples", "tests/fixtures"] {
+            let files = walkdir::WalkDir::new(root.join(directory)).into_iter().filter_map(Result::ok);
             for file in files.filter(|file| file.path().is_file()) {
                 let bytes = std::fs::read(file.path()).expect("a file of the repository can be read");
                 let summaries = summarise(&parse_declarations(file.path(), &bytes, &options));
@@ -362,8 +365,8 @@ mod tests {
         assert_eq!(form("a.f90", "      real x y\n      x = 1\n      end\n"), SourceForm::Free);
         assert_eq!(form("a.F90", "subroutine s(u)\nCHECK(call helper(u), ierr)\nend\n"), SourceForm::Free);
         // Several statements that parse only without blanks are a reason.
-        let blanks = "      CALL S UB(X)\n      CALL S UB(Y)\n      A B = 1\n      END\n";
-        assert_eq!(form("a.f90", blanks), SourceForm::Fixed);
+        let split_names = "      CALL S UB(X)\n      CALL S UB(Y)\n      A B = 1\n      END\n";
+        assert_eq!(form("a.f90", split_names), SourceForm::Fixed);
         // But not if loops would become comments.
         let loops = "do i = 1, 2\n      CALL S UB(X)\n      CALL S UB(Y)\n      A B = 1\nend do\n      end\n";
         assert_eq!(form("a.f90", loops), SourceForm::Free);

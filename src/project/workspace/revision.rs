@@ -49,8 +49,8 @@ impl Revision {
 
     /// Returns the revision's version of a file, unless it is absent or too large.
     fn contents(&self, file: &Path) -> Option<Vec<u8>> {
-        let unchanged = || is_comparable(file).then(|| files::read(file).ok())?;
-        self.different_files.get(file).cloned().unwrap_or_else(unchanged)
+        let read_unchanged = || is_comparable(file).then(|| files::read(file).ok())?;
+        self.different_files.get(file).cloned().unwrap_or_else(read_unchanged)
     }
 
     /// Returns the files that a run on the named paths would have found in the revision.
@@ -58,8 +58,8 @@ impl Revision {
         let real_paths: Vec<PathBuf> = named_paths.iter().map(|path| paths::canonical(path)).collect();
         let is_wanted = |file: &&PathBuf| {
             real_paths.iter().any(|path| match file.strip_prefix(path) {
-                Ok(below) if below.as_os_str().is_empty() => true,
-                Ok(below) => discovery::is_fortran(file) && !exclusions.skips(path, below),
+                Ok(relative_path) if relative_path.as_os_str().is_empty() => true,
+                Ok(relative_path) => discovery::is_fortran(file) && !exclusions.skips(path, relative_path),
                 Err(_) => false,
             })
         };
@@ -76,17 +76,17 @@ impl Revision {
     /// Returns options that read files as they were in the revision. A file that git does not track, such as a
     /// generated file or a file in a submodule, is read from the disk.
     pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
-        let (different, unavailable) = (Arc::clone(&self.different_files), Arc::clone(&self.unavailable));
+        let (different_files, unavailable) = (Arc::clone(&self.different_files), Arc::clone(&self.unavailable));
         let roots = options.roots.clone();
         let read = move |path: &Path| {
             // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
             let revision_path =
-                Some(paths::normalised(path)).filter(|path| different.get(path).is_some_and(Option::is_some));
+                Some(paths::normalised(path)).filter(|path| different_files.get(path).is_some_and(Option::is_some));
             let key = revision_path.unwrap_or_else(|| paths::canonical(path));
             if let Some(is_needed) = unavailable.get(&key) {
                 is_needed.store(true, Ordering::Relaxed);
             }
-            match different.get(&key) {
+            match different_files.get(&key) {
                 Some(Some(bytes)) => Ok(bytes.clone()),
                 None if roots.contains(path) => files::read(path),
                 Some(None) | None => Err(io::Error::from(io::ErrorKind::NotFound)),
@@ -121,27 +121,27 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let root = repository.root().to_path_buf();
     let commit = commit_id(&repository, name)?;
-    let incomplete = || format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first");
-    let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete)?;
+    let incomplete_message = || format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first");
+    let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete_message)?;
     let listed_paths = |listing: &[u8]| -> HashSet<PathBuf> {
         listing.split(|&byte| byte == 0).filter_map(split_entry).map(|(path, _)| path).collect()
     };
-    let (revision_paths, tracked) = (listed_paths(&tree), listed_paths(&repository.output(GitQuery::Index)?));
+    let (revision_paths, tracked_paths) = (listed_paths(&tree), listed_paths(&repository.output(GitQuery::Index)?));
     // Files that were added later do not exist in the revision.
-    let mut different: DifferentFiles =
-        tracked.difference(&revision_paths).map(|path| (root.join(path), None)).collect();
-    let source_inventory = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete)?;
-    let other_inventory = inventory(&repository, &commit, MAX_INCLUDE_BYTES).with_context(incomplete)?;
+    let mut different_files: DifferentFiles =
+        tracked_paths.difference(&revision_paths).map(|path| (root.join(path), None)).collect();
+    let source_inventory = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete_message)?;
+    let other_inventory = inventory(&repository, &commit, MAX_INCLUDE_BYTES).with_context(incomplete_message)?;
     let (mut files, mut wanted_blobs, mut unavailable) = (Vec::new(), Vec::new(), BTreeMap::new());
     for (path, id) in tree.split(|&byte| byte == 0).filter_map(blob) {
         let (file, is_source) = (root.join(&path), discovery::is_fortran(&path));
         match if is_source { &source_inventory } else { &other_inventory }.get(id) {
             Some(Availability::Present) => wanted_blobs.push((path, id)),
             // A sparse checkout omits this file from both versions.
-            Some(Availability::Missing) if tracked.contains(&path) && !file.exists() => continue,
+            Some(Availability::Missing) if tracked_paths.contains(&path) && !file.exists() => continue,
             Some(Availability::Missing) if is_source => return Err(not_in_clone(&path, name)),
             Some(Availability::Missing) => {
-                different.insert(file.clone(), None);
+                different_files.insert(file.clone(), None);
                 unavailable.insert(file.clone(), AtomicBool::new(false));
             }
             // The file is too large to be compared.
@@ -149,9 +149,9 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
         }
         files.push(file);
     }
-    different.extend(different_blobs(&repository, name, wanted_blobs)?);
+    different_files.extend(different_blobs(&repository, name, wanted_blobs)?);
     files.sort();
-    let (different_files, unavailable) = (Arc::new(different), Arc::new(unavailable));
+    let (different_files, unavailable) = (Arc::new(different_files), Arc::new(unavailable));
     Ok(Revision { name: name.to_owned(), root, files, different_files, unavailable })
 }
 
@@ -173,17 +173,18 @@ pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::
     let removed_files = revision.files.iter().filter(is_removed);
     let mut old_texts =
         BTreeMap::from_iter(removed_files.filter_map(|file| Some((file.clone(), revision.contents(file)?))));
-    let removed = Vec::from_iter(old_texts.iter().map(|(file, text)| (file, &text[..])));
-    let added = BTreeSet::from_iter(
-        revision.different_files.keys().filter(|file| !removed.is_empty() && !revision.contains(file)),
+    let removed_texts = Vec::from_iter(old_texts.iter().map(|(file, text)| (file, &text[..])));
+    let added_files = BTreeSet::from_iter(
+        revision.different_files.keys().filter(|file| !removed_texts.is_empty() && !revision.contains(file)),
     );
-    let added = added.into_iter().filter_map(|file| Some((file.clone(), staged.unwrap_or(&work_tree).contents(file)?)));
-    let renames = changes::renames(&removed, added);
-    let different = Arc::make_mut(&mut revision.different_files);
+    let added_texts =
+        added_files.into_iter().filter_map(|file| Some((file.clone(), staged.unwrap_or(&work_tree).contents(file)?)));
+    let renames = changes::renames(&removed_texts, added_texts);
+    let different_files = Arc::make_mut(&mut revision.different_files);
     for file in &mut revision.files {
         if let Some(new) = renames.get(file) {
             // The old name stays readable, because the revision's INCLUDE lines use it.
-            different.insert(new.clone(), old_texts.remove(file));
+            different_files.insert(new.clone(), old_texts.remove(file));
             file.clone_from(new);
         }
     }
@@ -199,10 +200,10 @@ pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::
 pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let (root, index) = (repository.root().to_path_buf(), repository.output(GitQuery::Index)?);
-    let staged = index.split(|&byte| byte == 0).filter_map(blob);
-    let mut files = Vec::from_iter(staged.clone().map(|(path, _)| root.join(path)));
+    let staged_blobs = index.split(|&byte| byte == 0).filter_map(blob);
+    let mut files = Vec::from_iter(staged_blobs.clone().map(|(path, _)| root.join(path)));
     files.sort();
-    let wanted_blobs = staged.filter(|(path, _)| is_comparable(&root.join(path))).collect();
+    let wanted_blobs = staged_blobs.filter(|(path, _)| is_comparable(&root.join(path))).collect();
     let different_files = Arc::new(different_blobs(&repository, "the index", wanted_blobs)?);
     Ok(Revision { root, files, different_files, ..Revision::default() })
 }
@@ -242,10 +243,10 @@ fn split_entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
 
 /// Returns the path and id of the regular file in an [entry](split_entry), or `None` for a link or submodule.
 fn blob(text: &[u8]) -> Option<(PathBuf, &str)> {
-    let (path, head) = split_entry(text)?;
+    let (path, fields) = split_entry(text)?;
     // The fields are `MODE KIND ID` in a tree, and `MODE ID STAGE` in the index.
-    let id = head.split_ascii_whitespace().skip(1).find(|&field| field != "blob")?;
-    let is_file = head.starts_with("100");
+    let id = fields.split_ascii_whitespace().skip(1).find(|&field| field != "blob")?;
+    let is_file = fields.starts_with("100");
     // A crafted tree can have an entry named `..`.
     let is_inside = path.components().all(|component| matches!(component, Component::Normal(_)));
     (is_file && is_inside).then_some((path, id))
@@ -266,7 +267,7 @@ fn commit_id(repository: &Repository, name: &str) -> anyhow::Result<String> {
 
 /// Returns the contents of the blobs that differ from their files in the work tree.
 fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &str)>) -> anyhow::Result<DifferentFiles> {
-    let mut different = DifferentFiles::new();
+    let mut different_files = DifferentFiles::new();
     let mut command = repository.command(GitQuery::Objects);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = command.spawn().context("cannot start git")?;
@@ -276,9 +277,9 @@ fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &st
     let writer = std::thread::spawn(move || input.write_all(request.as_bytes()));
     let mut output = BufReader::new(output);
     for (path, _) in blobs {
-        let mut head = String::new();
-        output.read_line(&mut head)?;
-        let size = head.split_ascii_whitespace().nth(2).and_then(|size| size.parse::<usize>().ok());
+        let mut header = String::new();
+        output.read_line(&mut header)?;
+        let size = header.split_ascii_whitespace().nth(2).and_then(|size| size.parse::<usize>().ok());
         let Some(size) = size.filter(|&size| size as u64 <= MAX_BYTES) else {
             let _ = child.kill();
             let _ = child.wait();
@@ -289,11 +290,11 @@ fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &st
         bytes.pop();
         let path = repository.root().join(path);
         if files::read(&path).ok().as_ref() != Some(&bytes) {
-            different.insert(path, Some(bytes));
+            different_files.insert(path, Some(bytes));
         }
     }
     drop(output);
     let _ = child.wait();
     let _ = writer.join();
-    Ok(different)
+    Ok(different_files)
 }

@@ -42,10 +42,10 @@ impl SourceRoots {
                 Some(parent) if !path.is_dir() => parent.to_path_buf(),
                 _ => path,
             };
-            let real = canonical(&directory);
+            let real_directory = canonical(&directory);
             projects.extend(project_root(&directory).map(paths::canonical));
-            projects.extend(project_root(&real).map(Path::to_path_buf));
-            roots.push(real);
+            projects.extend(project_root(&real_directory).map(Path::to_path_buf));
+            roots.push(real_directory);
         }
         roots.extend(projects.iter().cloned());
         for directories in [&mut roots, &mut projects] {
@@ -54,9 +54,10 @@ impl SourceRoots {
         }
         let is_inside = |directory: &PathBuf| roots.iter().any(|root| canonical(directory).starts_with(root));
         let named_directories = named_directories.filter(|directory| refuse_escaping_links(directory).is_ok());
-        let (inner, outer): (Vec<PathBuf>, Vec<PathBuf>) = named_directories.partition(is_inside);
-        roots.extend(inner.iter().map(|directory| canonical(directory)));
-        let trusted = outer.iter().map(|directory| paths::normalised(directory)).collect();
+        let (inside_directories, outside_directories): (Vec<PathBuf>, Vec<PathBuf>) =
+            named_directories.partition(is_inside);
+        roots.extend(inside_directories.iter().map(|directory| canonical(directory)));
+        let trusted = outside_directories.iter().map(|directory| paths::normalised(directory)).collect();
         SourceRoots(Some(Arc::new(Directories { real: roots, projects, trusted })))
     }
 

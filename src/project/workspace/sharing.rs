@@ -20,8 +20,8 @@ const STATEMENTS_PER_THREAD: usize = 2_000;
 /// The further threads are not the driver's: a thread that waits in a pool takes on other tasks, and another file may
 /// need the summary of this one.
 pub fn share_among_threads(statements: usize, own_work: impl FnOnce(), helper_work: &(dyn Fn() + Sync)) {
-    let available = rayon_core::current_thread_index().map_or(1, |_| rayon_core::current_num_threads());
-    let count = available.min(statements / STATEMENTS_PER_THREAD);
+    let available_threads = rayon_core::current_thread_index().map_or(1, |_| rayon_core::current_num_threads());
+    let count = available_threads.min(statements / STATEMENTS_PER_THREAD);
     if count > 1 {
         tracing::debug!(threads = count, "sharing the procedures of a file");
     }

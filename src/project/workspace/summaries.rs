@@ -146,16 +146,16 @@ pub trait StoredSummary: Serialize + DeserializeOwned {
 }
 
 impl<S: StoredSummary> SummaryLookup<'_, S> {
-    /// Returns the summary of a procedure in another file, as the file `from` sees it.
+    /// Returns the summary of a procedure in another file, as the file `caller` sees it.
     pub fn procedure_summary(
         &self,
         file: &Path,
         module: Option<&str>,
         name: &str,
-        from: &Tree,
+        caller: &Tree,
     ) -> Option<S::Procedure> {
         self.record_request(file, module, name);
-        untraced(|| self.file_summary(file))?.procedures().get(module, name, from).cloned()
+        untraced(|| self.file_summary(file))?.procedures().get(module, name, caller).cloned()
     }
 
     /// Returns a hash of the summary of a procedure in another file, or `None` if it cannot be computed. The procedure
@@ -182,8 +182,8 @@ impl<S: StoredSummary> SummaryLookup<'_, S> {
         let digest_of = |callee: &ProcedureKey| self.probe(&callee.file, callee.module.as_deref(), &callee.name);
         cache.with_variant(&(self.remaining_depth, self.pass)).get_or_probe(view, &digest_of, &|| {
             let summary = summarise();
-            let requested = std::mem::take(&mut *self.requested.lock().unwrap_or_else(PoisonError::into_inner));
-            (summary, requested.into_iter().map(|callee| (callee.clone(), digest_of(&callee))).collect())
+            let callees = std::mem::take(&mut *self.requested.lock().unwrap_or_else(PoisonError::into_inner));
+            (summary, callees.into_iter().map(|callee| (callee.clone(), digest_of(&callee))).collect())
         })
     }
 }
@@ -240,8 +240,12 @@ impl<'s, S> SummaryLookup<'s, S> {
                 self.explore(dependencies_of, file, None);
                 Pass::Final
             }
-            Some(own) if self.summaries.order.position(file)?.component != own.component => Pass::Final,
-            Some(own) if own.earlier_dependencies.iter().any(|earlier| earlier == file) => self.pass,
+            Some(own_position) if self.summaries.order.position(file)?.component != own_position.component => {
+                Pass::Final
+            }
+            Some(own_position) if own_position.earlier_dependencies.iter().any(|dependency| dependency == file) => {
+                self.pass
+            }
             Some(_) if self.pass == Pass::Final => Pass::Draft,
             Some(_) => return None,
         };
@@ -282,8 +286,8 @@ impl<'s, S> SummaryLookup<'s, S> {
         let position = self.summaries.order.position(file)?;
         self.summaries.ordered.get_or_init((file.to_path_buf(), pass), || {
             // On demand, each file of a long chain would keep its syntax tree while it waits for the next.
-            for earlier in &position.earlier_dependencies {
-                untraced(|| self.ordered_summary(earlier, pass, None));
+            for dependency in &position.earlier_dependencies {
+                untraced(|| self.ordered_summary(dependency, pass, None));
             }
             let view = view.cloned().or_else(|| self.project.read(file).ok())?;
             Some((view.text_digest(), Arc::new((self.summarise)(&view, &self.nested_lookup(Some(position), pass)))))
@@ -305,9 +309,9 @@ impl<'s, S> SummaryLookup<'s, S> {
 
     /// Computes the summary of a file with a remaining lookup depth of `limit`.
     fn compute_summary(&self, file: &Path, limit: u8) -> Arc<DepthLimitedSummary<S>> {
-        let inner = SummaryLookup { remaining_depth: limit, ..self.nested_lookup(None, self.pass) };
-        let summary = Traced::new(|| Some(Arc::new((self.summarise)(&self.project.read(file).ok()?, &inner))));
-        let depth = inner.used_depth.into_inner();
+        let lookup = SummaryLookup { remaining_depth: limit, ..self.nested_lookup(None, self.pass) };
+        let summary = Traced::new(|| Some(Arc::new((self.summarise)(&self.project.read(file).ok()?, &lookup))));
+        let depth = lookup.used_depth.into_inner();
         let entry = Arc::new(DepthLimitedSummary { summary, depth });
         // The result is the same for every limit that is at least the depth used.
         let equivalent_limits = if depth == LIMIT_REACHED { limit..limit + 1 } else { depth..MAX_SUMMARY_DEPTH };

@@ -33,33 +33,44 @@ pub(super) struct SyntaxFault {
 /// Returns the unparsed statements and then the unbalanced constructs of a file, each in source order. `is_included`
 /// says whether another file includes this one.
 pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<SyntaxFault> {
-    let unparsed = unparsed_statements(tree);
+    let failures = unparsed_statements(tree);
     let is_included = LazyCell::new(is_included);
-    let is_foreign = unparsed.len() >= MIN_UNPARSED_FOR_NON_FORTRAN && 3 * unparsed.len() >= tree.statements.len();
+    let is_foreign = failures.len() >= MIN_UNPARSED_FOR_NON_FORTRAN && 3 * failures.len() >= tree.statements.len();
     let file_reason = |span: Span| {
-        let included = || (tree.source.texts.is_in_root(span) && *is_included).then_some(ReadingReason::Included);
-        is_foreign.then_some(ReadingReason::NotFortran).or_else(included)
+        let included_reason =
+            || (tree.source.texts.is_in_root(span) && *is_included).then_some(ReadingReason::Included);
+        is_foreign.then_some(ReadingReason::NotFortran).or_else(included_reason)
     };
     let mut faults = Vec::new();
-    for run in unparsed.chunk_by(|&(before, _), &(after, _)| before + 1 == after) {
-        let is_deliberate = unparsed.len() <= MAX_DELIBERATE_ERRORS
+    for run in failures.chunk_by(|&(previous, _), &(next, _)| previous + 1 == next) {
+        let is_deliberate = failures.len() <= MAX_DELIBERATE_ERRORS
             && run.iter().any(|&(id, _)| stops_compiler(tree, tree.statements[id].span));
         for (index, &(id, reason)) in run.iter().enumerate() {
             let span = tree.statements[id].span;
-            let doubt = file_reason(span)
+            let lowering_reason = file_reason(span)
                 .or(is_deliberate.then_some(ReadingReason::Deliberate))
                 .or_else(|| statement_doubt(tree, id))
                 .or((index > 0).then_some(ReadingReason::Consequence));
-            faults.push(SyntaxFault { rule: &rules::STATEMENT_NOT_UNDERSTOOD, span, message: reason.into(), doubt });
+            faults.push(SyntaxFault {
+                rule: &rules::STATEMENT_NOT_UNDERSTOOD,
+                span,
+                message: reason.into(),
+                doubt: lowering_reason,
+            });
         }
     }
     // After the first fault of a unit, its nesting is only a guess.
-    let mut faulty_units: FxHashSet<Option<UnitId>> = unparsed.iter().map(|&(id, _)| tree.unit_of[id]).collect();
+    let mut faulty_units: FxHashSet<Option<UnitId>> = failures.iter().map(|&(id, _)| tree.unit_of[id]).collect();
     for (span, message, id) in unbalanced_statements(tree) {
         let is_first = faulty_units.insert(tree.unit_of[id]);
-        let doubt =
+        let lowering_reason =
             file_reason(span).or_else(|| nesting_doubt(tree, id)).or((!is_first).then_some(ReadingReason::Consequence));
-        faults.push(SyntaxFault { rule: &rules::UNBALANCED_CONSTRUCT, span, message: message.into(), doubt });
+        faults.push(SyntaxFault {
+            rule: &rules::UNBALANCED_CONSTRUCT,
+            span,
+            message: message.into(),
+            doubt: lowering_reason,
+        });
     }
     faults
 }
@@ -67,9 +78,9 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
 /// Returns whether all unparsed statements are in included files and are meant to stop the compiler. Such statements
 /// are not evidence about the source form.
 pub(super) fn fails_only_by_design(tree: &Tree) -> bool {
-    let unparsed: Vec<Span> = tree.unparsed_statements().map(|(span, _)| span).collect();
+    let spans: Vec<Span> = tree.unparsed_statements().map(|(span, _)| span).collect();
     let is_deliberate = |&span: &Span| !tree.source.texts.is_in_root(span) && stops_compiler(tree, span);
-    unparsed.len() <= MAX_DELIBERATE_ERRORS && unparsed.iter().all(is_deliberate)
+    spans.len() <= MAX_DELIBERATE_ERRORS && spans.iter().all(is_deliberate)
 }
 
 /// Returns whether an unparsed statement in a preprocessor branch or an included file is English prose or has the
@@ -77,9 +88,9 @@ pub(super) fn fails_only_by_design(tree: &Tree) -> bool {
 fn stops_compiler(tree: &Tree, span: Span) -> bool {
     let texts = &tree.source.texts;
     let code = texts.bytes(span).split(|byte| b"'\"!".contains(byte)).next().unwrap_or_default();
-    let before = texts.bytes(Span::new(texts.text_at(span.start).base, span.start));
+    let preceding_text = texts.bytes(Span::new(texts.text_at(span.start).base, span.start));
     (memchr::memmem::find(code, b"???").is_some() || is_sentence(code))
-        && (!texts.is_in_root(span) || ends_in_branch(before))
+        && (!texts.is_in_root(span) || ends_in_branch(preceding_text))
 }
 
 fn is_sentence(text: &[u8]) -> bool {
@@ -120,7 +131,7 @@ fn unbalanced_statements(tree: &Tree) -> Vec<(Span, &str, StatementId)> {
 }
 
 fn statement_doubt(tree: &Tree, id: StatementId) -> Option<ReadingReason> {
-    let text = tree.source.statements.get(id.index()).map_or(&[][..], |logical| tree.source.text(logical));
+    let text = tree.source.statements.get(id.index()).map_or(&[][..], |statement| tree.source.text(statement));
     if memchr::memmem::find(text, b"<<<").is_some() && memchr::memmem::find(text, b">>>").is_some() {
         return Some(ReadingReason::KernelLaunch);
     }

@@ -60,8 +60,8 @@ impl<'p> FileView<'p> {
     pub fn cache_for_run(&self) {
         let views = self.configurations();
         let bytes = views.iter().map(|view| view.tree().source.cooked.len()).sum();
-        let symbols = views.iter().map(|view| view.names().symbols().count()).sum();
-        self.project.parsed.insert(&self.data, bytes, symbols);
+        let symbol_count = views.iter().map(|view| view.names().symbols().count()).sum();
+        self.project.parsed.insert(&self.data, bytes, symbol_count);
     }
 
     /// Returns the file's path, as the user gave it or as file discovery found it.
@@ -112,9 +112,9 @@ impl<'p> FileView<'p> {
     pub fn names_in_any_build(&self) -> Option<Resolved> {
         let (options, tree) = (self.project.options(), self.tree());
         let is_chosen = || !options.defines.is_empty() || options.build.options(self.path()).is_some();
-        let merged =
+        let merged_index =
             self.project.merged_index.as_ref().filter(|_| self.configuration().is_primary() && !is_chosen())?;
-        self.names().has_varying_import(tree, merged).then(|| names::resolve(tree, merged))
+        self.names().has_varying_import(tree, merged_index).then(|| names::resolve(tree, merged_index))
     }
 
     /// Returns the source text of the file and of the files that it includes.
@@ -208,13 +208,13 @@ impl<'p> FileView<'p> {
     pub fn added_statements(&self) -> Option<Vec<StatementId>> {
         let primary = (!self.configuration().is_primary()).then(|| self.primary())?;
         let (old, new) = (&primary.tree().source, &self.tree().source);
-        let existing: FxHashSet<_> =
+        let primary_statements: FxHashSet<_> =
             old.statements.iter().map(|statement| (statement.span, old.text(statement))).collect();
         let translate = old.texts.span_converter(&new.texts);
         let statements = self.tree().statements.indices().zip(&new.statements);
-        let added =
-            statements.filter(|(_, statement)| !existing.contains(&(translate(statement.span), new.text(statement))));
-        Some(added.map(|(id, _)| id).collect())
+        let added_statements = statements
+            .filter(|(_, statement)| !primary_statements.contains(&(translate(statement.span), new.text(statement))));
+        Some(added_statements.map(|(id, _)| id).collect())
     }
 
     /// Returns the view of the same text in the primary configuration.
@@ -293,25 +293,26 @@ impl<'p> FileView<'p> {
         front_end::findings(self.tree(), self.names(), self.project)
     }
 
-    /// Returns whether `edited`, a copy of the file with changed comments, has the same statements in every
+    /// Returns whether `edited_text`, a copy of the file with changed comments, has the same statements in every
     /// configuration when it is read in the same source form. The value of `__LINE__` may differ.
-    pub fn is_same_program(&self, edited: &[u8]) -> bool {
-        self.has_same_statements(self.project, edited)
+    pub fn is_same_program(&self, edited_text: &[u8]) -> bool {
+        self.has_same_statements(self.project, edited_text)
     }
 
-    /// Like `is_same_program`, but `edited` replaces the contents of the file `included`, which this file includes.
-    pub fn is_same_program_with(&self, included: &Path, edited: &[u8]) -> bool {
-        self.has_same_statements(&self.project.with_text(included, edited), self.bytes())
+    /// Like `is_same_program`, but `edited_text` replaces the contents of the file `included_path`, which this file
+    /// includes.
+    pub fn is_same_program_with(&self, included_path: &Path, edited_text: &[u8]) -> bool {
+        self.has_same_statements(&self.project.with_text(included_path, edited_text), self.bytes())
     }
 
-    fn has_same_statements(&self, edited_project: &Project, edited: &[u8]) -> bool {
+    fn has_same_statements(&self, edited_project: &Project, edited_text: &[u8]) -> bool {
         self.configurations().iter().all(|view| {
             let source = &view.tree().source;
             let hash = |project: &Project, bytes: &[u8], line| {
                 project.fingerprint(source, view.configuration(), self.path(), bytes, line)
             };
-            hash(edited_project, edited, None) == fingerprint(source)
-                || hash(edited_project, edited, Some(0)) == hash(self.project, self.bytes(), Some(0))
+            hash(edited_project, edited_text, None) == fingerprint(source)
+                || hash(edited_project, edited_text, Some(0)) == hash(self.project, self.bytes(), Some(0))
         })
     }
 }

@@ -52,14 +52,14 @@ struct ParsedTable {
 impl ParsedFiles {
     /// Returns the cached file with a path, if it was parsed from the same bytes.
     pub(super) fn get(&self, path: &Path, bytes: &[u8]) -> Option<Arc<ViewData>> {
-        let cached = self.0.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
-        cached.filter(|data| **data.bytes == *bytes)
+        let cached_view = self.0.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
+        cached_view.filter(|data| **data.bytes == *bytes)
     }
 
     /// Adds a file with this number of bytes in its statements and this number of symbols, unless the cache would
     /// become too large.
-    pub(super) fn insert(&self, data: &Arc<ViewData>, bytes: usize, symbols: usize) {
-        let size = MEMORY_PER_BYTE * bytes + MEMORY_PER_SYMBOL * symbols;
+    pub(super) fn insert(&self, data: &Arc<ViewData>, bytes: usize, symbol_count: usize) {
+        let size = MEMORY_PER_BYTE * bytes + MEMORY_PER_SYMBOL * symbol_count;
         let mut table = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if table.size + size <= MAX_CACHED_BYTES {
             table.size += size;

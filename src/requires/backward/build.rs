@@ -44,11 +44,11 @@ pub fn component(object: Formula, member: Arc<ComponentReference>) -> Formula {
 
 /// Builds the array element or section `array(subscripts)`.
 pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
-    if let (Kind::Array(parts), [FormulaSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
+    if let (Kind::Array(elements), [FormulaSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
         && let Some(position) = index.as_integer().and_then(|index| usize::try_from(index).ok()?.checked_sub(1))
-        && let Some(part) = parts.get(position)
+        && let Some(element) = elements.get(position)
     {
-        return part.clone();
+        return element.clone();
     }
     let is_whole_dimension =
         |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
@@ -61,23 +61,23 @@ pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
 /// Builds `-operand`.
 pub fn negative(operand: Formula) -> Formula {
     match operand.kind() {
-        Kind::Integer(value) if let Some(negated) = value.checked_neg() => integer(negated),
+        Kind::Integer(value) if let Some(negation) = value.checked_neg() => integer(negation),
         Kind::Real(number) => real(-number.value(), number.kind),
-        Kind::Negative(inner) => inner.clone(),
+        Kind::Negative(operand) => operand.clone(),
         _ => Formula::new(Kind::Negative(operand)),
     }
 }
 
 /// Builds an arithmetic operation or a concatenation.
 pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
-    let folded = match (left.kind(), right.kind()) {
+    let folded_value = match (left.kind(), right.kind()) {
         (Kind::Integer(left), Kind::Integer(right)) => fold_integers(operator, *left, *right).map(integer),
         (Kind::Real(_) | Kind::Integer(_), Kind::Real(_) | Kind::Integer(_)) => fold_reals(operator, &left, &right),
         (Kind::Text(_), Kind::Text(_)) => None,
         _ => simplify_identity(operator, &left, &right),
     };
-    if let Some(folded) = folded {
-        return folded;
+    if let Some(value) = folded_value {
+        return value;
     }
     let formula = Formula::new(Kind::Arithmetic(operator, left, right));
     if let Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) = formula.kind()
@@ -187,32 +187,36 @@ pub fn logical_choice(condition: &Formula, when_true: &Formula, when_false: &For
     if condition.is_logical(false) {
         return when_false.clone();
     }
-    let is_common = |part: &&Formula| when_false.conjuncts().contains(part);
-    let common: Vec<Formula> = when_true.conjuncts().iter().filter(is_common).cloned().collect();
-    if !common.is_empty() && !when_true.is_logical(true) {
-        let rest = |parts: &[Formula]| all(parts.iter().filter(|part| !common.contains(part)).cloned());
+    let is_common = |conjunct: &&Formula| when_false.conjuncts().contains(conjunct);
+    let common_conjuncts: Vec<Formula> = when_true.conjuncts().iter().filter(is_common).cloned().collect();
+    if !common_conjuncts.is_empty() && !when_true.is_logical(true) {
+        let rest = |conjuncts: &[Formula]| {
+            all(conjuncts.iter().filter(|conjunct| !common_conjuncts.contains(conjunct)).cloned())
+        };
         let (true_rest, false_rest) = (rest(when_true.conjuncts()), rest(when_false.conjuncts()));
-        return all(common.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
+        return all(common_conjuncts.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
     }
-    let is_shared = |part: &&Formula| when_false.disjuncts().contains(part);
-    let shared: Vec<Formula> = when_true.disjuncts().iter().filter(is_shared).cloned().collect();
-    if !shared.is_empty() && !when_true.is_logical(false) {
-        let rest = |parts: &[Formula]| any(parts.iter().filter(|part| !shared.contains(part)).cloned());
+    let is_shared = |disjunct: &&Formula| when_false.disjuncts().contains(disjunct);
+    let shared_disjuncts: Vec<Formula> = when_true.disjuncts().iter().filter(is_shared).cloned().collect();
+    if !shared_disjuncts.is_empty() && !when_true.is_logical(false) {
+        let rest = |disjuncts: &[Formula]| {
+            any(disjuncts.iter().filter(|disjunct| !shared_disjuncts.contains(disjunct)).cloned())
+        };
         let (true_rest, false_rest) = (rest(when_true.disjuncts()), rest(when_false.disjuncts()));
-        return any(shared.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
+        return any(shared_disjuncts.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
     }
-    let negated = not(condition);
+    let negation = not(condition);
     // Each value is true only on its own side of the condition.
-    if implies(when_true, condition) && implies(when_false, &negated) {
+    if implies(when_true, condition) && implies(when_false, &negation) {
         return any([when_true.clone(), when_false.clone()]);
     }
     if when_true.is_logical(false) {
-        return all([negated, when_false.clone()]);
+        return all([negation, when_false.clone()]);
     }
     if when_false.is_logical(false) {
         return all([condition.clone(), when_true.clone()]);
     }
-    all([any([negated, when_true.clone()]), any([condition.clone(), when_false.clone()])])
+    all([any([negation, when_true.clone()]), any([condition.clone(), when_false.clone()])])
 }
 
 pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
@@ -221,11 +225,11 @@ pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> F
 
 /// Builds a comparison whose operator may be negated.
 pub fn signed_comparison(relation: SignedRelation, left: Formula, right: Formula) -> Formula {
-    if let Some(order) = constant_ordering(&left, &right) {
-        return logical(relation.holds(Some(order)));
+    if let Some(ordering) = constant_ordering(&left, &right) {
+        return logical(relation.holds(Some(ordering)));
     }
-    if let Some(lifted) = lift_choice(relation, &left, &right) {
-        return lifted;
+    if let Some(choice) = lift_choice(relation, &left, &right) {
+        return choice;
     }
     match (left.type_(), right.type_()) {
         (Type::Integer(_), Type::Integer(_)) if left.rank() == 0 && right.rank() == 0 => {
@@ -265,12 +269,12 @@ pub fn constant_ordering(left: &Formula, right: &Formula) -> Option<Ordering> {
 
 /// Moves a comparison inside a MERGE: `merge(a, b, mask) < c` becomes a choice between `a < c` and `b < c`.
 fn lift_choice(relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
-    let parts = |side: &Formula| side.as_merge().filter(|_| side.rank() == 0 && side.size() < 40).cloned();
-    if let Some([when_true, when_false, mask]) = parts(left) {
+    let merge_arguments = |side: &Formula| side.as_merge().filter(|_| side.rank() == 0 && side.size() < 40).cloned();
+    if let Some([when_true, when_false, mask]) = merge_arguments(left) {
         let compare = |left| signed_comparison(relation, left, right.clone());
         return Some(logical_choice(&mask, &compare(when_true), &compare(when_false)));
     }
-    let [when_true, when_false, mask] = parts(right)?;
+    let [when_true, when_false, mask] = merge_arguments(right)?;
     let compare = |right| signed_comparison(relation, left.clone(), right);
     Some(logical_choice(&mask, &compare(when_true), &compare(when_false)))
 }

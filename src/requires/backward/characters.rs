@@ -60,12 +60,13 @@ fn sole_tested_character(condition: &Formula) -> Option<Formula> {
 
 /// Rewrites a condition on one character as the list of characters for which it holds, or for which it fails.
 fn as_character_list(condition: &Formula, character: &Formula) -> Option<Formula> {
-    let (mut passing, mut failing) = (Vec::new(), Vec::new());
+    let (mut passing_codes, mut failing_codes) = (Vec::new(), Vec::new());
     for code in 0..=255_u8 {
-        let codes = if evaluate_for_code(condition, character, code)? != 0 { &mut passing } else { &mut failing };
+        let codes =
+            if evaluate_for_code(condition, character, code)? != 0 { &mut passing_codes } else { &mut failing_codes };
         codes.push(code);
     }
-    let list = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
+    let comparisons = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
         let is_printable = |code: &u8| code.is_ascii_graphic() || *code == b' ';
         if codes.len() > MAX_LISTED_CHARACTERS || !codes.iter().all(is_printable) {
             return None;
@@ -73,19 +74,21 @@ fn as_character_list(condition: &Formula, character: &Formula) -> Option<Formula
         let text = |code: &u8| build::text(&char::from(*code).to_string());
         Some(codes.iter().map(|code| build::compare(relation, character.clone(), text(code))).collect())
     };
-    list(&passing, RelationalOperator::Equal).map(any).or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
+    comparisons(&passing_codes, RelationalOperator::Equal)
+        .map(any)
+        .or_else(|| comparisons(&failing_codes, RelationalOperator::NotEqual).map(all))
 }
 
 /// Evaluates an integer or logical expression (1 for true) when `character` has the given code. It runs 256 times per
 /// condition, so it computes directly and builds no formulas.
 fn evaluate_for_code(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
-    let evaluate = |part: &Formula| evaluate_for_code(part, character, code);
-    let is_integer = |part: &Formula| matches!(part.type_(), Type::Integer(_));
+    let evaluate = |operand: &Formula| evaluate_for_code(operand, character, code);
+    let is_integer = |operand: &Formula| matches!(operand.type_(), Type::Integer(_));
     match formula.kind() {
         Kind::Integer(value) => Some(*value),
         Kind::Logical(value) => Some(i64::from(*value)),
-        Kind::All(parts) => parts.iter().map(evaluate).find(|value| *value != Some(1)).unwrap_or(Some(1)),
-        Kind::Any(parts) => parts.iter().map(evaluate).find(|value| *value != Some(0)).unwrap_or(Some(0)),
+        Kind::All(conjuncts) => conjuncts.iter().map(evaluate).find(|value| *value != Some(1)).unwrap_or(Some(1)),
+        Kind::Any(disjuncts) => disjuncts.iter().map(evaluate).find(|value| *value != Some(0)).unwrap_or(Some(0)),
         Kind::Arithmetic(FormulaOperator::Add, left, right) => evaluate(left)?.checked_add(evaluate(right)?),
         Kind::Arithmetic(FormulaOperator::Subtract, left, right) => evaluate(left)?.checked_sub(evaluate(right)?),
         Kind::Compare(comparison, left, right) if is_integer(left) && is_integer(right) => {
@@ -100,13 +103,13 @@ fn evaluate_for_code(formula: &Formula, character: &Formula, code: u8) -> Option
         }
         _ if character_of_code(formula) == Some(character) => Some(code.into()),
         _ => {
-            let folded = substitute(formula, &mut |node| {
+            let value = substitute(formula, &mut |node| {
                 if character_of_code(node) == Some(character) {
                     return Some(build::integer(code.into()));
                 }
                 (node == character).then(|| build::text(&char::from(code.min(0x80)).to_string()))
             });
-            matches!(folded.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| evaluate(&folded))?
+            matches!(value.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| evaluate(&value))?
         }
     }
 }

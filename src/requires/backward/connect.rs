@@ -22,10 +22,10 @@ const MAX_COMPARED: usize = 40;
 pub fn not(condition: &Formula) -> Formula {
     match condition.kind() {
         Kind::Logical(value) => logical(!value),
-        Kind::Not(inner) => inner.clone(),
+        Kind::Not(operand) => operand.clone(),
         // The conjunction is simplified, so the disjunction of its negations is too.
-        Kind::All(parts) => Formula::new(Kind::Any(parts.iter().map(not).collect())),
-        Kind::Any(parts) => Formula::new(Kind::All(parts.iter().map(not).collect())),
+        Kind::All(conjuncts) => Formula::new(Kind::Any(conjuncts.iter().map(not).collect())),
+        Kind::Any(disjuncts) => Formula::new(Kind::All(disjuncts.iter().map(not).collect())),
         Kind::Compare(relation, left, right) => {
             Formula::new(Kind::Compare(complement(*relation, left, right), left.clone(), right.clone()))
         }
@@ -93,19 +93,23 @@ pub(super) fn entails(
         return premise_sign != conclusion_sign && is_negation(left, right);
     }
     match (split_junction(premise), split_junction(conclusion)) {
-        (_, Some((true, parts))) => parts.iter().all(|part| entails(premise, (part, conclusion_sign))),
-        (Some((false, parts)), _) => parts.iter().all(|part| entails((part, premise_sign), conclusion)),
-        (Some((true, parts)), _) if parts.iter().any(|part| entails((part, premise_sign), conclusion)) => true,
-        (_, Some((false, parts))) => parts.iter().any(|part| entails(premise, (part, conclusion_sign))),
+        (_, Some((true, conjuncts))) => conjuncts.iter().all(|conjunct| entails(premise, (conjunct, conclusion_sign))),
+        (Some((false, disjuncts)), _) => disjuncts.iter().all(|disjunct| entails((disjunct, premise_sign), conclusion)),
+        (Some((true, conjuncts)), _)
+            if conjuncts.iter().any(|conjunct| entails((conjunct, premise_sign), conclusion)) =>
+        {
+            true
+        }
+        (_, Some((false, disjuncts))) => disjuncts.iter().any(|disjunct| entails(premise, (disjunct, conclusion_sign))),
         _ => is_narrower(premise, conclusion) || premise_sign != conclusion_sign && is_negation(left, right),
     }
 }
 
 /// Splits a signed conjunction or disjunction into its operands. The flag is `true` for a conjunction.
-fn split_junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
+fn split_junction((formula, polarity): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
     match formula.kind() {
-        Kind::All(parts) => Some((truth, parts)),
-        Kind::Any(parts) => Some((!truth, parts)),
+        Kind::All(operands) => Some((polarity, operands)),
+        Kind::Any(operands) => Some((!polarity, operands)),
         _ => None,
     }
 }
@@ -113,8 +117,8 @@ fn split_junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Form
 /// Returns whether one condition is the result of applying [`not`] to the other.
 fn is_negation(condition: &Formula, candidate: &Formula) -> bool {
     match (condition.kind(), candidate.kind()) {
-        (Kind::Not(inner), _) => inner == candidate,
-        (_, Kind::Not(inner)) => inner == condition,
+        (Kind::Not(operand), _) => operand == candidate,
+        (_, Kind::Not(operand)) => operand == condition,
         (Kind::All(parts), Kind::Any(other_parts)) | (Kind::Any(parts), Kind::All(other_parts)) => {
             parts.len() == other_parts.len()
                 && parts.iter().zip(other_parts).all(|(part, other_part)| is_negation(part, other_part))
@@ -149,7 +153,7 @@ fn is_narrower(
     }
     let is_total = matches!(left.type_(), Type::Integer(_) | Type::Character(_));
     constant_ordering(bound, limit)
-        .is_some_and(|order| comparison_implies(premise_relation, conclusion_relation, order, is_total))
+        .is_some_and(|ordering| comparison_implies(premise_relation, conclusion_relation, ordering, is_total))
 }
 
 /// Makes the bound of an integer comparison inclusive: `i < 5` becomes `i <= 4`.
@@ -180,65 +184,67 @@ fn merge_comparisons(is_conjunction: bool, first: &Formula, second: &Formula) ->
 }
 
 /// Returns whether a comparison of some value `x` with a constant `a` implies a comparison of `x` with a constant `b`.
-/// `premise` and `conclusion` are the two operators, and `order` is the ordering of `a` and `b`. `is_total` means that
-/// NaN cannot occur.
-fn comparison_implies(premise: SignedRelation, conclusion: SignedRelation, order: Ordering, is_total: bool) -> bool {
+/// `premise` and `conclusion` are the two operators, and `ordering` is the ordering of `a` and `b`. `is_total` means
+/// that NaN cannot occur.
+fn comparison_implies(premise: SignedRelation, conclusion: SignedRelation, ordering: Ordering, is_total: bool) -> bool {
     // For NaN, the first comparison must not hold unless the second does.
     if !is_total && premise.holds(None) && !conclusion.holds(None) {
         return false;
     }
     match (premise.without_nan(), conclusion.without_nan()) {
-        (Equal, operator) => operator.holds(Some(order)),
-        (NotEqual, NotEqual) => order.is_eq(),
-        (Less, NotEqual | Less | LessEqual) | (LessEqual, LessEqual) => order.is_le(),
-        (LessEqual, NotEqual | Less) => order.is_lt(),
-        (Greater, NotEqual | Greater | GreaterEqual) | (GreaterEqual, GreaterEqual) => order.is_ge(),
-        (GreaterEqual, NotEqual | Greater) => order.is_gt(),
+        (Equal, operator) => operator.holds(Some(ordering)),
+        (NotEqual, NotEqual) => ordering.is_eq(),
+        (Less, NotEqual | Less | LessEqual) | (LessEqual, LessEqual) => ordering.is_le(),
+        (LessEqual, NotEqual | Less) => ordering.is_lt(),
+        (Greater, NotEqual | Greater | GreaterEqual) | (GreaterEqual, GreaterEqual) => ordering.is_ge(),
+        (GreaterEqual, NotEqual | Greater) => ordering.is_gt(),
         (NotEqual, _) | (_, Equal) => false,
         (Less | LessEqual, Greater | GreaterEqual) | (Greater | GreaterEqual, Less | LessEqual) => false,
     }
 }
 
-pub fn all(parts: impl IntoIterator<Item = Formula>) -> Formula {
-    build_junction(true, parts)
+pub fn all(conjuncts: impl IntoIterator<Item = Formula>) -> Formula {
+    build_junction(true, conjuncts)
 }
 
-pub fn any(parts: impl IntoIterator<Item = Formula>) -> Formula {
-    build_junction(false, parts)
+pub fn any(disjuncts: impl IntoIterator<Item = Formula>) -> Formula {
+    build_junction(false, disjuncts)
 }
 
-fn build_junction(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
-    let mut flat: Vec<Formula> = Vec::new();
-    for part in parts {
-        match part.kind() {
+fn build_junction(is_conjunction: bool, formulas: impl IntoIterator<Item = Formula>) -> Formula {
+    let mut operands: Vec<Formula> = Vec::new();
+    for operand in formulas {
+        match operand.kind() {
             Kind::Logical(value) if *value == is_conjunction => {}
             Kind::Logical(_) => return logical(!is_conjunction),
-            Kind::All(inner) if is_conjunction => flat.extend(inner.iter().cloned()),
-            Kind::Any(inner) if !is_conjunction => flat.extend(inner.iter().cloned()),
-            _ => flat.push(part),
+            Kind::All(conjuncts) if is_conjunction => operands.extend(conjuncts.iter().cloned()),
+            Kind::Any(disjuncts) if !is_conjunction => operands.extend(disjuncts.iter().cloned()),
+            _ => operands.push(operand),
         }
     }
-    if flat.len() > 1 && !limits::exceeds!(flat.len(), MAX_COMPARED) {
-        let Some(essential) = without_redundant_operands(is_conjunction, flat) else { return logical(!is_conjunction) };
-        flat = essential;
-    } else if flat.len() > 1 {
+    if operands.len() > 1 && !limits::exceeds!(operands.len(), MAX_COMPARED) {
+        let Some(essential_operands) = without_redundant_operands(is_conjunction, operands) else {
+            return logical(!is_conjunction);
+        };
+        operands = essential_operands;
+    } else if operands.len() > 1 {
         let mut seen = rustc_hash::FxHashSet::default();
-        flat.retain(|part| seen.insert(part.clone()));
+        operands.retain(|operand| seen.insert(operand.clone()));
     }
-    match flat.len() {
+    match operands.len() {
         0 => logical(is_conjunction),
-        1 => flat.remove(0),
-        _ => Formula::new(if is_conjunction { Kind::All(flat) } else { Kind::Any(flat) }),
+        1 => operands.remove(0),
+        _ => Formula::new(if is_conjunction { Kind::All(operands) } else { Kind::Any(operands) }),
     }
 }
 
 /// Drops the redundant operands of a conjunction or disjunction. Returns `None` if two operands determine the result,
 /// as in `a and not a`.
-fn without_redundant_operands(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
-    if Formula::are_unrelated(&parts) {
-        return Some(parts);
+fn without_redundant_operands(is_conjunction: bool, operands: Vec<Formula>) -> Option<Vec<Formula>> {
+    if Formula::are_unrelated(&operands) {
+        return Some(operands);
     }
-    let decide = |first: &Formula, second: &Formula| {
+    let decides_result = |first: &Formula, second: &Formula| {
         first.may_be_related(second)
             && if is_conjunction {
                 entails((first, true), (second, false))
@@ -247,55 +253,59 @@ fn without_redundant_operands(is_conjunction: bool, parts: Vec<Formula>) -> Opti
             }
     };
     // `a` and (`not a` or `b`) is `a` and `b`; dually.
-    let mut shortened: Option<Vec<Formula>> = None;
-    for (position, part) in parts.iter().enumerate() {
-        let Some((false, inner)) = split_junction((part, is_conjunction)) else { continue };
+    let mut shortened_operands: Option<Vec<Formula>> = None;
+    for (position, junction) in operands.iter().enumerate() {
+        let Some((false, nested_operands)) = split_junction((junction, is_conjunction)) else { continue };
         let is_decided = |operand: &Formula| {
-            parts[..position].iter().chain(&parts[position + 1..]).any(|sibling| decide(operand, sibling))
+            operands[..position].iter().chain(&operands[position + 1..]).any(|sibling| decides_result(operand, sibling))
         };
-        if inner.iter().any(is_decided) {
-            let remaining: Vec<Formula> = inner.iter().filter(|operand| !is_decided(operand)).cloned().collect();
-            shortened.get_or_insert_with(|| parts.clone())[position] = build_junction(!is_conjunction, remaining);
+        if nested_operands.iter().any(is_decided) {
+            let remaining_operands: Vec<Formula> =
+                nested_operands.iter().filter(|operand| !is_decided(operand)).cloned().collect();
+            shortened_operands.get_or_insert_with(|| operands.clone())[position] =
+                build_junction(!is_conjunction, remaining_operands);
         }
     }
-    if let Some(shortened) = shortened {
-        let simplified = build_junction(is_conjunction, shortened);
-        return match simplified.kind() {
+    if let Some(shortened_operands) = shortened_operands {
+        let junction = build_junction(is_conjunction, shortened_operands);
+        return match junction.kind() {
             Kind::Logical(value) if *value != is_conjunction => None,
             Kind::Logical(_) => Some(Vec::new()),
-            Kind::All(parts) if is_conjunction => Some(parts.clone()),
-            Kind::Any(parts) if !is_conjunction => Some(parts.clone()),
-            _ => Some(vec![simplified]),
+            Kind::All(conjuncts) if is_conjunction => Some(conjuncts.clone()),
+            Kind::Any(disjuncts) if !is_conjunction => Some(disjuncts.clone()),
+            _ => Some(vec![junction]),
         };
     }
-    for (position, part) in parts.iter().enumerate() {
-        for earlier in 0..position {
-            if let Some(merged) = merge_comparisons(is_conjunction, &parts[earlier], part) {
-                let mut parts = parts.clone();
-                parts.remove(position);
-                parts[earlier] = merged;
-                return without_redundant_operands(is_conjunction, parts);
+    for (position, operand) in operands.iter().enumerate() {
+        for earlier_position in 0..position {
+            if let Some(comparison) = merge_comparisons(is_conjunction, &operands[earlier_position], operand) {
+                let mut merged_operands = operands.clone();
+                merged_operands.remove(position);
+                merged_operands[earlier_position] = comparison;
+                return without_redundant_operands(is_conjunction, merged_operands);
             }
         }
     }
-    let subsumes = |a: &Formula, b: &Formula| if is_conjunction { implies(a, b) } else { implies(b, a) };
-    let mut essential: Vec<Formula> = Vec::with_capacity(parts.len());
-    for (position, part) in parts.iter().enumerate() {
-        if parts[..position].iter().any(|earlier_part| decide(earlier_part, part)) {
+    let subsumes = |first: &Formula, second: &Formula| {
+        if is_conjunction { implies(first, second) } else { implies(second, first) }
+    };
+    let mut essential_operands: Vec<Formula> = Vec::with_capacity(operands.len());
+    for (position, operand) in operands.iter().enumerate() {
+        if operands[..position].iter().any(|earlier_part| decides_result(earlier_part, operand)) {
             return None;
         }
-        let is_covered = parts.iter().enumerate().any(|(other_position, other)| {
+        let is_covered = operands.iter().enumerate().any(|(sibling_position, sibling)| {
             // If two parts imply each other, the first one stays.
-            other_position != position
-                && other.may_be_related(part)
-                && subsumes(other, part)
-                && (other_position < position || other != part && !subsumes(part, other))
+            sibling_position != position
+                && sibling.may_be_related(operand)
+                && subsumes(sibling, operand)
+                && (sibling_position < position || sibling != operand && !subsumes(operand, sibling))
         });
         if !is_covered {
-            essential.push(part.clone());
+            essential_operands.push(operand.clone());
         }
     }
-    Some(essential)
+    Some(essential_operands)
 }
 
 /// Builds the condition that `body` holds for every value of the loop counter `variable`. `range` holds the counter's
@@ -303,15 +313,23 @@ fn without_redundant_operands(is_conjunction: bool, parts: Vec<Formula>) -> Opti
 pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formula) -> Formula {
     let [first, last, step] = &range;
     let is_empty = || not(&loop_runs(first, last, step));
-    let uses_counter = |part: &Formula| part.contains(variable);
+    let uses_counter = |formula: &Formula| formula.contains(variable);
     if !uses_counter(body) {
         return any([is_empty(), body.clone()]);
     }
     match body.kind() {
-        Kind::All(parts) => return all(parts.iter().map(|part| for_all(variable, name, range.clone(), part))),
-        Kind::Any(parts) if parts.iter().any(|part| !uses_counter(part)) => {
-            let (inner, outer): (Vec<_>, Vec<_>) = parts.iter().cloned().partition(|part| uses_counter(part));
-            return any(outer.into_iter().chain([for_all(variable, name, range.clone(), &any(inner))]));
+        Kind::All(conjuncts) => {
+            return all(conjuncts.iter().map(|conjunct| for_all(variable, name, range.clone(), conjunct)));
+        }
+        Kind::Any(disjuncts) if disjuncts.iter().any(|disjunct| !uses_counter(disjunct)) => {
+            let (varying_disjuncts, invariants): (Vec<_>, Vec<_>) =
+                disjuncts.iter().cloned().partition(|disjunct| uses_counter(disjunct));
+            return any(invariants.into_iter().chain([for_all(
+                variable,
+                name,
+                range.clone(),
+                &any(varying_disjuncts),
+            )]));
         }
         Kind::Compare(relation, left, right) => {
             if let Some(worst_value) = worst_case_counter(variable, relation.without_nan(), left, right, &range) {

@@ -40,9 +40,9 @@ impl Hypotheses {
                 let mut facts = self.0.iter().enumerate();
                 !facts.any(|(index, fact)| index != position && entails((fact, true), (alternative, false)))
             };
-            let possible: Vec<Formula> = alternatives.iter().filter(is_possible).cloned().collect();
-            if !possible.is_empty() && possible.len() < alternatives.len() {
-                self.0[position] = any(possible);
+            let survivors: Vec<Formula> = alternatives.iter().filter(is_possible).cloned().collect();
+            if !survivors.is_empty() && survivors.len() < alternatives.len() {
+                self.0[position] = any(survivors);
             }
         }
     }
@@ -62,15 +62,15 @@ fn simplify_under(condition: &Formula, facts: &Hypotheses) -> Formula {
         return condition.clone();
     }
     match condition.kind() {
-        Kind::All(parts) => all(simplify_each(parts, facts, |part| part.clone())),
-        Kind::Any(parts) => any(simplify_each(parts, facts, not)),
+        Kind::All(conjuncts) => all(simplify_each(conjuncts, facts, |part| part.clone())),
+        Kind::Any(disjuncts) => any(simplify_each(disjuncts, facts, not)),
         _ => condition.clone(),
     }
 }
 
 /// Simplifies each part, assuming that `assumption(other)` is true for every other part.
-fn simplify_each(parts: &[Formula], facts: &Hypotheses, assumption: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
-    let mut new_parts = parts.to_vec();
+fn simplify_each(operands: &[Formula], facts: &Hypotheses, assumption: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
+    let mut new_parts = operands.to_vec();
     for position in 0..new_parts.len() {
         if new_parts[position].has_unknown() {
             let siblings = new_parts.iter().enumerate().filter(|(index, _)| *index != position);

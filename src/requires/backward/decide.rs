@@ -89,8 +89,8 @@ impl Encoding {
             }
             false
         });
-        for numbers in encoding.compared_constants.values_mut() {
-            numbers.sort_by(f64::total_cmp);
+        for constants in encoding.compared_constants.values_mut() {
+            constants.sort_by(f64::total_cmp);
         }
         encoding
     }
@@ -105,12 +105,13 @@ impl Encoding {
         match formula.kind() {
             Kind::Logical(value) if *value == polarity => Condition::True,
             Kind::Logical(_) => Condition::False,
-            Kind::All(parts) | Kind::Any(parts) => {
+            Kind::All(operands) | Kind::Any(operands) => {
                 let is_conjunction = matches!(formula.kind(), Kind::All(_)) == polarity;
-                let parts: Vec<Condition> = parts.iter().map(|part| self.condition(part, polarity)).collect();
-                if is_conjunction { Condition::all(parts) } else { Condition::any(parts) }
+                let conditions: Vec<Condition> =
+                    operands.iter().map(|operand| self.condition(operand, polarity)).collect();
+                if is_conjunction { Condition::all(conditions) } else { Condition::any(conditions) }
             }
-            Kind::Not(inner) => self.condition(inner, !polarity),
+            Kind::Not(operand) => self.condition(operand, !polarity),
             Kind::Equivalent(left, right) => {
                 let true_case = [self.condition(left, true), self.condition(right, polarity)];
                 let false_case = [self.condition(left, false), self.condition(right, !polarity)];
@@ -129,13 +130,13 @@ impl Encoding {
         }
     }
 
-    fn comparison(&mut self, signed: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
+    fn comparison(&mut self, signed_relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
         if is_integer_comparison(left, right) {
             let (left, right) = (self.term(left)?, self.term(right)?);
-            return compare_terms(signed.without_nan(), &left, &right);
+            return compare_terms(signed_relation.without_nan(), &left, &right);
         }
         if let (Kind::Text(_), relation @ (RelationalOperator::Equal | RelationalOperator::NotEqual)) =
-            (right.kind(), signed.without_nan())
+            (right.kind(), signed_relation.without_nan())
         {
             let next = i64::try_from(self.string_indices.len()).ok()?;
             let code = *self.string_indices.entry(right.clone()).or_insert(next);
@@ -143,26 +144,27 @@ impl Encoding {
         }
         if let Some(value) = numeric_value(right) {
             let position = self.compared_constants.get(left)?.iter().position(|candidate| *candidate == value)?;
-            let point = i64::try_from(2 * position + 1).ok()?;
+            let code = i64::try_from(2 * position + 1).ok()?;
             let variable = variable_term(self.symbolic_variable(left));
             let is_number = Condition::at_most(&constant(0), &variable)?;
-            let comparison = compare_terms(signed.relation, &variable, &constant(point))?;
-            let condition = match signed.relation {
+            let comparison = compare_terms(signed_relation.relation, &variable, &constant(code))?;
+            let condition = match signed_relation.relation {
                 RelationalOperator::NotEqual => comparison,
                 _ => Condition::all([is_number, comparison]),
             };
-            return Some(if signed.is_negated { condition.not() } else { condition });
+            return Some(if signed_relation.is_negated { condition.not() } else { condition });
         }
         let is_numeric = |side: &Formula| matches!(side.type_(), Type::Real(_) | Type::Integer(_));
         if !is_numeric(left) || !is_numeric(right) {
             return None;
         }
         // -1, 0 and 1 mean less, equal and greater. Any other value means unordered.
-        let (signed, left, right) = if left > right { (signed.reversed(), right, left) } else { (signed, left, right) };
-        let pair = Formula::new(Kind::Array(vec![left.clone(), right.clone()]));
-        let ordering = variable_term(self.symbolic_variable(&pair));
+        let (signed_relation, left, right) =
+            if left > right { (signed_relation.reversed(), right, left) } else { (signed_relation, left, right) };
+        let operands = Formula::new(Kind::Array(vec![left.clone(), right.clone()]));
+        let ordering = variable_term(self.symbolic_variable(&operands));
         let has_ordering = |value: i64| Condition::equal(&ordering, &constant(value));
-        let condition = match signed.relation {
+        let condition = match signed_relation.relation {
             RelationalOperator::Equal => has_ordering(0)?,
             RelationalOperator::NotEqual => has_ordering(0)?.not(),
             RelationalOperator::Less => has_ordering(-1)?,
@@ -170,7 +172,7 @@ impl Encoding {
             RelationalOperator::LessEqual => Condition::any([has_ordering(-1)?, has_ordering(0)?]),
             RelationalOperator::GreaterEqual => Condition::any([has_ordering(0)?, has_ordering(1)?]),
         };
-        Some(if signed.is_negated { condition.not() } else { condition })
+        Some(if signed_relation.is_negated { condition.not() } else { condition })
     }
 
     /// Encodes an integer expression as a term for the solver.
@@ -217,7 +219,7 @@ fn is_integer_comparison(left: &Formula, right: &Formula) -> bool {
 fn compare_terms(relation: RelationalOperator, left: &Term, right: &Term) -> Option<Condition> {
     match relation {
         RelationalOperator::Equal => Condition::equal(left, right),
-        RelationalOperator::NotEqual => Condition::equal(left, right).map(|equal| equal.not()),
+        RelationalOperator::NotEqual => Condition::equal(left, right).map(|equality| equality.not()),
         RelationalOperator::Less => Condition::less(left, right),
         RelationalOperator::LessEqual => Condition::at_most(left, right),
         RelationalOperator::Greater => Condition::less(right, left),

@@ -12,16 +12,16 @@ use super::unit::BackwardUnit;
 pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     let Some(subprogram) = unit.tree.subprogram(unit.flow.unit) else { return ProcedureContract::default() };
     let positions = || unit.flow.statements.indices();
-    let changed: FxHashSet<SymbolId> =
+    let changed_symbols: FxHashSet<SymbolId> =
         positions().flat_map(|position| unit.changes.changed_at(position)).copied().collect();
     let dummies = subprogram.dummies.iter().zip(&unit.variables.dummies);
     let mut procedure = ProcedureContract {
         name: unit.tree.names.text(subprogram.name.name).to_owned(),
-        dummies: dummies.map(|(dummy, &symbol)| describe_dummy(unit, dummy, symbol, &changed)).collect(),
+        dummies: dummies.map(|(dummy, &symbol)| describe_dummy(unit, dummy, symbol, &changed_symbols)).collect(),
         may_change_anything: unit.flow.effects.has_implicit_call(),
         ..ProcedureContract::default()
     };
-    for &symbol in &changed {
+    for &symbol in &changed_symbols {
         let root = unit.variables.root(symbol);
         if root.is_shared() {
             procedure.changed_variables.insert(root);
@@ -44,12 +44,12 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     procedure
 }
 
-/// Describes a dummy argument. `changed` lists the variables that the statements of the unit may change.
+/// Describes a dummy argument. `changed_symbols` lists the variables that the statements of the unit may change.
 fn describe_dummy(
     unit: &BackwardUnit<'_>,
     dummy: &DummyArgument,
     symbol: Option<SymbolId>,
-    changed: &FxHashSet<SymbolId>,
+    changed_symbols: &FxHashSet<SymbolId>,
 ) -> CalleeDummy {
     let name = if let DummyArgument::Name(name) = dummy { Some(unit.tree.names.text(name.name)) } else { None };
     let variable = symbol.map(|symbol| unit.resolved.symbol(symbol));
@@ -57,7 +57,7 @@ fn describe_dummy(
     let intent = variable.and_then(|variable| variable.intent);
     let is_written = |symbol: SymbolId| {
         intent == Some(Intent::Out)
-            || changed.contains(&symbol)
+            || changed_symbols.contains(&symbol)
             || unit.resolved.symbol(symbol).is_volatile
             || unit.changes.exposed_to_calls.contains(&unit.variables.root(symbol))
     };

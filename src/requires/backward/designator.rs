@@ -63,12 +63,12 @@ pub(super) fn prefixes(designator: &Formula) -> Vec<Formula> {
     steps
 }
 
-/// Returns how the designator `part` overlaps the designator `changed`.
-pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
-    if root_variable(changed) != root_variable(part) {
+/// Returns how the designator `designator` overlaps the designator `target`.
+pub(super) fn overlap(target: &Formula, designator: &Formula) -> Overlap {
+    if root_variable(target) != root_variable(designator) {
         return Overlap::None;
     }
-    let (changed_path, part_path) = (prefixes(changed), prefixes(part));
+    let (changed_path, part_path) = (prefixes(target), prefixes(designator));
     let mut conditions = Vec::new();
     let mut is_partial = false;
     for (left, right) in changed_path.iter().zip(&part_path) {
@@ -107,8 +107,8 @@ fn same_element_condition(left: &[FormulaSubscript], right: &[FormulaSubscript])
     }
     let mut conditions = Vec::new();
     let mut is_known = true;
-    for pair in left.iter().zip(right) {
-        match pair {
+    for subscripts in left.iter().zip(right) {
+        match subscripts {
             (FormulaSubscript::Index(left), FormulaSubscript::Index(right))
                 if left.rank() == 0 && right.rank() == 0 =>
             {

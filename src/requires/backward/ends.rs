@@ -19,7 +19,7 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
         let kind = &unit.tree.statements[id].kind;
         let is_in_action = matches!(kind, StatementKind::If { .. });
         // The callee ends the program wherever it does not fail.
-        let passes = || {
+        let continues_if = || {
             let own_failure = failures.all.iter().find(|failure| {
                 failure.position == position && failure.is_in_action == is_in_action && failure.call_chain.is_empty()
             });
@@ -31,19 +31,20 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
             }
         };
         for callee in unit.changes.function_references(id) {
-            if let Some(passes) = callee_continues(unit, callee) {
+            if let Some(continues_if) = callee_continues(unit, callee) {
                 // The function need not be evaluated.
-                let passes = any([unit.unknowns.fresh_logical(id), passes]);
-                add(false, passes.clone(), Some(not(&passes)));
+                let continues_if = any([unit.unknowns.fresh_logical(id), continues_if]);
+                add(false, continues_if.clone(), Some(not(&continues_if)));
             }
         }
         if let StatementKind::Stop { is_error_stop: false, .. } = kind.executed_statement() {
-            add(is_in_action, passes(), None);
+            add(is_in_action, continues_if(), None);
         } else if Termination::from_call(unit.tree, unit.resolved, id) == Some(Termination::Exit) {
-            add(is_in_action, passes(), Some(build::logical(true)));
-        } else if let Some(passes) = unit.changes.subroutine_call(id).and_then(|callee| callee_continues(unit, callee))
+            add(is_in_action, continues_if(), Some(build::logical(true)));
+        } else if let Some(continues_if) =
+            unit.changes.subroutine_call(id).and_then(|callee| callee_continues(unit, callee))
         {
-            add(is_in_action, passes.clone(), Some(not(&passes)));
+            add(is_in_action, continues_if.clone(), Some(not(&continues_if)));
         }
     }
     ends

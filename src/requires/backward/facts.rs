@@ -34,8 +34,8 @@ fn topological_order(control: &ControlFlow) -> Vec<BlockId> {
             order.push(block);
         } else if !std::mem::replace(&mut is_visited[block.index()], true) {
             pending.push((block, true));
-            let unvisited = control.successors(block).filter(|next| !is_visited[next.index()]);
-            pending.extend(unvisited.map(|next| (next, false)));
+            let unvisited_blocks = control.successors(block).filter(|next| !is_visited[next.index()]);
+            pending.extend(unvisited_blocks.map(|next| (next, false)));
         }
     }
     order.reverse();
@@ -50,10 +50,10 @@ fn simplify_assuming(fact: &Formula, formula: &Formula) -> Formula {
         return formula.clone();
     }
     match formula.kind() {
-        Kind::Any(parts) if parts.iter().any(|part| implies(fact, part)) => logical(true),
-        Kind::All(parts) => {
-            let new_parts: Vec<Formula> = parts.iter().map(|part| simplify_assuming(fact, part)).collect();
-            if are_same_nodes(&new_parts, parts) { formula.clone() } else { all(new_parts) }
+        Kind::Any(disjuncts) if disjuncts.iter().any(|disjunct| implies(fact, disjunct)) => logical(true),
+        Kind::All(conjuncts) => {
+            let new_parts: Vec<Formula> = conjuncts.iter().map(|conjunct| simplify_assuming(fact, conjunct)).collect();
+            if are_same_nodes(&new_parts, conjuncts) { formula.clone() } else { all(new_parts) }
         }
         _ if formula.rank() == 0 => match formula.as_merge() {
             Some([when_true, _, mask]) if implies(fact, mask) => simplify_assuming(fact, when_true),
@@ -73,24 +73,24 @@ impl BackwardAnalysis<'_> {
         let control = &self.unit.flow.control;
         let mut entry_facts: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
         // The facts on the outgoing edges of each visited block.
-        let mut after: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
+        let mut exit_facts: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
         for block in topological_order(control) {
-            let mut common: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
+            let mut common_facts: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
             let mut has_back_edge = false;
-            for before in control.predecessors(block) {
-                let edge_facts = after[before].iter().find(|(target, _)| *target == block);
+            for predecessor in control.predecessors(block) {
+                let edge_facts = exit_facts[predecessor].iter().find(|(target, _)| *target == block);
                 let Some((_, facts)) = edge_facts else {
                     has_back_edge = true;
                     continue;
                 };
-                common.get_or_insert_with(|| facts.clone()).retain(|fact| facts.contains(fact));
+                common_facts.get_or_insert_with(|| facts.clone()).retain(|fact| facts.contains(fact));
             }
-            let mut facts = common.unwrap_or_default();
+            let mut facts = common_facts.unwrap_or_default();
             if has_back_edge {
                 facts.retain(|fact| self.loop_preserves(block, fact));
             }
             facts.truncate(MAX_FACTS);
-            after[block] = self.facts_after(block, &facts);
+            exit_facts[block] = self.facts_after(block, &facts);
             entry_facts[block] = facts;
         }
         entry_facts
@@ -150,18 +150,20 @@ impl Propagation<'_> {
         }
         let control = &self.analysis.unit.flow.control;
         let block = control.block_of[position];
-        let before = control.blocks[block].first.index()..position.index();
+        let earlier_positions = control.blocks[block].first.index()..position.index();
         for fact in &self.analysis.facts.get_or_init(|| self.analysis.compute_facts())[block] {
-            let simplified = simplify_assuming(fact, &precondition);
-            if !simplified.is_same_node(&precondition) && self.analysis.statements_preserve(before.clone(), fact) {
-                precondition = simplified;
+            let simplification = simplify_assuming(fact, &precondition);
+            if !simplification.is_same_node(&precondition)
+                && self.analysis.statements_preserve(earlier_positions.clone(), fact)
+            {
+                precondition = simplification;
             }
         }
         if self.goal.target.is_some() || precondition.type_() == Type::Logical {
             return precondition;
         }
-        known_choices(&precondition, &|part| {
-            if self.is_failure_placeholder(part) { part.clone() } else { self.unknown_value(position) }
+        known_choices(&precondition, &|alternative| {
+            if self.is_failure_placeholder(alternative) { alternative.clone() } else { self.unknown_value(position) }
         })
     }
 }

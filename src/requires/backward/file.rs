@@ -140,13 +140,13 @@ impl<'v> FileConditions<'v> {
                 !cycle.is_empty()
                     && self.calls.callees_of_statement(statement).iter().any(|callee| cycle.contains(callee))
             };
-            let recursive: Vec<FlowPosition> = unit.flow.statements.indices().filter(is_recursive).collect();
-            summarise(unit, &failures, &recursive, &Decider::new(self.options.solver, &self.options.answers))
+            let recursive_calls: Vec<FlowPosition> = unit.flow.statements.indices().filter(is_recursive).collect();
+            summarise(unit, &failures, &recursive_calls, &Decider::new(self.options.solver, &self.options.answers))
         })
     }
 
-    /// Builds the `BackwardUnit` for a unit and passes it to `act`. Returns `None` if the unit has no statements.
-    pub(super) fn with_unit<R>(&self, unit: UnitId, act: impl FnOnce(&BackwardUnit<'_>) -> R) -> Option<R> {
+    /// Builds the `BackwardUnit` for a unit and passes it to `action`. Returns `None` if the unit has no statements.
+    pub(super) fn with_unit<R>(&self, unit: UnitId, action: impl FnOnce(&BackwardUnit<'_>) -> R) -> Option<R> {
         let procedures = &self.calls.procedures;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let statements = Some(procedures.statements(unit).to_vec()).filter(|statements| !statements.is_empty())?;
@@ -157,7 +157,17 @@ impl<'v> FileConditions<'v> {
         let lowering = &ExpressionLowering::new(variables, unknowns, changes, &self.initial_values);
         let statements = &StatementTransformer::new(lowering);
         let callees = self;
-        Some(act(&BackwardUnit { tree, resolved, flow, callees, variables, unknowns, changes, lowering, statements }))
+        Some(action(&BackwardUnit {
+            tree,
+            resolved,
+            flow,
+            callees,
+            variables,
+            unknowns,
+            changes,
+            lowering,
+            statements,
+        }))
     }
 }
 
@@ -199,7 +209,7 @@ impl FileConditions<'_> {
         // Contracts are merged by position, so each argument must have the same position in all of them.
         let positions =
             |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|dummy| dummy.name.as_str()));
-        let is_aligned = contracts.windows(2).all(|pair| positions(&pair[0]) == positions(&pair[1]));
+        let is_aligned = contracts.windows(2).all(|neighbours| positions(&neighbours[0]) == positions(&neighbours[1]));
         ProcedureContract::merge(&contracts).filter(|_| is_aligned).map(Arc::new)
     }
 }

@@ -286,15 +286,15 @@ impl Formula {
         let (mut size, mut root_filter, mut subject_filter, mut max_quantifier_id) = (1_u32, 0, 0, 0);
         let mut contents =
             Contents { has_allocation_inquiry: kind.inquired_allocatable().is_some(), ..Contents::default() };
-        kind.for_each_child(&mut |part| {
-            size = size.saturating_add(part.0.size);
-            max_quantifier_id = max_quantifier_id.max(part.0.max_quantifier_id);
-            root_filter |= part.0.root_filter;
-            subject_filter |= part.0.subject_filter;
-            contents.has_unknown |= part.0.contents.has_unknown;
-            contents.has_allocation_inquiry |= part.0.contents.has_allocation_inquiry;
-            contents.has_character_code |= part.0.contents.has_character_code;
-            contents.has_shared_variable |= part.0.contents.has_shared_variable;
+        kind.for_each_child(&mut |child| {
+            size = size.saturating_add(child.0.size);
+            max_quantifier_id = max_quantifier_id.max(child.0.max_quantifier_id);
+            root_filter |= child.0.root_filter;
+            subject_filter |= child.0.subject_filter;
+            contents.has_unknown |= child.0.contents.has_unknown;
+            contents.has_allocation_inquiry |= child.0.contents.has_allocation_inquiry;
+            contents.has_character_code |= child.0.contents.has_character_code;
+            contents.has_shared_variable |= child.0.contents.has_shared_variable;
         });
         match &kind {
             Kind::Value(variable) => {
@@ -358,11 +358,11 @@ impl Formula {
     }
 
     /// Returns whether no two of the conditions test the same expression.
-    pub fn are_unrelated(parts: &[Formula]) -> bool {
+    pub fn are_unrelated(conditions: &[Formula]) -> bool {
         let mut seen_subjects = 0;
-        parts.iter().all(|part| {
-            let is_new = seen_subjects & part.0.subject_filter == 0;
-            seen_subjects |= part.0.subject_filter;
+        conditions.iter().all(|condition| {
+            let is_new = seen_subjects & condition.0.subject_filter == 0;
+            seen_subjects |= condition.0.subject_filter;
             is_new
         })
     }
@@ -390,16 +390,17 @@ impl Formula {
             && self.any_node(&mut |node| matches!(node.kind(), Kind::Value(variable) if variable.root == *root))
     }
 
-    /// Returns whether `part` may occur in this expression. If the result is `false`, it certainly does not occur.
-    pub fn may_contain(&self, part: &Formula) -> bool {
-        part.0.root_filter & !self.0.root_filter == 0
+    /// Returns whether `subexpression` may occur in this expression. If the result is `false`, it certainly does not
+    /// occur.
+    pub fn may_contain(&self, subexpression: &Formula) -> bool {
+        subexpression.0.root_filter & !self.0.root_filter == 0
     }
 
-    /// Returns whether `part` is this expression or one of its subexpressions.
-    pub fn contains(&self, part: &Formula) -> bool {
-        let mut is_found = self == part;
-        if self.may_contain(part) {
-            self.kind().for_each_child(&mut |inner| is_found = is_found || inner.contains(part));
+    /// Returns whether `subexpression` is this expression or one of its subexpressions.
+    pub fn contains(&self, subexpression: &Formula) -> bool {
+        let mut is_found = self == subexpression;
+        if self.may_contain(subexpression) {
+            self.kind().for_each_child(&mut |child| is_found = is_found || child.contains(subexpression));
         }
         is_found
     }
@@ -409,13 +410,13 @@ impl Formula {
         self.0.max_quantifier_id
     }
 
-    /// Returns whether `test` holds for any node of the expression.
-    pub fn any_node(&self, test: &mut dyn FnMut(&Formula) -> bool) -> bool {
-        if test(self) {
+    /// Returns whether `predicate` holds for any node of the expression.
+    pub fn any_node(&self, predicate: &mut dyn FnMut(&Formula) -> bool) -> bool {
+        if predicate(self) {
             return true;
         }
         let mut is_found = false;
-        self.kind().for_each_child(&mut |part| is_found = is_found || part.any_node(test));
+        self.kind().for_each_child(&mut |child| is_found = is_found || child.any_node(predicate));
         is_found
     }
 
@@ -461,12 +462,12 @@ impl Formula {
 
     /// Returns the parts of a conjunction, or else the formula itself.
     pub fn conjuncts(&self) -> &[Formula] {
-        if let Kind::All(parts) = self.kind() { parts } else { std::slice::from_ref(self) }
+        if let Kind::All(conjuncts) = self.kind() { conjuncts } else { std::slice::from_ref(self) }
     }
 
     /// Returns the parts of a disjunction, or else the formula itself.
     pub fn disjuncts(&self) -> &[Formula] {
-        if let Kind::Any(parts) = self.kind() { parts } else { std::slice::from_ref(self) }
+        if let Kind::Any(disjuncts) = self.kind() { disjuncts } else { std::slice::from_ref(self) }
     }
 }
 
@@ -522,8 +523,8 @@ impl Kind {
                 visit(text);
                 first.iter().chain(last).for_each(visit);
             }
-            Kind::Array(parts) | Kind::Call(_, parts) | Kind::All(parts) | Kind::Any(parts) => {
-                parts.iter().for_each(visit);
+            Kind::Array(operands) | Kind::Call(_, operands) | Kind::All(operands) | Kind::Any(operands) => {
+                operands.iter().for_each(visit);
             }
             Kind::Arithmetic(_, left, right) | Kind::Compare(_, left, right) | Kind::Equivalent(left, right) => {
                 visit(left);

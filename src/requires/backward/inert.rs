@@ -14,17 +14,17 @@ impl BackwardAnalysis<'_> {
     fn is_inert(&self, position: FlowPosition) -> bool {
         let id = self.unit.flow.statements[position];
         let may_end = self.failures.normal_ends.binary_search_by_key(&position, |end| end.position).is_ok();
-        let failing = self.failures.certain.get(&position);
+        let certain_failure = self.failures.certain.get(&position);
         let kind = &self.unit.tree.statements[id].kind;
         if self.unit.flow.effects.implicit_in(position..=position).next().is_some() {
             return false;
         }
         if matches!(kind, StatementKind::If { .. }) {
-            return !may_end && failing == Some(&true) && !self.unit.changes.has_changing_functions(id);
+            return !may_end && certain_failure == Some(&true) && !self.unit.changes.has_changing_functions(id);
         }
         !may_end
             && matches!(kind, declarative!())
-            && failing.is_none()
+            && certain_failure.is_none()
             && self.unit.statements.changes_nothing(position)
     }
 
@@ -49,8 +49,8 @@ impl Propagation<'_> {
         let Some((goal, ..)) = self.goal.target.as_ref().filter(|_| !self.goal.covers_all_paths) else {
             return Some(previous);
         };
-        let active =
+        let last_active =
             self.analysis.last_active.get_or_init(|| self.analysis.last_active_positions())[previous].max(first);
-        Some(if *goal < position { active.max(*goal) } else { active })
+        Some(if *goal < position { last_active.max(*goal) } else { last_active })
     }
 }

@@ -13,7 +13,7 @@ pub(super) fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formu
             if is_inquiry(name)
                 && let [object, rest @ ..] = arguments.as_slice() =>
         {
-            let mut recurse = |part: &Formula| substitute_values(part, change);
+            let mut recurse = |operand: &Formula| substitute_values(operand, change);
             let mut new_arguments = vec![map_subscripts(object, &mut recurse)];
             new_arguments.extend(rest.iter().map(recurse));
             Some(if new_arguments == *arguments { node.clone() } else { build::call(name, new_arguments) })

@@ -58,14 +58,14 @@ fn fold_integer_call(name: &str, arguments: &[Formula]) -> Option<Formula> {
 
 /// Returns the smallest or the largest of some constants.
 fn fold_min_max(name: &str, arguments: &[Formula]) -> Option<Formula> {
-    let mut best = arguments.first()?;
+    let mut extremum = arguments.first()?;
     for argument in arguments {
-        let (value, best_value) = (numeric_value(argument)?, numeric_value(best)?);
+        let (value, best_value) = (numeric_value(argument)?, numeric_value(extremum)?);
         if name == "min" && value < best_value || name == "max" && value > best_value {
-            best = argument;
+            extremum = argument;
         }
     }
-    Some(best.clone())
+    Some(extremum.clone())
 }
 
 /// Simplifies ALL or ANY of a mask that is a scalar or an array constructor.
@@ -74,8 +74,8 @@ fn fold_all_any(is_conjunction: bool, mask: &Formula) -> Option<Formula> {
         return Some(mask.clone());
     }
     let count = element_count(mask)?;
-    let parts = (0..count).map(|index| element_at(mask, index)).collect::<Option<Vec<_>>>()?;
-    Some(if is_conjunction { all(parts) } else { any(parts) })
+    let elements = (0..count).map(|index| element_at(mask, index)).collect::<Option<Vec<_>>>()?;
+    Some(if is_conjunction { all(elements) } else { any(elements) })
 }
 
 /// Returns the number of elements of an array expression in which every array is an array constructor.
@@ -86,9 +86,9 @@ fn element_count(formula: &Formula) -> Option<usize> {
     let mut count = None;
     let mut is_known = true;
     substitute(formula, &mut |node| match node.kind() {
-        Kind::Array(parts) => {
-            is_known &= count.is_none_or(|count| count == parts.len());
-            count = Some(parts.len());
+        Kind::Array(elements) => {
+            is_known &= count.is_none_or(|count| count == elements.len());
+            count = Some(elements.len());
             Some(node.clone())
         }
         Kind::Call(..) | Kind::Element(..) | Kind::Component(..) if node.rank() == 0 => Some(node.clone()),
@@ -111,10 +111,10 @@ fn element_count(formula: &Formula) -> Option<usize> {
 fn element_at(formula: &Formula, index: usize) -> Option<Formula> {
     let mut is_in_bounds = true;
     let element = substitute(formula, &mut |node| match node.kind() {
-        Kind::Array(parts) => {
-            let part = parts.get(index).cloned();
-            is_in_bounds &= part.is_some();
-            part
+        Kind::Array(elements) => {
+            let element = elements.get(index).cloned();
+            is_in_bounds &= element.is_some();
+            element
         }
         _ => None,
     });
@@ -123,7 +123,7 @@ fn element_at(formula: &Formula, index: usize) -> Option<Formula> {
 
 fn size(array: &Formula) -> Option<Formula> {
     match array.kind() {
-        Kind::Array(parts) => i64::try_from(parts.len()).ok().map(integer),
+        Kind::Array(elements) => i64::try_from(elements.len()).ok().map(integer),
         Kind::Element(_, subscripts) => {
             let mut product = integer(1);
             for subscript in subscripts {
@@ -139,11 +139,11 @@ fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
     let index = usize::try_from(dimension).ok()?.checked_sub(1)?;
     match array.kind() {
         Kind::Element(_, subscripts) => {
-            let ranked = |subscript: &&FormulaSubscript| match subscript {
+            let adds_dimension = |subscript: &&FormulaSubscript| match subscript {
                 FormulaSubscript::Index(index) => index.rank() > 0,
                 FormulaSubscript::Section(..) => true,
             };
-            extent_of_subscript(subscripts.iter().filter(ranked).nth(index)?)
+            extent_of_subscript(subscripts.iter().filter(adds_dimension).nth(index)?)
         }
         _ if array.rank() == 1 && index == 0 => {
             Some(size(array).unwrap_or_else(|| Formula::new(Kind::Call("size".into(), vec![array.clone()]))))
@@ -160,8 +160,12 @@ pub(super) fn extent_of_subscript(subscript: &FormulaSubscript) -> Option<Formul
         FormulaSubscript::Section(Some(first), Some(last), None) => {
             let length = arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
             let length = arithmetic(FormulaOperator::Add, length, integer(1));
-            let runs = compare(RelationalOperator::GreaterEqual, length.clone(), integer(0));
-            Some(if runs == logical(true) { length } else { super::build::call("max", vec![length, integer(0)]) })
+            let is_non_negative = compare(RelationalOperator::GreaterEqual, length.clone(), integer(0));
+            Some(if is_non_negative == logical(true) {
+                length
+            } else {
+                super::build::call("max", vec![length, integer(0)])
+            })
         }
         FormulaSubscript::Section(..) => None,
     }

@@ -55,30 +55,30 @@ impl Linear {
 
     pub(super) fn to_formula(&self) -> Formula {
         let mut result: Option<Formula> = None;
-        let raw = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));
+        let operation = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));
         // Positive terms come first: `n - k`, not `-k + n`.
-        let (positive, negative_terms): (Vec<_>, Vec<_>) = self.terms.iter().partition(|(_, factor)| *factor > 0);
-        for (atom, factor) in positive {
+        let (positive_terms, negative_terms): (Vec<_>, Vec<_>) = self.terms.iter().partition(|(_, factor)| *factor > 0);
+        for (atom, factor) in positive_terms {
             let term = scaled(atom, *factor);
-            result = Some(result.map_or(term.clone(), |sum| raw(FormulaOperator::Add, sum, term)));
+            result = Some(result.map_or(term.clone(), |sum| operation(FormulaOperator::Add, sum, term)));
         }
         if result.is_none() && self.constant != 0 && !negative_terms.is_empty() {
             let subtract =
-                |sum, (atom, factor): &(Formula, i64)| raw(FormulaOperator::Subtract, sum, scaled(atom, -factor));
+                |sum, (atom, factor): &(Formula, i64)| operation(FormulaOperator::Subtract, sum, scaled(atom, -factor));
             return negative_terms.into_iter().fold(integer(self.constant), subtract);
         }
         for (atom, factor) in negative_terms {
             let term = scaled(atom, factor.saturating_neg());
             result = Some(match result {
-                Some(sum) => raw(FormulaOperator::Subtract, sum, term),
+                Some(sum) => operation(FormulaOperator::Subtract, sum, term),
                 None => negative(term),
             });
         }
         match (result, self.constant) {
             (None, constant) => integer(constant),
             (Some(sum), 0) => sum,
-            (Some(sum), constant) if constant > 0 => raw(FormulaOperator::Add, sum, integer(constant)),
-            (Some(sum), constant) => raw(FormulaOperator::Subtract, sum, integer(constant.saturating_neg())),
+            (Some(sum), constant) if constant > 0 => operation(FormulaOperator::Add, sum, integer(constant)),
+            (Some(sum), constant) => operation(FormulaOperator::Subtract, sum, integer(constant.saturating_neg())),
         }
     }
 }

@@ -54,9 +54,9 @@ pub enum NormalStop {
 impl ProcedureContract {
     /// Combines the contracts of several possible callees. A variable may change if any callee may change it.
     pub fn merge(contracts: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
-        let (first, others) = contracts.split_first()?;
+        let (first, rest) = contracts.split_first()?;
         let never_stops = contracts.iter().all(|contract| matches!(contract.termination, NormalStop::Never));
-        let mut merged = ProcedureContract {
+        let mut merged_contract = ProcedureContract {
             name: first.name.clone(),
             dummies: first.dummies.clone(),
             changed_variables: first.changed_variables.clone(),
@@ -65,17 +65,17 @@ impl ProcedureContract {
             termination: if never_stops { NormalStop::Never } else { NormalStop::Possible },
             ..ProcedureContract::default()
         };
-        for contract in others {
-            if contract.dummies.len() != merged.dummies.len() {
+        for contract in rest {
+            if contract.dummies.len() != merged_contract.dummies.len() {
                 return None;
             }
-            for (dummy, counterpart) in merged.dummies.iter_mut().zip(&contract.dummies) {
+            for (dummy, counterpart) in merged_contract.dummies.iter_mut().zip(&contract.dummies) {
                 dummy.is_changed |= counterpart.is_changed;
             }
-            merged.changed_variables.extend(contract.changed_variables.iter().cloned());
-            merged.may_change_anything |= contract.may_change_anything;
+            merged_contract.changed_variables.extend(contract.changed_variables.iter().cloned());
+            merged_contract.may_change_anything |= contract.may_change_anything;
         }
-        Some(merged)
+        Some(merged_contract)
     }
 }
 

@@ -152,15 +152,15 @@ impl<'u> BackwardAnalysis<'u> {
     /// Returns the given positions and all positions that are reachable from them.
     pub(super) fn positions_reachable_from(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
-        let mut reachable = FixedBitSet::with_capacity(self.unit.flow.statements.len());
+        let mut reachable_positions = FixedBitSet::with_capacity(self.unit.flow.statements.len());
         let mut successors: Vec<BlockId> = Vec::new();
         for &position in positions {
             let block = control.block_of[position];
-            reachable.insert_range(position.index()..control.blocks[block].last.index() + 1);
+            reachable_positions.insert_range(position.index()..control.blocks[block].last.index() + 1);
             successors.extend(control.successors(block));
         }
-        reachable.extend(control.positions_in(&control.reachable_from(&successors)).map(FlowPosition::index));
-        reachable
+        reachable_positions.extend(control.positions_in(&control.reachable_from(&successors)).map(FlowPosition::index));
+        reachable_positions
     }
 
     /// Returns whether control may reach a statement and continue after it without failing.
@@ -179,14 +179,14 @@ impl<'u> BackwardAnalysis<'u> {
         }
         let mut pending: Vec<BlockId> = failing_blocks.ones().map(BlockId::new).collect();
         while let Some(block) = pending.pop() {
-            for before in control.predecessors(block) {
-                let may_leave = self.may_leave_in_action(before, control.blocks[before].last + 1);
+            for predecessor in control.predecessors(block) {
+                let may_leave = self.may_leave_in_action(predecessor, control.blocks[predecessor].last + 1);
                 if !may_leave
-                    && !failing_blocks.contains(before.index())
-                    && control.successors(before).all(|next| failing_blocks.contains(next.index()))
+                    && !failing_blocks.contains(predecessor.index())
+                    && control.successors(predecessor).all(|next| failing_blocks.contains(next.index()))
                 {
-                    failing_blocks.insert(before.index());
-                    pending.push(before);
+                    failing_blocks.insert(predecessor.index());
+                    pending.push(predecessor);
                 }
             }
         }
@@ -299,8 +299,8 @@ impl Propagation<'_> {
         if self.has_given_up {
             return None;
         }
-        if let Some(cached) = &self.preconditions[block] {
-            return cached.clone();
+        if let Some(precondition) = &self.preconditions[block] {
+            return precondition.clone();
         }
         let precondition = if !self.blocks_reaching_goal.contains(block.index()) {
             // The goal is not reachable from this block.
@@ -345,13 +345,15 @@ impl Propagation<'_> {
             precondition = precondition.map(|precondition| {
                 if may_shrink(&precondition) { self.simplify_with_facts(position, precondition) } else { precondition }
             });
-            let largest = if limits::exceeds!(self.work, MAX_WORK) { MAX_LATE_SIZE } else { MAX_SIZE };
-            if let Some(large) = precondition.take_if(|precondition| limits::exceeds!(precondition.size(), largest)) {
+            let size_limit = if limits::exceeds!(self.work, MAX_WORK) { MAX_LATE_SIZE } else { MAX_SIZE };
+            if let Some(large_condition) =
+                precondition.take_if(|precondition| limits::exceeds!(precondition.size(), size_limit))
+            {
                 if self.goal.is_all_or_nothing {
                     self.has_given_up = true;
                     break;
                 }
-                precondition = self.without_large_parts(&large, largest / 2, position);
+                precondition = self.without_large_parts(&large_condition, size_limit / 2, position);
             }
         }
         self.work += u64::from(precondition.as_ref().map_or(1, Formula::size));
@@ -370,9 +372,9 @@ impl Propagation<'_> {
     }
 
     /// Drops the largest parts of a condition until its size is at most `max_size`. The smaller parts stay exact.
-    fn without_large_parts(&mut self, large: &Formula, max_size: u32, position: FlowPosition) -> Precondition {
+    fn without_large_parts(&mut self, condition: &Formula, max_size: u32, position: FlowPosition) -> Precondition {
         let unknown_part = self.give_up(UndecidedReason::TooLarge, position)?;
-        let mut sizes: Vec<u32> = large.conjuncts().iter().map(Formula::size).collect();
+        let mut sizes: Vec<u32> = condition.conjuncts().iter().map(Formula::size).collect();
         sizes.sort_unstable();
         let mut total = 0;
         let fitting_sizes = sizes.iter().take_while(|&&size| {
@@ -380,7 +382,7 @@ impl Propagation<'_> {
             total <= max_size
         });
         let largest_kept = fitting_sizes.last().copied().unwrap_or(0);
-        let small_parts = large.conjuncts().iter().filter(|part| part.size() <= largest_kept);
+        let small_parts = condition.conjuncts().iter().filter(|conjunct| conjunct.size() <= largest_kept);
         Some(all(small_parts.cloned().chain([unknown_part])))
     }
 
@@ -405,55 +407,66 @@ impl Propagation<'_> {
         self.combine_paths(conditions.into_iter().zip(paths).collect())
     }
 
-    pub(super) fn statement_precondition(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
+    pub(super) fn statement_precondition(
+        &mut self,
+        position: FlowPosition,
+        postcondition: Precondition,
+    ) -> Precondition {
         let unit = self.analysis.unit;
         let id = unit.flow.statements[position];
         let goal = match &self.goal.target {
             Some((target, in_action, condition)) if *target == position => Some((*in_action, condition.clone())),
             _ => None,
         };
-        let failing = self.analysis.failures.certain.get(&position).copied();
+        let certain_failure = self.analysis.failures.certain.get(&position).copied();
         let kind = &unit.tree.statements[id].kind;
         let StatementKind::If { condition, action } = kind else {
             return match goal {
                 Some((_, condition)) => Some(condition),
-                None if failing.is_some() => self.off_target_precondition(true),
-                None => self.non_failing_precondition(position, after),
+                None if certain_failure.is_some() => self.off_target_precondition(true),
+                None => self.non_failing_precondition(position, postcondition),
             };
         };
         if let Some((false, condition)) = goal {
             return Some(condition);
         }
-        if failing == Some(false) {
+        if certain_failure == Some(false) {
             return self.off_target_precondition(true);
         }
         let is_jump = matches!(action.kind, StatementKind::GoTo(_) | StatementKind::Cycle(_) | StatementKind::Exit(_));
         if is_jump {
-            return after.map(|after| unit.statements.before_functions(&after, id));
+            return postcondition.map(|postcondition| unit.statements.before_functions(&postcondition, id));
         }
-        let is_goal_or_failure = goal.is_some() || failing.is_some();
-        let leaves = matches!(action.kind, StatementKind::Return(_) | StatementKind::Stop { .. });
-        if !is_goal_or_failure && !leaves && after.as_ref().is_some_and(|after| !self.is_affected(position, after)) {
-            return after;
+        let is_goal_or_failure = goal.is_some() || certain_failure.is_some();
+        let leaves_unit = matches!(action.kind, StatementKind::Return(_) | StatementKind::Stop { .. });
+        if !is_goal_or_failure
+            && !leaves_unit
+            && postcondition.as_ref().is_some_and(|postcondition| !self.is_affected(position, postcondition))
+        {
+            return postcondition;
         }
         let action_precondition = match goal {
             Some((_, condition)) => Some(condition),
-            None if failing == Some(true) => self.off_target_precondition(true),
-            None if leaves => Some(self.goal.at_return.clone()),
-            None => self.non_failing_precondition(position, after.clone()),
+            None if certain_failure == Some(true) => self.off_target_precondition(true),
+            None if leaves_unit => Some(self.goal.at_return.clone()),
+            None => self.non_failing_precondition(position, postcondition.clone()),
         };
         let precondition = self.combine_paths(vec![
             (unit.lowering.expression(id, condition), action_precondition),
-            (super::connect::not(&unit.lowering.expression(id, condition)), after),
+            (super::connect::not(&unit.lowering.expression(id, condition)), postcondition),
         ]);
         precondition.map(|precondition| unit.statements.before_functions(&precondition, id))
     }
 
-    /// Returns the precondition of a statement for the postcondition `after`, assuming that the statement does not
-    /// fail.
-    fn non_failing_precondition(&self, position: FlowPosition, after: Precondition) -> Precondition {
-        let (after, statements) = (after?, self.analysis.unit.statements);
-        Some(if self.is_affected(position, &after) { statements.precondition(&after, position) } else { after })
+    /// Returns the precondition of a statement for the postcondition `postcondition`, assuming that the statement does
+    /// not fail.
+    fn non_failing_precondition(&self, position: FlowPosition, postcondition: Precondition) -> Precondition {
+        let (postcondition, statements) = (postcondition?, self.analysis.unit.statements);
+        Some(if self.is_affected(position, &postcondition) {
+            statements.precondition(&postcondition, position)
+        } else {
+            postcondition
+        })
     }
 
     fn is_affected(&self, position: FlowPosition, formula: &Formula) -> bool {

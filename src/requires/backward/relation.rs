@@ -59,15 +59,15 @@ impl RelationalOperator {
     }
 
     /// Returns whether the relation holds for values with this ordering. `None` means unordered.
-    pub fn holds(self, order: Option<Ordering>) -> bool {
-        let Some(order) = order else { return self == Self::NotEqual };
+    pub fn holds(self, ordering: Option<Ordering>) -> bool {
+        let Some(ordering) = ordering else { return self == Self::NotEqual };
         match self {
-            Self::Equal => order.is_eq(),
-            Self::NotEqual => order.is_ne(),
-            Self::Less => order.is_lt(),
-            Self::LessEqual => order.is_le(),
-            Self::Greater => order.is_gt(),
-            Self::GreaterEqual => order.is_ge(),
+            Self::Equal => ordering.is_eq(),
+            Self::NotEqual => ordering.is_ne(),
+            Self::Less => ordering.is_lt(),
+            Self::LessEqual => ordering.is_le(),
+            Self::Greater => ordering.is_gt(),
+            Self::GreaterEqual => ordering.is_ge(),
         }
     }
 
@@ -94,7 +94,7 @@ impl SignedRelation {
     }
 
     /// Returns whether the relation holds for values with this ordering.
-    pub fn holds(self, order: Option<Ordering>) -> bool {
-        self.relation.holds(order) != self.is_negated
+    pub fn holds(self, ordering: Option<Ordering>) -> bool {
+        self.relation.holds(ordering) != self.is_negated
     }
 }

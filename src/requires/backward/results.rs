@@ -18,7 +18,7 @@ impl Propagation<'_> {
             return combine_paths(paths);
         }
         let failing_paths = paths.iter().filter(|(_, precondition)| precondition.is_none());
-        let failing: Vec<Formula> = failing_paths.map(|(condition, _)| condition.clone()).collect();
+        let failure_conditions: Vec<Formula> = failing_paths.map(|(condition, _)| condition.clone()).collect();
         for (_, precondition) in &mut paths {
             precondition.take_if(|precondition| self.is_failure_placeholder(precondition));
         }
@@ -33,7 +33,7 @@ impl Propagation<'_> {
             _ => false,
         };
         let fail_if = |value: Formula, condition| merge(condition, self.failure_placeholder(&value), &value);
-        Some(failing.iter().filter(is_status_test).fold(result.clone(), fail_if))
+        Some(failure_conditions.iter().filter(is_status_test).fold(result.clone(), fail_if))
     }
 
     /// Returns whether this propagation computes a non-logical value, such as an integer result, rather than a
@@ -65,7 +65,8 @@ impl Propagation<'_> {
 
     fn without_failure_placeholders(&self, value: &Formula) -> Formula {
         let Some([when_true, when_false, mask]) = value.as_merge() else { return value.clone() };
-        let [when_true, when_false] = [when_true, when_false].map(|part| self.without_failure_placeholders(part));
+        let [when_true, when_false] =
+            [when_true, when_false].map(|alternative| self.without_failure_placeholders(alternative));
         match (self.is_failure_placeholder(&when_true), self.is_failure_placeholder(&when_false)) {
             (true, _) => when_false,
             (_, true) => when_true,
@@ -82,16 +83,16 @@ impl Propagation<'_> {
     }
 }
 
-/// Simplifies a value to nested MERGE calls whose conditions are known. `unknown` supplies a replacement for each
-/// alternative that is not fully known.
-pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formula) -> Formula {
+/// Simplifies a value to nested MERGE calls whose conditions are known. `replacement_for` supplies a replacement for
+/// each alternative that is not fully known.
+pub(super) fn known_choices(value: &Formula, replacement_for: &dyn Fn(&Formula) -> Formula) -> Formula {
     if !value.has_unknown() {
         return value.clone();
     }
     match value.as_merge() {
         Some([when_true, when_false, mask]) if !mask.has_unknown() => {
-            merge(mask, &known_choices(when_true, unknown), &known_choices(when_false, unknown))
+            merge(mask, &known_choices(when_true, replacement_for), &known_choices(when_false, replacement_for))
         }
-        _ => unknown(value),
+        _ => replacement_for(value),
     }
 }

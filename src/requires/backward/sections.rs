@@ -22,16 +22,17 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
     if !formula.contains(&bound) {
         return (formula.rank() == 0).then(|| formula.clone());
     }
-    let recurse = |part: &Formula| section(counter, part);
+    let recurse = |operand: &Formula| section(counter, operand);
     match formula.kind() {
         Kind::Element(array, subscripts) => {
-            let varies = |&dimension: &usize| {
-                let mut varies = false;
-                subscripts[dimension].for_each_child(&mut |part| varies = varies || part.contains(&bound));
-                varies
+            let is_varying = |&dimension: &usize| {
+                let mut uses_counter = false;
+                subscripts[dimension]
+                    .for_each_child(&mut |child| uses_counter = uses_counter || child.contains(&bound));
+                uses_counter
             };
-            let mut varying = (0..subscripts.len()).filter(varies);
-            let (Some(dimension), None) = (varying.next(), varying.next()) else { return None };
+            let mut varying_dimensions = (0..subscripts.len()).filter(is_varying);
+            let (Some(dimension), None) = (varying_dimensions.next(), varying_dimensions.next()) else { return None };
             if array.contains(&bound) {
                 return None;
             }
@@ -47,15 +48,15 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
         Kind::Arithmetic(operator, left, right) => Some(arithmetic(*operator, recurse(left)?, recurse(right)?)),
         Kind::Negative(operand) => Some(Formula::new(Kind::Negative(recurse(operand)?))),
         Kind::Not(operand) => Some(Formula::new(Kind::Not(recurse(operand)?))),
-        Kind::All(parts) => Some(Formula::new(Kind::All(parts.iter().map(recurse).collect::<Option<_>>()?))),
-        Kind::Any(parts) => Some(Formula::new(Kind::Any(parts.iter().map(recurse).collect::<Option<_>>()?))),
+        Kind::All(conjuncts) => Some(Formula::new(Kind::All(conjuncts.iter().map(recurse).collect::<Option<_>>()?))),
+        Kind::Any(disjuncts) => Some(Formula::new(Kind::Any(disjuncts.iter().map(recurse).collect::<Option<_>>()?))),
         // `all(table(i, :) <= 100.0)` for all `i`.
         Kind::Call(name, arguments) => match (&**name, arguments.as_slice()) {
             ("all", [mask]) => section_of_mask(counter, mask),
             ("abs", [operand]) => Some(super::build::call(name, vec![recurse(operand)?])),
             _ => None,
         },
-        Kind::ForAll(inner, body) => section_of_mask(counter, &as_section(inner, body)?),
+        Kind::ForAll(inner_counter, body) => section_of_mask(counter, &as_section(inner_counter, body)?),
         Kind::Integer(_)
         | Kind::Real(_)
         | Kind::Logical(_)

@@ -57,17 +57,17 @@ fn is_conditional_or_reporting(unit: &BackwardUnit<'_>, failures: &Failures, pos
         return true;
     }
     let control = &unit.flow.control;
-    let stop = control.block_of[position];
-    let backward = BackwardAnalysis::new(unit, failures);
+    let stop_block = control.block_of[position];
+    let analysis = BackwardAnalysis::new(unit, failures);
     let mut visited_blocks = vec![false; control.blocks.len()];
     let mut pending = vec![camfort_semantics::flow::BlockId::new(0)];
     while let Some(block) = pending.pop() {
-        let end = if block == stop { position } else { control.blocks[block].last + 1 };
-        if backward.may_leave_in_action(block, end) {
+        let end = if block == stop_block { position } else { control.blocks[block].last + 1 };
+        if analysis.may_leave_in_action(block, end) {
             return true;
         }
         let was_visited = std::mem::replace(&mut visited_blocks[block.index()], true);
-        if was_visited || block == stop || !backward.may_pass(control.blocks[block].last) {
+        if was_visited || block == stop_block || !analysis.may_pass(control.blocks[block].last) {
             continue;
         }
         if control.successors(block).next().is_none() {
@@ -159,8 +159,8 @@ impl FailingStatement<'_> {
         let Some(part) = procedure.parts.last() else { return };
         let name = unit.tree.names.text(part.name.name);
         let message = || self.string_arguments(procedure);
-        if let Some(fatal) = self.options.fatal_procedure(name) {
-            if let Some(condition) = self.fatal_call_condition(fatal, procedure) {
+        if let Some(fatal_procedure) = self.options.fatal_procedure(name) {
+            if let Some(condition) = self.fatal_call_condition(fatal_procedure, procedure) {
                 failures.add(self.failure(condition, location, message()));
             }
             return;
@@ -171,8 +171,8 @@ impl FailingStatement<'_> {
             if contract.always_fails {
                 failures.add(self.failure(build::logical(false), location, message()));
             } else {
-                let inherited = self.inherited_failures(callee, &location, &mut failures.too_deep_calls);
-                inherited.into_iter().for_each(|failure| failures.add(failure));
+                let callee_failures = self.inherited_failures(callee, &location, &mut failures.too_deep_calls);
+                callee_failures.into_iter().for_each(|failure| failures.add(failure));
             }
             return;
         }
@@ -195,15 +195,15 @@ impl FailingStatement<'_> {
     /// Returns the character constants that are passed in a call.
     fn string_arguments(&self, procedure: &Reference) -> Option<String> {
         let arguments = procedure.parts.last()?.lists.iter().flat_map(|list| &list.items);
-        let arguments = arguments.filter_map(|item| item.expression());
+        let arguments = arguments.filter_map(|argument| argument.expression());
         let texts = arguments.filter_map(|argument| string_value(&self.unit.lowering.expression(self.id, argument)));
         Some(texts.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
     }
 
     /// Returns the condition under which a call does not fail, given that the configuration lists its procedure as
     /// fatal.
-    fn fatal_call_condition(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
-        let Some(fatal_argument) = &fatal.only_if else { return Some(build::logical(false)) };
+    fn fatal_call_condition(&self, fatal_procedure: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
+        let Some(fatal_argument) = &fatal_procedure.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
         let dummies = unit.changes.subroutine_call(self.id).and_then(|callee| callee.contract.as_ref());
         let position = dummies
@@ -228,7 +228,7 @@ impl FailingStatement<'_> {
     ) -> Vec<Failure> {
         let Some(procedure) = &callee.contract else { return Vec::new() };
         let is_near = |requirement: &&Requirement| requirement.call_chain.len() < MAX_CALL_DEPTH;
-        if procedure.undecided.iter().any(|undecided| undecided.reason == UndecidedReason::TooDeep)
+        if procedure.undecided.iter().any(|failure| failure.reason == UndecidedReason::TooDeep)
             || procedure.requirements.iter().any(|requirement| !is_near(&requirement))
         {
             limits::report!(MAX_CALL_DEPTH);
@@ -269,12 +269,12 @@ impl FailingStatement<'_> {
             let location = unit.unknowns.location_of(self.id);
             let is_in_action = self.is_in_action && !in_condition.is_some_and(|condition| condition.encloses(span));
             let is_always_evaluated = is_always_evaluated(kind, span);
-            let site = FailingStatement { is_in_action, ..*self };
+            let statement = FailingStatement { is_in_action, ..*self };
             let always_fails = callee.contract.as_ref().is_some_and(|procedure| procedure.always_fails);
             let callee_failures = if always_fails {
-                vec![site.failure(build::logical(false), location, None)]
+                vec![statement.failure(build::logical(false), location, None)]
             } else {
-                site.inherited_failures(callee, &location, &mut failures.too_deep_calls)
+                statement.inherited_failures(callee, &location, &mut failures.too_deep_calls)
             };
             for mut failure in callee_failures {
                 if !is_always_evaluated {
@@ -307,13 +307,13 @@ fn is_always_evaluated(kind: &StatementKind, span: camfort_source::Span) -> bool
     let mut is_always_evaluated = true;
     let names = camfort_syntax::NameTable::default();
     camfort_syntax::visit::walk_expressions(&names, kind, &mut |expression| {
-        camfort_syntax::visit::walk_subexpressions(expression, &mut |inner| {
-            if let ExpressionKind::Binary(operations) = &inner.kind {
+        camfort_syntax::visit::walk_subexpressions(expression, &mut |subexpression| {
+            if let ExpressionKind::Binary(operations) = &subexpression.kind {
                 is_always_evaluated &= !operations.rest.iter().any(|(operator, operand)| {
                     matches!(operator, BinaryOperator::And | BinaryOperator::Or) && operand.span.encloses(span)
                 });
-            } else if matches!(inner.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Conditional(..)) {
-                is_always_evaluated &= !inner.span.encloses(span);
+            } else if matches!(subexpression.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Conditional(..)) {
+                is_always_evaluated &= !subexpression.span.encloses(span);
             }
         });
     });

@@ -9,10 +9,10 @@ use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput};
 /// Replaces the nodes for which `change` returns a value, without descending into the replacements. The other nodes are
 /// rebuilt, which simplifies them.
 pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
-    if let Some(changed) = change(formula) {
-        return changed;
+    if let Some(replacement) = change(formula) {
+        return replacement;
     }
-    let mut recurse = |part: &Formula| substitute(part, change);
+    let mut recurse = |child: &Formula| substitute(child, change);
     match formula.kind() {
         Kind::Integer(_)
         | Kind::Real(_)
@@ -30,9 +30,9 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         }
         Kind::Element(array, subscripts) => {
             let mut is_unchanged = true;
-            let mut recurse = |part: &Formula| {
-                let new_part = recurse(part);
-                is_unchanged &= new_part.is_same_node(part);
+            let mut recurse = |child: &Formula| {
+                let new_part = recurse(child);
+                is_unchanged &= new_part.is_same_node(child);
                 new_part
             };
             let (array, subscripts) =
@@ -44,7 +44,7 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
             let (first, last) = (first.as_ref().map(&mut recurse), last.as_ref().map(&mut recurse));
             Formula::new(Kind::Substring(text, first, last))
         }
-        Kind::Array(parts) => Formula::new(Kind::Array(parts.iter().map(recurse).collect())),
+        Kind::Array(elements) => Formula::new(Kind::Array(elements.iter().map(recurse).collect())),
         Kind::Call(name, arguments) => {
             let new_arguments: Vec<Formula> = arguments.iter().map(recurse).collect();
             match (&**name, new_arguments.as_slice()) {
@@ -66,10 +66,10 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         Kind::Equivalent(left, right) => equivalent(&recurse(left), &recurse(right)),
         Kind::Negative(operand) => rebuild_if_changed(formula, operand, recurse(operand), negative),
         Kind::Not(operand) => rebuild_if_changed(formula, operand, recurse(operand), |operand| not(&operand)),
-        Kind::All(parts) | Kind::Any(parts) => {
-            let new_parts: Vec<Formula> = parts.iter().map(recurse).collect();
+        Kind::All(operands) | Kind::Any(operands) => {
+            let new_parts: Vec<Formula> = operands.iter().map(recurse).collect();
             match formula.kind() {
-                _ if are_same_nodes(&new_parts, parts) => formula.clone(),
+                _ if are_same_nodes(&new_parts, operands) => formula.clone(),
                 Kind::All(_) => all(new_parts),
                 _ => any(new_parts),
             }
@@ -85,9 +85,9 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
     }
 }
 
-/// Returns whether the substituted formulas `new_parts` are the same nodes as the original `parts`.
-pub(super) fn are_same_nodes<'f>(new_parts: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
-    new_parts.iter().zip(parts).all(|(new_part, old_part)| new_part.is_same_node(old_part))
+/// Returns whether the substituted formulas `new_parts` are the same nodes as the original `originals`.
+pub(super) fn are_same_nodes<'f>(new_parts: &[Formula], originals: impl IntoIterator<Item = &'f Formula>) -> bool {
+    new_parts.iter().zip(originals).all(|(new_part, old_part)| new_part.is_same_node(old_part))
 }
 
 fn rebuild_if_changed(formula: &Formula, old: &Formula, new: Formula, build: impl Fn(Formula) -> Formula) -> Formula {
@@ -100,19 +100,23 @@ impl FormulaSubscript {
         match self {
             FormulaSubscript::Index(index) => FormulaSubscript::Index(change(index)),
             FormulaSubscript::Section(first, last, step) => {
-                let mut part = |part: &Option<Formula>| part.as_ref().map(&mut *change);
-                FormulaSubscript::Section(part(first), part(last), part(step))
+                let mut map_optional = |expression: &Option<Formula>| expression.as_ref().map(&mut *change);
+                FormulaSubscript::Section(map_optional(first), map_optional(last), map_optional(step))
             }
         }
     }
 }
 
-/// Replaces every occurrence of `part` in `formula` with `replacement`.
-pub fn replace(formula: &Formula, part: &Formula, replacement: &Formula) -> Formula {
-    if part == replacement {
+/// Replaces every occurrence of `subexpression` in `formula` with `replacement`.
+pub fn replace(formula: &Formula, subexpression: &Formula, replacement: &Formula) -> Formula {
+    if subexpression == replacement {
         return formula.clone();
     }
     substitute(formula, &mut |node| {
-        if node == part { Some(replacement.clone()) } else { (!node.may_contain(part)).then(|| node.clone()) }
+        if node == subexpression {
+            Some(replacement.clone())
+        } else {
+            (!node.may_contain(subexpression)).then(|| node.clone())
+        }
     })
 }

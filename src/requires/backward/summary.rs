@@ -73,23 +73,23 @@ const MAX_FAILURES: usize = 400;
 
 /// Computes the contract and the failing calls of a unit from its failure points.
 ///
-/// `recursive` lists the statements that may lead to a call of the unit itself, whose requirements are not modelled.
-/// Failures that occur before these statements are not affected.
+/// `recursive_calls` lists the statements that may lead to a call of the unit itself, whose requirements are not
+/// modelled. Failures that occur before these statements are not affected.
 pub(super) fn summarise(
     unit: &BackwardUnit<'_>,
     failures: &Failures,
-    recursive: &[FlowPosition],
+    recursive_calls: &[FlowPosition],
     decider: &Decider,
 ) -> UnitRequirements {
     let mut procedure = declared_contract(unit);
-    let backward = BackwardAnalysis::new(unit, failures);
-    let after_recursion = backward.positions_reachable_from(recursive);
-    procedure.always_fails = backward.always_fails();
+    let analysis = BackwardAnalysis::new(unit, failures);
+    let after_recursion = analysis.positions_reachable_from(recursive_calls);
+    procedure.always_fails = analysis.always_fails();
     procedure.only_stops = only_stops(unit, failures);
     procedure.only_reports = only_reports(unit, &procedure);
     let mut seen_requirements: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
     let mut preconditions: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
-    for (failure, result) in failures.all.iter().zip(failure_preconditions(&backward, failures)) {
+    for (failure, result) in failures.all.iter().zip(failure_preconditions(&analysis, failures)) {
         let (precondition, loss_reason) = result.unwrap_or_else(|reason| {
             procedure.undecided.push(failure.undecided(reason));
             (None, None)
@@ -104,9 +104,10 @@ pub(super) fn summarise(
         let is_exact = !condition.has_unknown() && !limits::exceeds!(failures.all.len(), MAX_FAILURES);
         let is_dead = || {
             let goal = Goal { is_all_or_nothing: true, ..Goal::avoiding(failure).on_all_paths() };
-            let strict = backward.entry_precondition(&goal).flatten();
-            let strict = strict.map(|strict| substitute_initial_values(unit.lowering, &strict));
-            strict.is_some_and(|strict| decider.is_unsatisfiable(&not(&strict)))
+            let strict_condition = analysis.entry_precondition(&goal).flatten();
+            let strict_condition =
+                strict_condition.map(|condition| substitute_initial_values(unit.lowering, &condition));
+            strict_condition.is_some_and(|condition| decider.is_unsatisfiable(&not(&condition)))
         };
         if condition.is_logical(true) || is_exact && is_dead() {
             continue;
@@ -135,36 +136,36 @@ pub(super) fn summarise(
     }
     let undecided = |location, reason| Undecided { location, message: None, call_chain: Vec::new(), reason };
     if !failures.all.is_empty() {
-        let calls = recursive.iter().map(|&position| unit.unknowns.location_of(unit.flow.statements[position]));
+        let calls = recursive_calls.iter().map(|&position| unit.unknowns.location_of(unit.flow.statements[position]));
         procedure.undecided.extend(calls.map(|call| undecided(call, UndecidedReason::Recursive)));
     }
     let too_deep_calls = failures.too_deep_calls.iter().cloned();
     procedure.undecided.extend(too_deep_calls.map(|call| undecided(call, UndecidedReason::TooDeep)));
-    set_returned_values(unit, &backward, &mut procedure);
-    procedure.termination = unit_termination(unit, &backward, failures);
-    let failing_calls = failing_calls(unit, &backward, failures, &preconditions, decider);
+    set_returned_values(unit, &analysis, &mut procedure);
+    procedure.termination = unit_termination(unit, &analysis, failures);
+    let failing_calls = failing_calls(unit, &analysis, failures, &preconditions, decider);
     // Another procedure of the name may be called, which returns.
     let has_ambiguous_failure =
         failures.all.iter().any(|failure| failure.has_ambiguous_callee && failure.condition.is_logical(false));
-    let certain = procedure.requirements.iter().filter(|requirement| !requirement.has_ambiguous_callee);
-    let conditions = certain.map(|requirement| &requirement.condition);
-    let exact: Vec<Formula> = conditions.filter(|condition| !condition.has_unknown()).cloned().collect();
+    let certain_requirements = procedure.requirements.iter().filter(|requirement| !requirement.has_ambiguous_callee);
+    let conditions = certain_requirements.map(|requirement| &requirement.condition);
+    let exact_conditions: Vec<Formula> = conditions.filter(|condition| !condition.has_unknown()).cloned().collect();
     let never_returns = (procedure.always_fails && !has_ambiguous_failure)
-        || (!exact.is_empty() && decider.is_unsatisfiable(&all(exact)));
+        || (!exact_conditions.is_empty() && decider.is_unsatisfiable(&all(exact_conditions)));
     UnitRequirements { contract: Arc::new(procedure), failing_calls, never_returns }
 }
 
 /// Returns the precondition of each failure on entry to the unit. If the budget does not suffice, exact conditions and
 /// nearby failures have priority.
 fn failure_preconditions(
-    backward: &BackwardAnalysis<'_>,
+    analysis: &BackwardAnalysis<'_>,
     failures: &Failures,
 ) -> Vec<Result<(Precondition, Option<UndecidedReason>), UndecidedReason>> {
     let mut results = vec![Err(UndecidedReason::TooLarge); failures.all.len()];
     let mut order: Vec<usize> = (0..results.len()).collect();
     order.sort_by_key(|&index| (failures.all[index].condition.has_unknown(), failures.all[index].call_chain.len()));
     for index in order {
-        results[index] = backward.partial_entry_precondition(&Goal::avoiding(&failures.all[index]));
+        results[index] = analysis.partial_entry_precondition(&Goal::avoiding(&failures.all[index]));
     }
     results
 }
@@ -175,14 +176,15 @@ fn displayed_condition(condition: &Formula) -> Option<Formula> {
     if !condition.has_unknown() {
         return Some(condition.clone());
     }
-    let parts = |parts: &[Formula]| parts.iter().filter_map(displayed_condition).collect::<Vec<_>>();
-    let connect_if_any =
-        |parts: Vec<Formula>, connect: fn(Vec<Formula>) -> Formula| (!parts.is_empty()).then(|| connect(parts));
+    let displayed_operands = |operands: &[Formula]| operands.iter().filter_map(displayed_condition).collect::<Vec<_>>();
+    let connect_if_any = |operands: Vec<Formula>, connect: fn(Vec<Formula>) -> Formula| {
+        (!operands.is_empty()).then(|| connect(operands))
+    };
     match condition.kind() {
         Kind::Unknown(unknown) if unknown.display_name.is_empty() => None,
-        Kind::Not(inner) => displayed_condition(inner).map(|inner| not(&inner)),
-        Kind::All(inner) => connect_if_any(parts(inner), all),
-        Kind::Any(inner) => connect_if_any(parts(inner), any),
+        Kind::Not(operand) => displayed_condition(operand).map(|operand| not(&operand)),
+        Kind::All(conjuncts) => connect_if_any(displayed_operands(conjuncts), all),
+        Kind::Any(disjuncts) => connect_if_any(displayed_operands(disjuncts), any),
         _ => Some(condition.clone()),
     }
 }
@@ -196,9 +198,9 @@ impl Requirement {
 
 /// Splits a condition into a fully known part and a part that contains unknown values, if it has both.
 fn split_known_from_unknown(condition: Formula) -> Vec<Formula> {
-    let Kind::All(parts) = condition.kind() else { return vec![condition] };
+    let Kind::All(conjuncts) = condition.kind() else { return vec![condition] };
     let (unknown_parts, known_parts): (Vec<Formula>, Vec<Formula>) =
-        parts.iter().cloned().partition(Formula::has_unknown);
+        conjuncts.iter().cloned().partition(Formula::has_unknown);
     if unknown_parts.is_empty() || known_parts.is_empty() {
         vec![condition]
     } else {
@@ -210,7 +212,7 @@ fn split_known_from_unknown(condition: Formula) -> Vec<Formula> {
 /// precondition of each failure on entry to the unit.
 fn failing_calls(
     unit: &BackwardUnit<'_>,
-    backward: &BackwardAnalysis<'_>,
+    analysis: &BackwardAnalysis<'_>,
     failures: &Failures,
     preconditions: &[Option<Formula>],
     decider: &Decider,
@@ -234,10 +236,10 @@ fn failing_calls(
             continue;
         }
         let unreachability_goal = Goal::for_condition(first.position, first.is_in_action, build::logical(false));
-        let Some(Some(unreached)) = backward.entry_precondition(&unreachability_goal.on_all_paths()) else { continue };
-        let unreached = substitute_initial_values(unit.lowering, &unreached);
-        let path_condition = not(&unreached);
-        if !unreached.has_unknown()
+        let Some(Some(avoidance)) = analysis.entry_precondition(&unreachability_goal.on_all_paths()) else { continue };
+        let avoidance = substitute_initial_values(unit.lowering, &avoidance);
+        let path_condition = not(&avoidance);
+        if !avoidance.has_unknown()
             && decider.is_satisfiable(&path_condition)
             && decider.is_unsatisfiable(&all([precondition, path_condition.clone()]))
         {
@@ -262,11 +264,11 @@ fn failing_calls(
 }
 
 /// Returns the condition under which a unit ends the program normally.
-fn unit_termination(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, failures: &Failures) -> NormalStop {
+fn unit_termination(unit: &BackwardUnit<'_>, analysis: &BackwardAnalysis<'_>, failures: &Failures) -> NormalStop {
     let mut conditions = Vec::new();
     for end in &failures.normal_ends {
         let goal = Goal::for_condition(end.position, end.is_in_action, end.continues_if.clone()).on_all_paths();
-        let Some(precondition) = backward.entry_precondition(&goal) else { return NormalStop::Possible };
+        let Some(precondition) = analysis.entry_precondition(&goal) else { return NormalStop::Possible };
         let Some(condition) = precondition else { continue };
         conditions.push(rewrite_character_codes(&substitute_initial_values(unit.lowering, &condition)));
     }
@@ -281,19 +283,20 @@ fn unit_termination(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, fa
 }
 
 /// Computes the values that a procedure returns to its callers, and stores them in its contract.
-fn set_returned_values(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
+fn set_returned_values(unit: &BackwardUnit<'_>, analysis: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
     let is_small = !limits::exceeds!(unit.flow.control.blocks.len(), MAX_BLOCKS);
     if !is_small || unit.tree.subprogram(unit.flow.unit).is_none() || procedure.always_fails {
         return;
     }
     let Some(&first) = unit.flow.statements.first() else { return };
     let value_at_return = |value: &Formula| {
-        let returned = backward.entry_precondition(&Goal::for_value(value.clone())).flatten()?;
+        let returned_value = analysis.entry_precondition(&Goal::for_value(value.clone())).flatten()?;
         let unknown = unit.unknowns.replacement_for(value, first);
-        let returned = known_choices(&substitute_initial_values(unit.lowering, &returned), &|_| unknown.clone());
+        let returned_value =
+            known_choices(&substitute_initial_values(unit.lowering, &returned_value), &|_| unknown.clone());
         // A MERGE from `known_choices` is at least partly known.
-        let is_useful = !returned.has_unknown() || returned.as_merge().is_some();
-        (is_useful && !limits::exceeds!(returned.size(), MAX_VALUE)).then_some(returned)
+        let is_useful = !returned_value.has_unknown() || returned_value.as_merge().is_some();
+        (is_useful && !limits::exceeds!(returned_value.size(), MAX_VALUE)).then_some(returned_value)
     };
     if let Some(result) = function_result(unit) {
         procedure.result = value_at_return(&result);

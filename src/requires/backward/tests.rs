@@ -42,16 +42,16 @@ fn display(condition: &Formula) -> String {
 }
 
 /// Returns the precondition of a statement for a postcondition.
-fn precondition(statement: &str, after: &str) -> String {
-    analyse(&subroutine(&format!("{statement}\nif ({after}) continue")), |file, id| {
+fn precondition(statement: &str, postcondition: &str) -> String {
+    analyse(&subroutine(&format!("{statement}\nif ({postcondition}) continue")), |file, id| {
         let precondition = file.with_unit(id, |unit| {
-            let test = unit.flow.statements.last_idx() - 1;
-            let id = unit.flow.statements[test];
+            let check_position = unit.flow.statements.last_idx() - 1;
+            let id = unit.flow.statements[check_position];
             let StatementKind::If { condition, .. } = &unit.tree.statements[id].kind else { panic!("not the test") };
-            let after = unit.lowering.expression(id, condition);
-            let before = unit.statements.precondition(&after, test - 1);
-            assert!(before == after || unit.statements.may_affect(test - 1, &after));
-            display(&before)
+            let postcondition = unit.lowering.expression(id, condition);
+            let precondition = unit.statements.precondition(&postcondition, check_position - 1);
+            assert!(precondition == postcondition || unit.statements.may_affect(check_position - 1, &postcondition));
+            display(&precondition)
         });
         precondition.expect("the unit has statements")
     })
@@ -62,13 +62,11 @@ fn contract(source: &str) -> Arc<ProcedureContract> {
 }
 
 fn requirements_in(source: &str) -> Vec<String> {
-    let approximate = |condition: &Formula| if condition.has_unknown() { "approx. " } else { "" };
+    let prefix = |condition: &Formula| if condition.has_unknown() { "approx. " } else { "" };
     contract(source)
         .requirements
         .iter()
-        .map(|requirement| {
-            format!("{}{}", approximate(&requirement.condition), text(&requirement.displayed_condition()))
-        })
+        .map(|requirement| format!("{}{}", prefix(&requirement.condition), text(&requirement.displayed_condition())))
         .collect()
 }
 
@@ -152,9 +150,9 @@ fn a_jump_into_a_loop_leaves_the_condition_undecided() {
 #[test]
 fn a_contract_has_the_changed_arguments_and_their_values() {
     let contract = contract(&subroutine("m = 2 * n"));
-    let changed: Vec<&str> =
+    let changed_dummies: Vec<&str> =
         contract.dummies.iter().filter(|dummy| dummy.is_changed).map(|dummy| dummy.name.as_str()).collect();
-    assert_eq!(changed, ["m"]);
+    assert_eq!(changed_dummies, ["m"]);
     let values: Vec<[String; 2]> =
         contract.returned_values.iter().map(|(key, value)| [text(key), text(value)]).collect();
     assert_eq!(values, [["m", "2*n"]]);
@@ -201,17 +199,17 @@ fn an_argument_survives_mutually_recursive_callees_that_only_read_it() {
 
 #[test]
 fn an_unknown_procedure_changes_a_protected_variable_only_through_its_module() {
-    let after = |attribute: &str, statement: &str| {
+    let requirements_after = |attribute: &str, statement: &str| {
         let setter = "subroutine reset\nn = 0\nend subroutine";
         let check = format!("subroutine p\n{statement}\nif (n < 1) error stop\nend subroutine");
         requirements_in(&format!("module settings\ninteger, {attribute} :: n\ncontains\n{setter}\n{check}\nend module"))
     };
     for statement in ["call unknown", "x = unknown(1)", "do i = 1, 3\ncall unknown\nend do"] {
-        assert_eq!(after("protected", statement), ["n >= 1"], "{statement}");
-        assert_eq!(after("private", statement), ["n >= 1"], "{statement}");
-        assert_eq!(after("public", statement), ["approx. n >= 1"], "{statement}");
+        assert_eq!(requirements_after("protected", statement), ["n >= 1"], "{statement}");
+        assert_eq!(requirements_after("private", statement), ["n >= 1"], "{statement}");
+        assert_eq!(requirements_after("public", statement), ["approx. n >= 1"], "{statement}");
     }
-    assert_eq!(after("private", "call unknown(reset)"), ["approx. n >= 1"]);
-    assert_eq!(after("private", "call unknown(n)"), ["approx. n >= 1"]);
-    assert_eq!(after("private, target", "call unknown"), ["approx. n >= 1"]);
+    assert_eq!(requirements_after("private", "call unknown(reset)"), ["approx. n >= 1"]);
+    assert_eq!(requirements_after("private", "call unknown(n)"), ["approx. n >= 1"]);
+    assert_eq!(requirements_after("private, target", "call unknown"), ["approx. n >= 1"]);
 }

@@ -21,8 +21,8 @@ fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
         Kind::Integer(value) => (value.to_string(), BindingStrength::Primary),
         Kind::Real(value) => {
             let text = real(*value);
-            let level = if text.starts_with('-') { BindingStrength::Sum } else { BindingStrength::Primary };
-            (text, level)
+            let strength = if text.starts_with('-') { BindingStrength::Sum } else { BindingStrength::Primary };
+            (text, strength)
         }
         Kind::Logical(value) => ((if *value { ".true." } else { ".false." }).to_owned(), BindingStrength::Primary),
         Kind::Text(value) => (format!("'{}'", value.replace('\'', "''")), BindingStrength::Primary),
@@ -39,7 +39,7 @@ fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
             let bound = |bound: &Option<Formula>| bound.as_ref().map(text).unwrap_or_default();
             (format!("{}({}:{})", text(parent), bound(first), bound(last)), BindingStrength::Primary)
         }
-        Kind::Array(parts) => (format!("[{}]", comma_list(parts)), BindingStrength::Primary),
+        Kind::Array(elements) => (format!("[{}]", comma_list(elements)), BindingStrength::Primary),
         Kind::Call(name, arguments) => (format!("{name}({})", comma_list(arguments)), BindingStrength::Primary),
         Kind::Arithmetic(operator, left, right) => arithmetic(*operator, left, right),
         Kind::Negative(operand) => {
@@ -47,8 +47,8 @@ fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
         }
         Kind::Compare(relation, left, right) => (comparison(*relation, left, right), BindingStrength::Comparison),
         Kind::Not(operand) => (format!(".not. {}", operand_text(operand, BindingStrength::Not)), BindingStrength::Not),
-        Kind::All(parts) => (joined(parts, " .and. ", BindingStrength::And), BindingStrength::And),
-        Kind::Any(parts) => (disjunction(parts), BindingStrength::Or),
+        Kind::All(conjuncts) => (joined(conjuncts, " .and. ", BindingStrength::And), BindingStrength::And),
+        Kind::Any(disjuncts) => (disjunction(disjuncts), BindingStrength::Or),
         Kind::Equivalent(left, right) => (
             format!("{} .eqv. {}", operand_text(left, BindingStrength::Or), operand_text(right, BindingStrength::Or)),
             BindingStrength::Equivalence,
@@ -59,34 +59,34 @@ fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
 
 /// Prints an operand, in parentheses if its operator binds less tightly.
 fn operand_text(formula: &Formula, minimum_strength: BindingStrength) -> String {
-    let (text, level) = text_and_strength(formula);
-    if level < minimum_strength { format!("({text})") } else { text }
+    let (text, strength) = text_and_strength(formula);
+    if strength < minimum_strength { format!("({text})") } else { text }
 }
 
-fn comma_list(parts: &[Formula]) -> String {
-    parts.iter().map(text).collect::<Vec<_>>().join(", ")
+fn comma_list(formulas: &[Formula]) -> String {
+    formulas.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-fn joined(parts: &[Formula], operator: &str, level: BindingStrength) -> String {
-    parts.iter().map(|part| operand_text(part, level)).collect::<Vec<_>>().join(operator)
+fn joined(operands: &[Formula], operator: &str, strength: BindingStrength) -> String {
+    operands.iter().map(|operand| operand_text(operand, strength)).collect::<Vec<_>>().join(operator)
 }
 
 /// Prints a disjunction. Its conjunctions are parenthesised for readability.
-fn disjunction(parts: &[Formula]) -> String {
-    let write = |part: &Formula| match part.kind() {
-        Kind::All(_) => format!("({})", text(part)),
-        _ => operand_text(part, BindingStrength::Or),
+fn disjunction(disjuncts: &[Formula]) -> String {
+    let write = |disjunct: &Formula| match disjunct.kind() {
+        Kind::All(_) => format!("({})", text(disjunct)),
+        _ => operand_text(disjunct, BindingStrength::Or),
     };
-    parts.iter().map(write).collect::<Vec<_>>().join(" .or. ")
+    disjuncts.iter().map(write).collect::<Vec<_>>().join(" .or. ")
 }
 
 fn subscript(subscript: &FormulaSubscript) -> String {
     match subscript {
         FormulaSubscript::Index(index) => compact_text(index),
         FormulaSubscript::Section(first, last, step) => {
-            let part = |part: &Option<Formula>| part.as_ref().map(compact_text).unwrap_or_default();
+            let bound_text = |bound: &Option<Formula>| bound.as_ref().map(compact_text).unwrap_or_default();
             let step = step.as_ref().map(|step| format!(":{}", compact_text(step))).unwrap_or_default();
-            format!("{}:{}{step}", part(first), part(last))
+            format!("{}:{}{step}", bound_text(first), bound_text(last))
         }
     }
 }
@@ -97,7 +97,7 @@ fn compact_text(formula: &Formula) -> String {
 }
 
 fn arithmetic(operator: FormulaOperator, left: &Formula, right: &Formula) -> (String, BindingStrength) {
-    let (sign, level, right_level) = match operator {
+    let (sign, strength, right_level) = match operator {
         FormulaOperator::Add => (" + ", BindingStrength::Sum, BindingStrength::Product),
         FormulaOperator::Subtract => (" - ", BindingStrength::Sum, BindingStrength::Product),
         FormulaOperator::Multiply => ("*", BindingStrength::Product, BindingStrength::Power),
@@ -105,8 +105,8 @@ fn arithmetic(operator: FormulaOperator, left: &Formula, right: &Formula) -> (St
         FormulaOperator::Power => ("**", BindingStrength::Power, BindingStrength::Power),
         FormulaOperator::Concatenate => ("//", BindingStrength::Concatenation, BindingStrength::Sum),
     };
-    let left_level = if operator == FormulaOperator::Power { BindingStrength::Primary } else { level };
-    (format!("{}{sign}{}", operand_text(left, left_level), operand_text(right, right_level)), level)
+    let left_level = if operator == FormulaOperator::Power { BindingStrength::Primary } else { strength };
+    (format!("{}{sign}{}", operand_text(left, left_level), operand_text(right, right_level)), strength)
 }
 
 fn comparison(relation: SignedRelation, left: &Formula, right: &Formula) -> String {

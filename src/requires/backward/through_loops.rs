@@ -32,24 +32,24 @@ impl Propagation<'_> {
     /// Returns the variables of a formula that a loop changes.
     fn changed_variables(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<VariableRoot> {
         let loop_changes = self.analysis.loop_changes(header, blocks);
-        let mut changed: Vec<VariableRoot> =
+        let mut roots: Vec<VariableRoot> =
             loop_changes.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
         let changes = self.analysis.unit.changes;
         if !loop_changes.calls.is_empty() && formula.has_shared_variable() {
             formula.any_node(&mut |node| {
                 if let Kind::Value(variable) = node.kind()
                     && variable.root.is_shared()
-                    && !changed.contains(&variable.root)
+                    && !roots.contains(&variable.root)
                     && loop_changes.calls.iter().any(|&call| changes.may_change_shared(call, &variable.root))
                 {
-                    changed.push(variable.root.clone());
+                    roots.push(variable.root.clone());
                 }
                 false
             });
         }
-        changed.sort_unstable();
-        changed.dedup();
-        changed
+        roots.sort_unstable();
+        roots.dedup();
+        roots
     }
 
     /// Returns the first statement, other than the header, that may leave a loop without failing.
@@ -62,8 +62,8 @@ impl Propagation<'_> {
         for block in blocks.ones().map(BlockId::new) {
             let is_exit =
                 |next: BlockId| !blocks.contains(next.index()) && !self.analysis.failing_blocks.contains(next.index());
-            let leaves = block != header && control.successors(block).any(is_exit);
-            if leaves || self.may_leave_unit(block) {
+            let leaves_loop = block != header && control.successors(block).any(is_exit);
+            if leaves_loop || self.may_leave_unit(block) {
                 return Some(control.blocks[block].last);
             }
         }
@@ -112,39 +112,39 @@ impl Propagation<'_> {
         &self,
         header: BlockId,
         root: &VariableRoot,
-        changed: &[VariableRoot],
+        changed_roots: &[VariableRoot],
         count: Formula,
     ) -> Option<Formula> {
         let unit = self.analysis.unit;
-        let added = increment(unit.lowering, &self.analysis.loops, header, root, changed)?;
+        let step = increment(unit.lowering, &self.analysis.loops, header, root, changed_roots)?;
         let variable = unit.variables.value(unit.variables.symbol_of(root)?);
-        let total_increment = build::arithmetic(FormulaOperator::Multiply, added, count);
+        let total_increment = build::arithmetic(FormulaOperator::Multiply, step, count);
         Some(build::arithmetic(FormulaOperator::Add, variable, total_increment))
     }
 
     /// Returns the precondition on entry to a loop other than a counted DO loop, by iterating to a fixed point.
     fn fixed_point_precondition(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.analysis.unit;
-        let mut assumed: Precondition = Some(build::logical(true));
+        let mut assumption: Precondition = Some(build::logical(true));
         for _ in 0..MAX_ITERATIONS {
             blocks.ones().for_each(|block| self.preconditions[BlockId::new(block)] = None);
-            self.back_edge_preconditions[header] = Some(assumed.clone());
+            self.back_edge_preconditions[header] = Some(assumption.clone());
             let precondition = self.block_precondition(header);
-            if precondition == assumed || self.has_given_up {
+            if precondition == assumption || self.has_given_up {
                 return precondition;
             }
-            assumed = precondition;
+            assumption = precondition;
         }
         self.back_edge_preconditions[header] = None;
         blocks.ones().for_each(|block| self.preconditions[BlockId::new(block)] = None);
         let precondition = self.block_precondition(header)?;
         let last = unit.flow.statements[unit.flow.control.blocks[header].last];
-        let forgotten =
+        let approximation =
             unit.unknowns.forget_all(&precondition, &self.changed_variables(header, blocks, &precondition), last);
         if self.goal.target.is_none() {
             return Some(unit.unknowns.fresh_like(&precondition, last));
         }
-        Some(any([unit.unknowns.fresh_logical(last), forgotten]))
+        Some(any([unit.unknowns.fresh_logical(last), approximation]))
     }
 
     /// Returns the precondition on entry to a loop, when the target statement comes after the loop.

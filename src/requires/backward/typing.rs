@@ -11,7 +11,9 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
         Kind::Real(real) => (Type::Real(real.kind), 0),
         Kind::Logical(_) | Kind::ForAll(..) => (Type::Logical, 0),
         // A connective of masks is a mask.
-        Kind::All(parts) | Kind::Any(parts) => (Type::Logical, parts.iter().map(Formula::rank).max().unwrap_or(0)),
+        Kind::All(operands) | Kind::Any(operands) => {
+            (Type::Logical, operands.iter().map(Formula::rank).max().unwrap_or(0))
+        }
         Kind::Text(text) => (Type::Character(u32::try_from(text.len()).ok()), 0),
         Kind::Value(variable) => (variable.type_, variable.rank),
         Kind::Input(input) => (input.variable.type_(), input.variable.rank()),
@@ -19,7 +21,7 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
         Kind::Component(object, member) => (member.type_, object.rank().saturating_add(member.rank)),
         Kind::Element(array, subscripts) => (array.type_(), rank_of_element(array, subscripts)),
         Kind::Substring(text, ..) => (Type::Character(None), text.rank()),
-        Kind::Array(parts) => (parts.first().map_or(Type::Other, Formula::type_), 1),
+        Kind::Array(elements) => (elements.first().map_or(Type::Other, Formula::type_), 1),
         Kind::Arithmetic(operator, left, right) => {
             let rank = left.rank().max(right.rank());
             let type_ = match operator {

@@ -52,7 +52,7 @@ pub(super) fn branch_choice<'t>(
     let block_of_label =
         |label: u32| Some(control.block_of[statements.binary_search(&control.jumps.labelled(label)?).ok()?]);
     let next = control.block_of.get(position + 1).copied();
-    let test = |condition, is_true: &dyn Fn(BlockId) -> bool| {
+    let test_branch = |condition, is_true: &dyn Fn(BlockId) -> bool| {
         Some(BranchChoice::Test { condition, outcomes: successors.iter().map(|&block| is_true(block)).collect() })
     };
     use StatementKind as Kind;
@@ -62,15 +62,16 @@ pub(super) fn branch_choice<'t>(
         | Kind::Do { control: DoControl::While(condition), .. } => {
             // If the block is empty, the next statement is the next header, where control goes for a false condition.
             let is_empty = has_empty_branch(tree, statements, position);
-            test(condition, &|block| (Some(block) == next) != is_empty)
+            test_branch(condition, &|block| (Some(block) == next) != is_empty)
         }
         Kind::If { condition, action } if successors.len() == 2 => {
             if let Kind::GoTo(label) = action.kind {
                 let target = block_of_label(label).filter(|target| successors.contains(target))?;
-                return test(condition, &|block| block == target);
+                return test_branch(condition, &|block| block == target);
             }
             let next = next.filter(|next| successors.contains(next))?;
-            test(condition, &|block| block != next).filter(|_| matches!(action.kind, Kind::Cycle(_) | Kind::Exit(_)))
+            test_branch(condition, &|block| block != next)
+                .filter(|_| matches!(action.kind, Kind::Cycle(_) | Kind::Exit(_)))
         }
         Kind::SelectCase(selector) => {
             Some(BranchChoice::Case { selector, cases: cases(tree, statements, control, position)? })
@@ -137,7 +138,7 @@ fn comparison_branch<'t>(
 ) -> BranchChoice<'t> {
     let leading_to = |&successor: &BlockId| {
         let matching_comparisons = comparisons.iter().filter(|(block, ..)| *block == Some(successor));
-        matching_comparisons.map(|&(_, order, bound)| (order, bound)).collect()
+        matching_comparisons.map(|&(_, ordering, bound)| (ordering, bound)).collect()
     };
     BranchChoice::Comparison { value, outcomes: successors.iter().map(leading_to).collect() }
 }

@@ -24,10 +24,10 @@ pub(super) struct Dominators {
 impl Dominators {
     /// Computes the dominators. `preorder` lists the blocks in depth-first order, each with its depth-first parent.
     pub(super) fn new(flow: &ControlFlow, preorder: &[(BlockId, Option<BlockId>)]) -> Self {
-        let immediate = SemiNca::new(flow, preorder).immediate_dominators();
-        let interval = intervals(&immediate, preorder);
-        let frontier = frontiers(flow, &immediate);
-        Dominators { interval, frontier }
+        let immediate_dominators = SemiNca::new(flow, preorder).immediate_dominators();
+        let intervals = intervals(&immediate_dominators, preorder);
+        let frontiers = frontiers(flow, &immediate_dominators);
+        Dominators { interval: intervals, frontier: frontiers }
     }
 
     /// Returns the preorder number of a block, and the largest preorder number among the blocks that it dominates.
@@ -40,10 +40,10 @@ impl Dominators {
         self.interval[block].0
     }
 
-    /// Returns whether `block` dominates `other`. A block dominates itself.
-    pub(super) fn dominates(&self, block: BlockId, other: BlockId) -> bool {
+    /// Returns whether `block` dominates `other_block`. A block dominates itself.
+    pub(super) fn dominates(&self, block: BlockId, other_block: BlockId) -> bool {
         let (first, last) = self.interval[block];
-        (first..=last).contains(&self.preorder(other))
+        (first..=last).contains(&self.preorder(other_block))
     }
 
     pub(super) fn frontier(&self, block: BlockId) -> &[BlockId] {
@@ -74,7 +74,7 @@ impl<'a> SemiNca<'a> {
         for (index, &(block, _)) in preorder.iter().enumerate() {
             number[block] = index as u32 + 1;
         }
-        let parent_number = |&(_, from): &(BlockId, Option<BlockId>)| from.map_or(0, |from| number[from]);
+        let parent_number = |&(_, parent): &(BlockId, Option<BlockId>)| parent.map_or(0, |parent| number[parent]);
         let parent: Vec<u32> = std::iter::once(0).chain(preorder.iter().map(parent_number)).collect();
         let identity: Vec<u32> = (0..=preorder.len() as u32).collect();
         SemiNca {
@@ -91,100 +91,100 @@ impl<'a> SemiNca<'a> {
 
     fn immediate_dominators(mut self) -> IndexVec<BlockId, Option<BlockId>> {
         for number in (1..self.parent.len() as u32).rev() {
-            let (block, from) = self.preorder[number as usize - 1];
+            let (block, parent) = self.preorder[number as usize - 1];
             let mut minimum = self.parent[number as usize];
-            if from.is_some() {
+            if parent.is_some() {
                 let flow = self.flow;
-                for before in flow.predecessors(block) {
-                    let label = self.least_on_path(self.depth_first_number[before], number + 1);
+                for predecessor in flow.predecessors(block) {
+                    let label = self.least_on_path(self.depth_first_number[predecessor], number + 1);
                     minimum = minimum.min(self.semidominator[label as usize]);
                 }
             }
             self.semidominator[number as usize] = minimum;
         }
-        let mut immediate = self.parent;
-        for number in 1..immediate.len() {
-            let mut candidate = immediate[number];
+        let mut dominators = self.parent;
+        for number in 1..dominators.len() {
+            let mut candidate = dominators[number];
             while candidate > self.semidominator[number] {
-                candidate = immediate[candidate as usize];
+                candidate = dominators[candidate as usize];
             }
-            immediate[number] = candidate;
+            dominators[number] = candidate;
         }
         let mut by_block = index_vec![None; self.preorder.len()];
-        for (&(block, _), &dominator) in self.preorder.iter().zip(&immediate[1..]) {
+        for (&(block, _), &dominator) in self.preorder.iter().zip(&dominators[1..]) {
             by_block[block] = dominator.checked_sub(1).map(|index| self.preorder[index as usize].0);
         }
         by_block
     }
 
-    /// Returns the block with the least semidominator on the tree path upward from `from`. The path stops before the
-    /// first unprocessed block, which is a block whose number is below `linked`.
-    fn least_on_path(&mut self, from: u32, linked: u32) -> u32 {
-        let mut current = from;
-        while self.ancestor[current as usize] >= linked {
+    /// Returns the block with the least semidominator on the tree path upward from `start`. The path stops before the
+    /// first unprocessed block, which is a block whose number is below `last_linked`.
+    fn least_on_path(&mut self, start: u32, last_linked: u32) -> u32 {
+        let mut current = start;
+        while self.ancestor[current as usize] >= last_linked {
             self.path.push(current);
             current = self.ancestor[current as usize];
         }
-        let mut above = current;
+        let mut ancestor = current;
         while let Some(number) = self.path.pop() {
-            self.ancestor[number as usize] = self.ancestor[above as usize];
+            self.ancestor[number as usize] = self.ancestor[ancestor as usize];
             let semidominator_of = |label: u32| self.semidominator[label as usize];
-            if semidominator_of(self.label[above as usize]) < semidominator_of(self.label[number as usize]) {
-                self.label[number as usize] = self.label[above as usize];
+            if semidominator_of(self.label[ancestor as usize]) < semidominator_of(self.label[number as usize]) {
+                self.label[number as usize] = self.label[ancestor as usize];
             }
-            above = number;
+            ancestor = number;
         }
-        self.label[from as usize]
+        self.label[start as usize]
     }
 }
 
 /// Numbers the dominator tree in preorder.
 fn intervals(
-    immediate: &IndexSlice<BlockId, [Option<BlockId>]>,
+    dominator_of: &IndexSlice<BlockId, [Option<BlockId>]>,
     preorder: &[(BlockId, Option<BlockId>)],
 ) -> IndexVec<BlockId, (u32, u32)> {
     // A dominator precedes its subtree in depth-first order, so sizes can be summed in reverse.
-    let mut size: IndexVec<BlockId, u32> = index_vec![1; immediate.len()];
+    let mut size: IndexVec<BlockId, u32> = index_vec![1; dominator_of.len()];
     for &(block, _) in preorder.iter().rev() {
-        if let Some(dominator) = immediate[block] {
+        if let Some(dominator) = dominator_of[block] {
             size[dominator] += size[block];
         }
     }
-    let mut interval = index_vec![(0, 0); immediate.len()];
+    let mut intervals = index_vec![(0, 0); dominator_of.len()];
     // The next free number below each block, and below the virtual entry.
-    let mut next_below: IndexVec<BlockId, u32> = index_vec![0; immediate.len()];
+    let mut next_below: IndexVec<BlockId, u32> = index_vec![0; dominator_of.len()];
     let mut next_top = 0;
     for &(block, _) in preorder {
-        let next = match immediate[block] {
+        let next = match dominator_of[block] {
             Some(dominator) => &mut next_below[dominator],
             None => &mut next_top,
         };
         let first = *next;
         *next += size[block];
-        interval[block] = (first, first + size[block] - 1);
+        intervals[block] = (first, first + size[block] - 1);
         next_below[block] = first + 1;
     }
-    interval
+    intervals
 }
 
-fn frontiers(flow: &ControlFlow, immediate: &IndexSlice<BlockId, [Option<BlockId>]>) -> Grouped<BlockId, BlockId> {
-    let mut pairs: Vec<(BlockId, BlockId)> = Vec::new();
+fn frontiers(flow: &ControlFlow, dominator_of: &IndexSlice<BlockId, [Option<BlockId>]>) -> Grouped<BlockId, BlockId> {
+    let mut memberships: Vec<(BlockId, BlockId)> = Vec::new();
     // The block that was last added to each frontier.
-    let mut last: IndexVec<BlockId, Option<BlockId>> = index_vec![None; immediate.len()];
-    for block in immediate.indices() {
-        for before in flow.predecessors(block) {
-            let mut current = Some(before);
-            while let Some(runner) = current.filter(|_| current != immediate[block]) {
+    let mut last: IndexVec<BlockId, Option<BlockId>> = index_vec![None; dominator_of.len()];
+    for block in dominator_of.indices() {
+        for predecessor in flow.predecessors(block) {
+            let mut current = Some(predecessor);
+            while let Some(runner) = current.filter(|_| current != dominator_of[block]) {
                 if last[runner].replace(block) == Some(block) {
                     // Another predecessor has already covered the rest of this path.
                     break;
                 }
-                pairs.push((runner, block));
-                current = immediate[runner];
+                memberships.push((runner, block));
+                current = dominator_of[runner];
             }
         }
     }
-    Grouped::new(immediate.len(), pairs.iter().copied())
+    Grouped::new(dominator_of.len(), memberships.iter().copied())
 }
 
 #[cfg(test)]
@@ -213,12 +213,12 @@ mod tests {
         }
     }
 
-    /// Returns the blocks that can be reached from the virtual entry without passing through `avoided`.
-    fn reachable_avoiding(flow: &ControlFlow, starts: &[BlockId], avoided: BlockId) -> IndexVec<BlockId, bool> {
+    /// Returns the blocks that can be reached from the virtual entry without passing through `obstacle`.
+    fn reachable_avoiding(flow: &ControlFlow, starts: &[BlockId], obstacle: BlockId) -> IndexVec<BlockId, bool> {
         let mut is_reached: IndexVec<BlockId, bool> = index_vec![false; flow.blocks.len()];
         let mut pending: Vec<BlockId> = starts.to_vec();
         while let Some(block) = pending.pop() {
-            if block != avoided && !std::mem::replace(&mut is_reached[block], true) {
+            if block != obstacle && !std::mem::replace(&mut is_reached[block], true) {
                 pending.extend(flow.successors(block));
             }
         }
@@ -230,19 +230,25 @@ mod tests {
         let flow = graph_from_edges(count, edges);
         let preorder = flow.preorder();
         let starts: Vec<BlockId> =
-            preorder.iter().filter(|(_, from)| from.is_none()).map(|&(block, _)| block).collect();
+            preorder.iter().filter(|(_, parent)| parent.is_none()).map(|&(block, _)| block).collect();
         let dominators = Dominators::new(&flow, &preorder);
         let mut dominates: IndexVec<BlockId, IndexVec<BlockId, bool>> = IndexVec::new();
         for block in flow.blocks.indices() {
             let reachability = reachable_avoiding(&flow, &starts, block);
             dominates.push(reachability.iter().map(|is_reached| !is_reached).collect());
-            for other in flow.blocks.indices() {
-                prop_assert_eq!(dominators.dominates(block, other), dominates[block][other], "{:?} {:?}", block, other);
+            for other_block in flow.blocks.indices() {
+                prop_assert_eq!(
+                    dominators.dominates(block, other_block),
+                    dominates[block][other_block],
+                    "{:?} {:?}",
+                    block,
+                    other_block
+                );
             }
         }
         for block in flow.blocks.indices() {
             let is_frontier = |candidate: &BlockId| {
-                flow.predecessors(*candidate).any(|before| dominates[block][before])
+                flow.predecessors(*candidate).any(|predecessor| dominates[block][predecessor])
                     && (*candidate == block || !dominates[block][*candidate])
             };
             let expected: Vec<BlockId> = flow.blocks.indices().filter(is_frontier).collect();

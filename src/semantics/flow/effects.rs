@@ -186,7 +186,7 @@ impl Effects {
     /// Returns whether a variable or array may change anywhere in the unit, in whole or in part, because it is defined
     /// or passed to a procedure.
     pub fn changes_anywhere(&self, symbol: SymbolId) -> bool {
-        self.changes.binary_search_by_key(&symbol, |&(changed, _)| changed).is_ok()
+        self.changes.binary_search_by_key(&symbol, |&(changed_symbol, _)| changed_symbol).is_ok()
     }
 
     /// Sorts the lists of effects again after items were appended.
@@ -208,7 +208,7 @@ impl Effects {
     /// Removes duplicate uses of a variable by the statement at `position`. No later statement may have uses recorded
     /// yet.
     pub fn deduplicate_uses(&mut self, position: FlowPosition) {
-        let first = self.uses.iter().rposition(|usage| usage.position != position).map_or(0, |before| before + 1);
+        let first = self.uses.iter().rposition(|usage| usage.position != position).map_or(0, |index| index + 1);
         // Flowing uses sort first, so that they survive deduplication.
         self.uses[first..].sort_unstable_by_key(|usage| (usage.variable, !usage.is_data_flow));
         let mut new_length = first;
@@ -230,18 +230,24 @@ impl Effects {
         for (id, &(base, _)) in self.variables.keys.iter_enumerated() {
             by_base.entry(base).or_default().push(id);
         }
-        let mut implied = Vec::new();
+        let mut implied_definitions = Vec::new();
         for definition in &self.definitions {
             let (base, path) = &self.variables.keys[definition.variable];
-            for &variable in by_base.get(base).into_iter().flatten().filter(|&&other| other != definition.variable) {
+            for &variable in
+                by_base.get(base).into_iter().flatten().filter(|&&candidate| candidate != definition.variable)
+            {
                 let other_path = &self.variables.keys[variable].1;
                 let is_part = other_path.starts_with(path);
                 if is_part || path.starts_with(other_path) {
-                    implied.push(Definition { variable, kills: definition.kills && is_part, ..*definition });
+                    implied_definitions.push(Definition {
+                        variable,
+                        kills: definition.kills && is_part,
+                        ..*definition
+                    });
                 }
             }
         }
-        self.definitions.extend(implied);
+        self.definitions.extend(implied_definitions);
         self.definitions.sort_by_key(|definition| definition.position);
     }
 }

@@ -47,13 +47,13 @@ pub fn early_exits(
         matches!(tree.statements[*id].kind.executed_statement(), StatementKind::Return(_) | StatementKind::Stop { .. })
     };
     let mut exits = vec![EarlyExits::default(); loops.len()];
-    let (mut unopened, mut open) = ((0..loops.len()).peekable(), Vec::<usize>::new());
+    let (mut upcoming_loops, mut open_loops) = ((0..loops.len()).peekable(), Vec::<usize>::new());
     for (id, block) in control.blocks.iter_enumerated() {
-        while open.pop_if(|index| loops[*index].last < block.first).is_some() {}
-        open.extend(std::iter::from_fn(|| unopened.next_if(|&index| loops[index].first <= block.first)));
+        while open_loops.pop_if(|index| loops[*index].last < block.first).is_some() {}
+        open_loops.extend(std::iter::from_fn(|| upcoming_loops.next_if(|&index| loops[index].first <= block.first)));
         for target in control.successors(id) {
             let position = control.blocks[target].first;
-            for &index in open.iter().rev() {
+            for &index in open_loops.iter().rev() {
                 let LoopRange { first, last, is_do } = loops[index];
                 // An exit that is already recorded is recorded for the outer loops too.
                 if (first..=last).contains(&position) || exits[index].targets.contains(&target) {
@@ -65,7 +65,7 @@ pub fn early_exits(
             }
         }
         if control.successors(id).next().is_none() || statements[block.first..=block.last].iter().any(is_end) {
-            for &index in open.iter().rev() {
+            for &index in open_loops.iter().rev() {
                 if std::mem::replace(&mut exits[index].leaves_unit, true) {
                     break;
                 }

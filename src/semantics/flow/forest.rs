@@ -21,11 +21,11 @@ pub struct NaturalLoops {
 impl NaturalLoops {
     /// Finds the loops of a graph with `count` nodes.
     pub fn new(count: usize, entry: usize, successors: &dyn Fn(usize) -> Vec<usize>) -> Self {
-        let (predecessors, retreating) = depth_first_search(count, entry, successors);
+        let (predecessors, retreating_edges) = depth_first_search(count, entry, successors);
         let mut result = NaturalLoops::default();
         // The header of the loop to which each node was last added.
         let mut added_to = vec![usize::MAX; count];
-        for (header, sources) in retreating.iter().enumerate().filter(|(_, sources)| !sources.is_empty()) {
+        for (header, sources) in retreating_edges.iter().enumerate().filter(|(_, sources)| !sources.is_empty()) {
             let (mut nodes, mut is_header) = (vec![header], false);
             added_to[header] = header;
             for &source in sources {
@@ -57,7 +57,7 @@ fn depth_first_search(
     entry: usize,
     successors: &dyn Fn(usize) -> Vec<usize>,
 ) -> (Vec<Vec<usize>>, Vec<Vec<usize>>) {
-    let (mut predecessors, mut retreating) = (vec![Vec::new(); count], vec![Vec::new(); count]);
+    let (mut predecessors, mut retreating_edges) = (vec![Vec::new(); count], vec![Vec::new(); count]);
     let (mut visited, mut on_path) = (FixedBitSet::with_capacity(count), FixedBitSet::with_capacity(count));
     let mut path: Vec<(usize, Vec<usize>)> = Vec::new();
     let mut next = (entry < count).then_some(entry);
@@ -66,11 +66,11 @@ fn depth_first_search(
             on_path.insert(node);
             path.push((node, successors(node)));
         }
-        let Some((node, rest)) = path.last_mut() else { return (predecessors, retreating) };
+        let Some((node, rest)) = path.last_mut() else { return (predecessors, retreating_edges) };
         next = rest.pop();
         if let Some(target) = next {
             predecessors[target].push(*node);
-            retreating[target].extend(on_path.contains(target).then_some(*node));
+            retreating_edges[target].extend(on_path.contains(target).then_some(*node));
         } else {
             on_path.remove(*node);
             path.pop();
@@ -92,14 +92,14 @@ impl LoopForest {
     pub fn new(control: &ControlFlow) -> Self {
         let count = control.blocks.len();
         let successors = |block| control.successors(BlockId::new(block)).map(BlockId::index).collect();
-        let natural = NaturalLoops::new(count, 0, &successors);
+        let natural_loops = NaturalLoops::new(count, 0, &successors);
         let mut forest = LoopForest { blocks_by_header: index_vec![None; count], irreducible: FixedBitSet::new() };
-        for block in natural.irreducible.into_iter().map(BlockId::new) {
+        for block in natural_loops.irreducible.into_iter().map(BlockId::new) {
             if !forest.is_irreducible(block) {
                 forest.irreducible.union_with(&(&control.reachable_from(&[block]) & &control.blocks_reaching(block)));
             }
         }
-        for blocks in natural.loops {
+        for blocks in natural_loops.loops {
             let header = BlockId::new(blocks[0]);
             forest.blocks_by_header[header] = (!forest.is_irreducible(header)).then(|| blocks.into_iter().collect());
         }
@@ -119,8 +119,9 @@ impl LoopForest {
     /// Returns whether a block of a loop is executed exactly once in each complete iteration of the loop.
     pub fn is_once_per_iteration(&self, control: &ControlFlow, header: BlockId, block: BlockId) -> bool {
         let Some(blocks) = self.blocks(header) else { return false };
-        let mut inner = blocks.ones().map(BlockId::new).filter(|&inner_block| inner_block != header);
-        if inner.any(|inner_block| self.blocks(inner_block).is_some_and(|inner| inner.contains(block.index()))) {
+        let mut body = blocks.ones().map(BlockId::new).filter(|&inner_block| inner_block != header);
+        if body.any(|inner_block| self.blocks(inner_block).is_some_and(|inner_loop| inner_loop.contains(block.index())))
+        {
             return false;
         }
         let (mut visited, mut pending) = (FixedBitSet::with_capacity(control.blocks.len()), vec![header]);
@@ -151,8 +152,8 @@ mod tests {
 
     #[test]
     fn an_inner_loop_is_part_of_the_outer_one() {
-        let nested: [&[usize]; 6] = [&[1], &[2, 5], &[3, 4], &[2], &[1], &[]];
-        assert_eq!(loops(&nested), (vec![vec![1, 2, 3, 4], vec![2, 3]], vec![]));
+        let successors: [&[usize]; 6] = [&[1], &[2, 5], &[3, 4], &[2], &[1], &[]];
+        assert_eq!(loops(&successors), (vec![vec![1, 2, 3, 4], vec![2, 3]], vec![]));
     }
 
     #[test]

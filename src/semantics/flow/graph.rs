@@ -90,11 +90,11 @@ impl ControlFlow {
         let mut pending: Vec<(BlockId, Option<BlockId>)> = Vec::new();
         for start in self.blocks.indices() {
             pending.push((start, None));
-            while let Some((block, from)) = pending.pop() {
+            while let Some((block, parent)) = pending.pop() {
                 if std::mem::replace(&mut is_visited[block], true) {
                     continue;
                 }
-                order.push((block, from));
+                order.push((block, parent));
                 pending
                     .extend(self.successors(block).filter(|&next| !is_visited[next]).map(|next| (next, Some(block))));
             }
@@ -114,27 +114,27 @@ pub(super) fn control_flow(
     let jumps = Jumps::new(tree, statements.as_raw_slice());
     let successors = Successors { tree, resolved, statements, jumps: &jumps }.all();
     let count = statements.len();
-    let mut leader: IndexVec<FlowPosition, bool> = index_vec![false; count];
-    if let Some(first) = leader.first_mut() {
+    let mut is_leader: IndexVec<FlowPosition, bool> = index_vec![false; count];
+    if let Some(first) = is_leader.first_mut() {
         *first = true;
     }
     // A loop begins a block even if it has no back edge.
-    loops.loops.iter().for_each(|flow_loop| leader[flow_loop.first_position] = true);
+    loops.loops.iter().for_each(|flow_loop| is_leader[flow_loop.first_position] = true);
     for (position, targets) in successors.iter_enumerated() {
         if targets.as_slice() == [position + 1] {
             continue;
         }
         for &target in targets {
-            leader[target] = true;
+            is_leader[target] = true;
         }
         if position + 1 < count {
-            leader[position + 1] = true;
+            is_leader[position + 1] = true;
         }
     }
     let mut flow = ControlFlow { block_of: index_vec![BlockId::default(); count], jumps, ..ControlFlow::default() };
     for position in statements.indices() {
         match flow.blocks.last_mut() {
-            Some(block) if !leader[position] => block.last = position,
+            Some(block) if !is_leader[position] => block.last = position,
             _ => {
                 flow.blocks.push(Block { first: position, last: position });
             }
@@ -146,11 +146,11 @@ pub(super) fn control_flow(
         flow.graph.add_node(());
     }
     for (index, block) in flow.blocks.iter_enumerated() {
-        let mut before = None;
+        let mut previous_target = None;
         for &target in &successors[block.last] {
             let target = flow.block_of[target];
             // The positions are in order, so the blocks are, too.
-            if before.replace(target) != Some(target) {
+            if previous_target.replace(target) != Some(target) {
                 flow.graph.add_edge(NodeIndex::new(index.index()), NodeIndex::new(target.index()), ());
             }
         }
@@ -262,9 +262,9 @@ impl Successors<'_> {
             let is_header = id.is_some_and(|id| is_header(shape, id));
             if Some(target) == body && is_header { end } else { target }
         };
-        let mut replaced: NextPositions = targets.iter().skip(1).copied().collect();
-        replaced.extend(body.map(skip));
-        replaced
+        let mut successors: NextPositions = targets.iter().skip(1).copied().collect();
+        successors.extend(body.map(skip));
+        successors
     }
 
     fn is_default(&self, header: StatementId) -> bool {
@@ -373,9 +373,9 @@ impl Successors<'_> {
     fn after_construct(&self, construct: ConstructId) -> NextPositions {
         let constructs = &self.tree.constructs;
         let last = constructs[construct].last;
-        let enclosing = std::iter::successors(constructs[construct].parent, |&outer| constructs[outer].parent);
-        let mut ending_here = enclosing.take_while(|&outer| constructs[outer].last == last);
-        match ending_here.find(|&outer| constructs[outer].kind == ConstructKind::Do) {
+        let ancestors = std::iter::successors(constructs[construct].parent, |&ancestor| constructs[ancestor].parent);
+        let mut ending_here = ancestors.take_while(|&ancestor| constructs[ancestor].last == last);
+        match ending_here.find(|&ancestor| constructs[ancestor].kind == ConstructKind::Do) {
             Some(outer_loop) => self.next_iteration(outer_loop),
             None => self.skip_later_branches(self.position(last + 1)),
         }

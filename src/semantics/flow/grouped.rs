@@ -43,7 +43,7 @@ impl<G: Idx, T: Copy + Default> Grouped<G, T> {
 
     /// Returns the items of a group.
     pub fn items(&self, group: G) -> &[T] {
-        let first = group.index().checked_sub(1).map_or(0, |before| self.ends.raw[before]);
+        let first = group.index().checked_sub(1).map_or(0, |previous| self.ends.raw[previous]);
         &self.items[first as usize..self.ends[group] as usize]
     }
 }

@@ -25,28 +25,28 @@ pub struct Jumps {
 impl Jumps {
     /// Finds the jumps among the statements of a unit, which must exclude those of its contained units.
     pub fn new(tree: &Tree, statements: &[StatementId]) -> Self {
-        let (mut labelled, mut assigned) = (FxHashMap::default(), Vec::new());
+        let (mut by_label, mut assigned_labels) = (FxHashMap::default(), Vec::new());
         for &id in statements {
             let statement = &tree.statements[id];
             if let Some(label) = statement.label {
-                labelled.entry(label).or_insert(id);
+                by_label.entry(label).or_insert(id);
             }
             if let StatementKind::Assign(label, _) = statement.kind.executed_statement() {
-                assigned.push(*label);
+                assigned_labels.push(*label);
             }
         }
-        if labelled.is_empty() {
+        if by_label.is_empty() {
             return Jumps::default();
         }
-        let mut sorted = Vec::new();
+        let mut jumps = Vec::new();
         for &from in statements {
             let labels = listed_labels(tree, from);
-            let labels = labels.as_deref().unwrap_or(&assigned);
-            sorted.extend(labels.iter().filter_map(|label| labelled.get(label)).map(|&to| Jump { from, to }));
+            let labels = labels.as_deref().unwrap_or(&assigned_labels);
+            jumps.extend(labels.iter().filter_map(|label| by_label.get(label)).map(|&to| Jump { from, to }));
         }
-        sorted.sort_unstable();
-        sorted.dedup();
-        Jumps { labelled, sorted }
+        jumps.sort_unstable();
+        jumps.dedup();
+        Jumps { labelled: by_label, sorted: jumps }
     }
 
     /// Returns all jumps, sorted by origin and then by target.
@@ -78,9 +78,9 @@ fn listed_labels(tree: &Tree, id: StatementId) -> Option<SmallVec<[u32; 4]>> {
     let alternate_return = |argument: &Argument| {
         if let ArgumentValue::AlternateReturn(label) = argument.value { Some(label) } else { None }
     };
-    let branch_specifier = |control: &IoControl| {
-        let is_branch = matches!(tree.names.text(control.keyword?.name), "end" | "err" | "eor");
-        as_label(control.value.as_ref().filter(|_| is_branch)?)
+    let branch_specifier = |specifier: &IoControl| {
+        let is_branch = matches!(tree.names.text(specifier.keyword?.name), "end" | "err" | "eor");
+        as_label(specifier.value.as_ref().filter(|_| is_branch)?)
     };
     Some(match tree.statements[id].kind.executed_statement() {
         StatementKind::GoTo(label) => smallvec![*label],

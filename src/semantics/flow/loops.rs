@@ -77,8 +77,8 @@ impl LoopNest {
         let (mut left, mut right) = (left?, right?);
         // An outer loop has a smaller number than those inside it.
         while left != right {
-            let inner = if left > right { &mut left } else { &mut right };
-            *inner = self.loops[*inner].parent?;
+            let deeper_loop = if left > right { &mut left } else { &mut right };
+            *deeper_loop = self.loops[*deeper_loop].parent?;
         }
         Some(left)
     }
@@ -91,15 +91,15 @@ pub(super) fn loops(
     statements: &IndexSlice<FlowPosition, [StatementId]>,
 ) -> LoopNest {
     let mut nest = LoopNest { innermost: IndexVec::with_capacity(statements.len()), ..LoopNest::default() };
-    let mut open: Vec<LoopId> = Vec::new();
+    let mut open_loops: Vec<LoopId> = Vec::new();
     for (first, &id) in statements.iter_enumerated() {
-        while open.pop_if(|innermost| nest.loops[*innermost].last_statement < id).is_some() {}
-        nest.innermost.push(open.last().copied());
+        while open_loops.pop_if(|innermost| nest.loops[*innermost].last_statement < id).is_some() {}
+        nest.innermost.push(open_loops.last().copied());
         let statement = &tree.statements[id];
         let is_single_statement = is_one_line(&statement.kind);
         let Some(last) = last_loop_statement(tree, id).or(is_single_statement.then_some(id)) else { continue };
         let (variables, is_sequential) = induction_variables(tree, resolved, id, &statement.kind);
-        let parent = open.last().copied();
+        let parent = open_loops.last().copied();
         let depth = parent.map_or(0, |parent: LoopId| nest.loops[parent].depth) + 1;
         let end = statements.as_raw_slice().partition_point(|&candidate| candidate <= last).max(first.index() + 1) - 1;
         let new = nest.loops.push(Loop {
@@ -115,7 +115,7 @@ pub(super) fn loops(
         if is_single_statement {
             nest.innermost[first] = Some(new);
         } else {
-            open.push(new);
+            open_loops.push(new);
         }
     }
     nest
@@ -164,8 +164,8 @@ fn is_one_line(kind: &StatementKind) -> bool {
 
 /// Returns the value of a constant step. A signed literal is read without evaluation.
 fn constant_step(tree: &Tree, resolved: &Resolved, id: StatementId, step: &Expression) -> Option<i64> {
-    if let ExpressionKind::Unary(UnaryOperator::Minus, inner) = &step.kind {
-        return resolved.integer_constant(tree, id, inner).and_then(i64::checked_neg);
+    if let ExpressionKind::Unary(UnaryOperator::Minus, operand) = &step.kind {
+        return resolved.integer_constant(tree, id, operand).and_then(i64::checked_neg);
     }
     resolved.integer_constant(tree, id, step)
 }

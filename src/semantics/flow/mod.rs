@@ -142,7 +142,7 @@ impl UnitFlow {
         let positions = self.positions_of(id);
         let index = self.effects.changes.partition_point(|&change| change < (symbol, *positions.start()));
         let next_change = self.effects.changes.get(index);
-        next_change.is_some_and(|&(changed, position)| changed == symbol && positions.contains(&position))
+        next_change.is_some_and(|&(changed_symbol, position)| changed_symbol == symbol && positions.contains(&position))
     }
 
     /// Returns the variables and arrays that may change inside a loop.
@@ -178,8 +178,8 @@ impl UnitFlow {
         if is_killed_between(from, self.control.blocks[first].last + 1) {
             return false;
         }
-        let mut defining = FixedBitSet::with_capacity(self.control.blocks.len());
-        kills.iter().for_each(|&position| defining.insert(self.control.block_of[position].index()));
+        let mut killing_blocks = FixedBitSet::with_capacity(self.control.blocks.len());
+        kills.iter().for_each(|&position| killing_blocks.insert(self.control.block_of[position].index()));
         let mut visited = FixedBitSet::with_capacity(self.control.blocks.len());
         let before_last = FlowPosition::from_raw(self.control.blocks[last].first.raw().saturating_sub(1));
         let mut pending = vec![first];
@@ -192,7 +192,7 @@ impl UnitFlow {
                     continue;
                 }
                 let is_inside = positions.contains(&self.control.blocks[next].first);
-                if is_inside && !defining.contains(next.index()) && !visited.put(next.index()) {
+                if is_inside && !killing_blocks.contains(next.index()) && !visited.put(next.index()) {
                     pending.push(next);
                 }
             }

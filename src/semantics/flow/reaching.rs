@@ -66,9 +66,10 @@ impl UnitFlow {
         // Pending values in the current scope, and in outer scopes by depth. All scopes enclose the use, so a depth
         // identifies one loop.
         let mut pending: SmallVec<[_; 16]> = smallvec![(value, scope)];
-        let mut outer: BinaryHeap<(u32, ValueId, Option<LoopId>)> = BinaryHeap::new();
+        let mut outer_pending: BinaryHeap<(u32, ValueId, Option<LoopId>)> = BinaryHeap::new();
         while definitions.len() <= limit
-            && let Some((value, scope)) = pending.pop().or_else(|| outer.pop().map(|(_, value, scope)| (value, scope)))
+            && let Some((value, scope)) =
+                pending.pop().or_else(|| outer_pending.pop().map(|(_, value, scope)| (value, scope)))
         {
             if visited.put(value.index() - value_range.start) {
                 continue;
@@ -77,21 +78,21 @@ impl UnitFlow {
                 if next == scope {
                     pending.push((value, next));
                 } else {
-                    outer.push((self.loop_depth(next), value, next));
+                    outer_pending.push((self.loop_depth(next), value, next));
                 }
             };
             match self.values.all[value] {
                 SsaValue::Defined(definition) => definitions.push(self.reaching_definition(definition, scope)),
-                SsaValue::MaybeDefined(definition, before) => {
+                SsaValue::MaybeDefined(definition, previous_value) => {
                     let reaching_definition = self.reaching_definition(definition, scope);
                     definitions.push(reaching_definition);
-                    before.into_iter().for_each(|before| push(before, reaching_definition.scope));
+                    previous_value.into_iter().for_each(|value| push(value, reaching_definition.scope));
                 }
                 SsaValue::Phi(block, edges) => {
                     let scope = self.common_loop_with_block(scope, block);
                     let outer_scope = self.loop_before_block(scope, block);
-                    for &(from, value) in self.values.incoming_edges(edges) {
-                        push(value, self.common_loop_with_block(outer_scope, from));
+                    for &(predecessor, value) in self.values.incoming_edges(edges) {
+                        push(value, self.common_loop_with_block(outer_scope, predecessor));
                     }
                 }
             }
@@ -115,13 +116,13 @@ impl UnitFlow {
             count += 1;
             match self.values.all[value] {
                 SsaValue::Defined(definition) => on_definition(definition),
-                SsaValue::MaybeDefined(definition, before) => {
+                SsaValue::MaybeDefined(definition, previous_value) => {
                     on_definition(definition);
-                    next = before.filter(|value| !visited.put(value.index()));
+                    next = previous_value.filter(|value| !visited.put(value.index()));
                 }
                 SsaValue::Phi(_, edges) => {
-                    let incoming = self.values.incoming_edges(edges).iter().map(|&(_, value)| value);
-                    pending.extend(incoming.filter(|value| !visited.put(value.index())));
+                    let operands = self.values.incoming_edges(edges).iter().map(|&(_, value)| value);
+                    pending.extend(operands.filter(|value| !visited.put(value.index())));
                 }
             }
         }
@@ -140,7 +141,7 @@ impl UnitFlow {
             }
             match self.values.all[value] {
                 SsaValue::Defined(_) => {}
-                SsaValue::MaybeDefined(_, before) => pending.push(before),
+                SsaValue::MaybeDefined(_, previous_value) => pending.push(previous_value),
                 SsaValue::Phi(block, edges) => {
                     let incoming_values = self.values.incoming_edges(edges);
                     if incoming_values.len() < self.control.predecessors(block).count() {
@@ -233,12 +234,12 @@ mod tests {
     #[test]
     fn around_a_loop_a_definition_reaches_the_next_iteration() {
         // One definition comes from before the loop, and one from the previous iteration.
-        let carried = "k = 0\ndo i = 1, n\nm = k\nk = i\nend do";
-        assert_eq!(reaching(carried, 2, "k"), [(0, None), (3, None)]);
+        let loop_carried = "k = 0\ndo i = 1, n\nm = k\nk = i\nend do";
+        assert_eq!(reaching(loop_carried, 2, "k"), [(0, None), (3, None)]);
         let same_iteration = "k = 0\ndo i = 1, n\nk = i\nm = k\nend do";
         assert_eq!(reaching(same_iteration, 3, "k"), [(2, Some(0))]);
-        let outer = "do j = 1, n\nk = j\ndo i = 1, n\nm = k\nend do\nend do";
-        assert_eq!(reaching(outer, 3, "k"), [(1, Some(0))]);
+        let nested_loops = "do j = 1, n\nk = j\ndo i = 1, n\nm = k\nend do\nend do";
+        assert_eq!(reaching(nested_loops, 3, "k"), [(1, Some(0))]);
     }
 
     #[test]

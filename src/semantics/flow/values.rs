@@ -58,7 +58,7 @@ pub struct SsaValues {
 impl SsaValues {
     /// Returns the indices of the values of a variable in [`SsaValues::all`].
     pub(super) fn value_range(&self, variable: VariableId) -> Range<usize> {
-        variable.index().checked_sub(1).map_or(0, |before| self.ends.raw[before])..self.ends[variable]
+        variable.index().checked_sub(1).map_or(0, |previous| self.ends.raw[previous])..self.ends[variable]
     }
 
     /// Returns the predecessor block and the value of each incoming edge of a phi function.
@@ -74,8 +74,8 @@ pub(super) fn build_ssa(flow: &ControlFlow, dominators: &Dominators, effects: &E
     values.all.reserve(2 * effects.definitions.len());
     values.incoming_edges.reserve(2 * effects.definitions.len());
     let count = effects.variables.len();
-    let defined = effects.definitions.iter().map(|definition| definition.variable);
-    let definitions = Grouped::new(count, defined.zip((0..).map(DefinitionId::new)));
+    let variables = effects.definitions.iter().map(|definition| definition.variable);
+    let definitions = Grouped::new(count, variables.zip((0..).map(DefinitionId::new)));
     let uses: Grouped<VariableId, u32> = Grouped::new(count, effects.uses.iter().map(|usage| usage.variable).zip(0..));
     let mut builder = SsaBuilder {
         flow,
@@ -153,9 +153,9 @@ impl SsaBuilder<'_> {
         self.final_id.resize(self.definitions.len() + self.sites.len(), None);
         for &use_index in uses {
             let position = self.effects.uses[use_index as usize].position;
-            let before = self.definitions.partition_point(|&id| self.position(id) < position) as u32;
-            let value = self.value_before(self.flow.block_of[position], before);
-            values.value_by_use[use_index as usize] = value.map(|local| self.add_with_operands(local, values));
+            let earlier_count = self.definitions.partition_point(|&id| self.position(id) < position) as u32;
+            let value = self.value_before(self.flow.block_of[position], earlier_count);
+            values.value_by_use[use_index as usize] = value.map(|value| self.add_with_operands(value, values));
         }
     }
 
@@ -215,8 +215,8 @@ impl SsaBuilder<'_> {
 
     /// Pops from `dominating_sites` the blocks that dominate no block whose preorder number is `number` or greater.
     fn pop_finished_sites(&mut self, number: u32) {
-        while let Some(&inner) = self.dominating_sites.last() {
-            let (_, last) = self.dominators.interval(self.sites[inner as usize].block);
+        while let Some(&site) = self.dominating_sites.last() {
+            let (_, last) = self.dominators.interval(self.sites[site as usize].block);
             if last >= number {
                 break;
             }
@@ -233,9 +233,9 @@ impl SsaBuilder<'_> {
             && uses.iter().all(|&use_index| {
                 let position = self.effects.uses[use_index as usize].position;
                 let block = self.flow.block_of[position];
-                let defined = self.position(self.definitions[0]);
+                let definition_position = self.position(self.definitions[0]);
                 if self.block(0) == block {
-                    defined < position
+                    definition_position < position
                 } else {
                     self.dominators.dominates(self.block(0), block)
                 }
@@ -289,31 +289,31 @@ impl SsaBuilder<'_> {
         self.value_before(block, count as u32)
     }
 
-    fn slot(&self, local: LocalValue) -> usize {
-        match local {
+    fn slot(&self, value: LocalValue) -> usize {
+        match value {
             LocalValue::Definition(definition) => definition as usize,
             LocalValue::Phi(site) => self.definitions.len() + site as usize,
         }
     }
 
     /// Adds an SSA value and, recursively, its operands to `values`, and returns the value's id there.
-    fn add_with_operands(&mut self, local: LocalValue, values: &mut SsaValues) -> ValueId {
-        let id = self.reserve(local, values);
-        while let Some((local, id)) = self.pending.pop() {
-            match local {
+    fn add_with_operands(&mut self, local_value: LocalValue, values: &mut SsaValues) -> ValueId {
+        let id = self.reserve(local_value, values);
+        while let Some((local_value, id)) = self.pending.pop() {
+            match local_value {
                 LocalValue::Definition(definition) => {
-                    let before = self.value_before(self.block(definition), definition);
-                    let before = before.map(|before| self.reserve(before, values));
+                    let operand = self.value_before(self.block(definition), definition);
+                    let operand = operand.map(|operand| self.reserve(operand, values));
                     if let SsaValue::MaybeDefined(_, previous_value) = &mut values.all[id] {
-                        *previous_value = before;
+                        *previous_value = operand;
                     }
                 }
                 LocalValue::Phi(site) => {
                     let first = values.incoming_edges.len() as u32;
-                    for from in self.flow.predecessors(self.sites[site as usize].block) {
-                        if let Some(value) = self.value_at_exit(from) {
+                    for predecessor in self.flow.predecessors(self.sites[site as usize].block) {
+                        if let Some(value) = self.value_at_exit(predecessor) {
                             let value = self.reserve(value, values);
-                            values.incoming_edges.push((from, value));
+                            values.incoming_edges.push((predecessor, value));
                         }
                     }
                     if let SsaValue::Phi(_, edges) = &mut values.all[id] {
@@ -327,22 +327,26 @@ impl SsaBuilder<'_> {
 
     /// Returns the id of an SSA value in `values`, adding the value if it is new. A new value is queued so that its
     /// operands are resolved later.
-    fn reserve(&mut self, local: LocalValue, values: &mut SsaValues) -> ValueId {
-        let slot = self.slot(local);
+    fn reserve(&mut self, local_value: LocalValue, values: &mut SsaValues) -> ValueId {
+        let slot = self.slot(local_value);
         if let Some(id) = self.final_id[slot] {
             return id;
         }
         let id = values.all.next_idx();
         self.final_id[slot] = Some(id);
-        let value = match local {
+        let value = match local_value {
             LocalValue::Definition(definition) => {
-                let global = self.definitions[definition as usize];
-                if self.kills(definition) { SsaValue::Defined(global) } else { SsaValue::MaybeDefined(global, None) }
+                let definition_id = self.definitions[definition as usize];
+                if self.kills(definition) {
+                    SsaValue::Defined(definition_id)
+                } else {
+                    SsaValue::MaybeDefined(definition_id, None)
+                }
             }
             LocalValue::Phi(site) => SsaValue::Phi(self.sites[site as usize].block, IncomingEdges::default()),
         };
         if !matches!(value, SsaValue::Defined(_)) {
-            self.pending.push((local, id));
+            self.pending.push((local_value, id));
         }
         values.all.push(value);
         id

@@ -34,20 +34,20 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
     let mut symbols = MergedDeclarations::default();
     let mut components: Vec<MergedDeclarations> = Vec::new();
     for mut variant in variants {
-        let numbers = map_type_indices(&mut merged.types, &variant.types);
+        let type_numbers = map_type_indices(&mut merged.types, &variant.types);
         components.resize_with(merged.types.len(), MergedDeclarations::default);
-        for (declared, index) in variant.types.into_iter().zip(0..) {
+        for (derived_type, index) in variant.types.into_iter().zip(0..) {
             let (merged_type, components) =
-                (&mut merged.types[numbers[&index] as usize], &mut components[numbers[&index] as usize]);
-            merged_type.is_incomplete |= declared.is_incomplete || declared.parent != merged_type.parent;
-            let bindings = declared.bindings.into_iter().filter(|binding| !merged_type.bindings.contains(binding));
+                (&mut merged.types[type_numbers[&index] as usize], &mut components[type_numbers[&index] as usize]);
+            merged_type.is_incomplete |= derived_type.is_incomplete || derived_type.parent != merged_type.parent;
+            let bindings = derived_type.bindings.into_iter().filter(|binding| !merged_type.bindings.contains(binding));
             merged_type.bindings.extend(bindings.collect::<Vec<_>>());
-            components.add(declared.components, &numbers);
+            components.add(derived_type.components, &type_numbers);
         }
         let old_count = symbols.declarations.len() as u32;
-        let positions = symbols.add(variant.symbols, &numbers);
-        let mentioned = variant.mention_order.iter().map(|&index| positions[index as usize]);
-        merged.mention_order.extend(mentioned.filter(|&new| new >= old_count));
+        let positions = symbols.add(variant.symbols, &type_numbers);
+        let mentions = variant.mention_order.iter().map(|&index| positions[index as usize]);
+        merged.mention_order.extend(mentions.filter(|&new| new >= old_count));
         for (name, is_private) in variant.access.is_private_by_name {
             *merged.access.is_private_by_name.entry(name).or_insert(true) &= is_private;
         }
@@ -58,22 +58,22 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
         merged.fingerprint = merged.fingerprint.rotate_left(1) ^ variant.fingerprint;
         (merged.name, merged.file, merged.host) = (variant.name, variant.file, variant.host);
     }
-    for (declared, components) in merged.types.iter_mut().zip(components) {
-        declared.is_incomplete |= !components.conflicts.is_empty();
-        declared.components = components.finish().0;
+    for (derived_type, components) in merged.types.iter_mut().zip(components) {
+        derived_type.is_incomplete |= !components.conflicts.is_empty();
+        derived_type.components = components.finish().0;
     }
     // A name that one branch declares and another imports has no common declaration either.
-    let imported = merged.uses.iter().flat_map(|declared| declared.remote_by_local.keys());
-    let imported: Vec<u32> = imported.filter_map(|name| symbols.positions.get(name).copied()).collect();
+    let imported_names = merged.uses.iter().flat_map(|import| import.remote_by_local.keys());
+    let imports: Vec<u32> = imported_names.filter_map(|name| symbols.positions.get(name).copied()).collect();
     let is_data = |&index: &u32| {
         matches!(symbols.declarations[index as usize].kind, DeclaredKind::Data | DeclaredKind::Parameter(_))
     };
-    let imported: Vec<u32> = imported.into_iter().filter(is_data).collect();
-    for &index in &imported {
+    let imports: Vec<u32> = imports.into_iter().filter(is_data).collect();
+    for &index in &imports {
         let name = &symbols.declarations[index as usize].name;
-        merged.uses.iter_mut().for_each(|declared| drop(declared.remote_by_local.remove(name)));
+        merged.uses.iter_mut().for_each(|import| drop(import.remote_by_local.remove(name)));
     }
-    symbols.conflicts.extend(imported);
+    symbols.conflicts.extend(imports);
     merged.is_incomplete |= !symbols.conflicts.is_empty();
     let (declarations, positions) = symbols.finish();
     merged.mention_order = merged.mention_order.iter().filter_map(|&index| positions[index as usize]).collect();
@@ -84,13 +84,13 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
 /// others use, all USE statements are kept. Otherwise some modules are alternatives, which may declare one name
 /// differently, and only the modules that every variant uses are kept.
 fn merge_uses(merged: &mut ModuleSummary, variants: &[ModuleSummary]) {
-    let uses = |variant: &ModuleSummary, module: &str| variant.uses.iter().any(|declared| declared.module == module);
+    let uses = |variant: &ModuleSummary, module: &str| variant.uses.iter().any(|import| import.module == module);
     let all_uses = || variants.iter().flat_map(|variant| &variant.uses);
-    let has_alternatives = !variants.iter().any(|variant| all_uses().all(|declared| uses(variant, &declared.module)));
-    for declared in all_uses() {
-        let should_keep = !has_alternatives || variants.iter().all(|variant| uses(variant, &declared.module));
-        if should_keep && !merged.uses.contains(declared) {
-            merged.uses.push(declared.clone());
+    let has_alternatives = !variants.iter().any(|variant| all_uses().all(|import| uses(variant, &import.module)));
+    for import in all_uses() {
+        let should_keep = !has_alternatives || variants.iter().all(|variant| uses(variant, &import.module));
+        if should_keep && !merged.uses.contains(import) {
+            merged.uses.push(import.clone());
         }
     }
     merged.is_incomplete |= has_alternatives;
@@ -103,10 +103,11 @@ fn map_type_indices(
     types: &[DeclaredDerivedType<String>],
 ) -> HashMap<u32, u32> {
     let old_count = merged.len();
-    let number = |declared: &DeclaredDerivedType<String>| {
-        let existing = merged[..old_count].iter().position(|old| declared.name.is_some() && old.name == declared.name);
+    let number = |derived_type: &DeclaredDerivedType<String>| {
+        let existing =
+            merged[..old_count].iter().position(|old| derived_type.name.is_some() && old.name == derived_type.name);
         existing.unwrap_or_else(|| {
-            let (name, parent) = (declared.name.clone(), declared.parent.clone());
+            let (name, parent) = (derived_type.name.clone(), derived_type.parent.clone());
             let (components, bindings) = (Vec::new(), Vec::new());
             merged.push(DeclaredDerivedType { name, parent, components, bindings, is_incomplete: false });
             merged.len() - 1
@@ -127,12 +128,14 @@ struct MergedDeclarations {
 impl MergedDeclarations {
     /// Merges in the declarations from one preprocessor configuration, and returns their indices in the merged list.
     fn add(&mut self, declarations: Vec<Declared<String>>, type_numbers: &HashMap<u32, u32>) -> Vec<u32> {
-        let add = |mut declared: Declared<String>| {
-            renumber_types(&mut declared, type_numbers);
-            let position = *self.positions.entry(declared.name.clone()).or_insert(self.declarations.len() as u32);
+        let add = |mut declaration: Declared<String>| {
+            renumber_types(&mut declaration, type_numbers);
+            let position = *self.positions.entry(declaration.name.clone()).or_insert(self.declarations.len() as u32);
             match self.declarations.get_mut(position as usize) {
-                Some(existing) => self.conflicts.extend((!keep_common_part(existing, &declared)).then_some(position)),
-                None => self.declarations.push(declared),
+                Some(existing) => {
+                    self.conflicts.extend((!keep_common_part(existing, &declaration)).then_some(position))
+                }
+                None => self.declarations.push(declaration),
             }
             position
         };
@@ -143,10 +146,10 @@ impl MergedDeclarations {
     /// indices to the new indices.
     fn finish(self) -> (Vec<Declared<String>>, Vec<Option<u32>>) {
         let (mut declarations, mut positions) = (Vec::new(), Vec::new());
-        for (declared, position) in self.declarations.into_iter().zip(0..) {
+        for (declaration, position) in self.declarations.into_iter().zip(0..) {
             let is_consistent = !self.conflicts.contains(&position);
             positions.push(is_consistent.then_some(declarations.len() as u32));
-            declarations.extend(is_consistent.then_some(declared));
+            declarations.extend(is_consistent.then_some(declaration));
         }
         (declarations, positions)
     }

@@ -82,8 +82,8 @@ impl ScopeIndex {
             }
         }
         let owners = self.owners_by_name.get(&name).map_or(&[][..], Vec::as_slice);
-        let before = owners.partition_point(|&owner| owner <= current);
-        let enclosing = owners[..before].iter().rev().take_while(|&&owner| owner > gate);
+        let end = owners.partition_point(|&owner| owner <= current);
+        let enclosing = owners[..end].iter().rev().take_while(|&&owner| owner > gate);
         let owner = enclosing.copied().find(|&owner| self.last_nested_link[owner] >= current);
         find_in_scope(owner.unwrap_or(gate)).ok_or(gate)
     }

@@ -128,8 +128,8 @@ impl Resolved {
                 let classified = self.classify_in_scope(tree, scope, reference);
                 (self.reference_shape(tree, scope, reference, &classified), classified.type_)
             }
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => {
-                self.shape_and_type(tree, scope, inner)
+            ExpressionKind::Parenthesised(operand) | ExpressionKind::Unary(_, operand) => {
+                self.shape_and_type(tree, scope, operand)
             }
             ExpressionKind::Binary(operations) => {
                 let mut result = Some(Shape::with_rank(0));
@@ -171,9 +171,9 @@ impl Resolved {
             match (class, part.lists.first()) {
                 (PartClass::Array { rank: 0 }, _) => return None,
                 (PartClass::Array { rank: array_rank }, None) => rank += *array_rank as usize,
-                (PartClass::Array { .. }, Some(list)) => {
-                    for item in &list.items {
-                        rank += match &item.value {
+                (PartClass::Array { .. }, Some(subscripts)) => {
+                    for subscript in &subscripts.items {
+                        rank += match &subscript.value {
                             ArgumentValue::Section(_) => 1,
                             // The number of subscripts that it represents is not tracked.
                             ArgumentValue::Multiple(_) => return None,
@@ -230,7 +230,7 @@ fn class_of(symbol: &Symbol, part: &Part) -> PartClass {
             match part.lists.first() {
                 None if matches!(symbol.kind, SymbolKind::Parameter(_)) => PartClass::Constant,
                 None => PartClass::Scalar,
-                Some(list) if list.is_range() && is_character => PartClass::Substring,
+                Some(arguments) if arguments.is_range() && is_character => PartClass::Substring,
                 // A function that refers to itself by the name of its result variable.
                 Some(_) if symbol.is_result => PartClass::Function,
                 Some(_) => PartClass::Unknown,
@@ -248,7 +248,7 @@ fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
     }
     match part.lists.first() {
         None => PartClass::Scalar,
-        Some(list) if list.is_range() && component.type_.is_some_and(|type_| type_.is_character()) => {
+        Some(arguments) if arguments.is_range() && component.type_.is_some_and(|type_| type_.is_character()) => {
             PartClass::Substring
         }
         Some(_) => PartClass::Unknown,
@@ -256,25 +256,25 @@ fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
 }
 
 impl Resolution<'_> {
-    /// Declares the associate names that a construct header or a guard such as TYPE IS introduces. `opened` is the
+    /// Declares the associate names that a construct header or a guard such as TYPE IS introduces. `scope` is the
     /// scope that the statement opens.
-    pub(super) fn declare_associate_names(&mut self, statement: StatementId, opened: ScopeId) {
+    pub(super) fn declare_associate_names(&mut self, statement: StatementId, scope: ScopeId) {
         let tree = self.tree;
-        let outer = self.resolved.scopes.by_statement[statement];
+        let parent = self.resolved.scopes.by_statement[statement];
         let kind = &tree.statements[statement].kind;
         if let StatementKind::Associate(associations) | StatementKind::ChangeTeam { associations, .. } = kind {
             for (association, index) in associations.iter().zip(0..) {
-                let (shape, type_) = self.resolved.shape_and_type(tree, outer, &association.selector);
+                let (shape, type_) = self.resolved.shape_and_type(tree, parent, &association.selector);
                 let declaration_site = (statement, index, association.name);
-                self.declare_associate_name(opened, outer, declaration_site, &association.selector, (shape, type_));
+                self.declare_associate_name(scope, parent, declaration_site, &association.selector, (shape, type_));
             }
         }
         if let StatementKind::TypeGuard(guard, _) = kind {
-            let narrowed = match guard {
+            let guard_type = match guard {
                 TypeGuard::TypeIs(spec) | TypeGuard::ClassIs(spec) => {
                     let type_ = declared_type(spec, None, &tree.names);
-                    self.add_guard_placeholder_type(outer, &type_);
-                    let mut type_ = resolve_type(&type_, &self.view(outer));
+                    self.add_guard_placeholder_type(parent, &type_);
+                    let mut type_ = resolve_type(&type_, &self.view(parent));
                     if let (TypeGuard::ClassIs(_), BaseType::Derived(id)) = (guard, type_.base) {
                         type_.base = BaseType::Class(id);
                     }
@@ -282,7 +282,7 @@ impl Resolution<'_> {
                 }
                 TypeGuard::Default => None,
             };
-            self.declare_guard_associate_name(opened, outer, |shape, type_| (shape, narrowed.or(type_)));
+            self.declare_guard_associate_name(scope, parent, |shape, type_| (shape, guard_type.or(type_)));
         }
         if let StatementKind::RankCase(case, _) = kind {
             let rank = match case {
@@ -290,8 +290,8 @@ impl Resolution<'_> {
                 RankCase::Star => Some(1),
                 RankCase::Default => None,
             };
-            let ranked = rank.and_then(|rank| usize::try_from(rank).ok()).map(Shape::with_rank);
-            self.declare_guard_associate_name(opened, outer, |shape, type_| (ranked.or(shape), type_));
+            let guard_shape = rank.and_then(|rank| usize::try_from(rank).ok()).map(Shape::with_rank);
+            self.declare_guard_associate_name(scope, parent, |shape, type_| (guard_shape.or(shape), type_));
         }
     }
 
@@ -299,12 +299,12 @@ impl Resolution<'_> {
     /// TYPE IS.
     fn declare_guard_associate_name(
         &mut self,
-        opened: ScopeId,
-        outer: ScopeId,
+        scope: ScopeId,
+        parent: ScopeId,
         narrow: impl FnOnce(Option<Shape>, Option<SymbolType>) -> (Option<Shape>, Option<SymbolType>),
     ) {
         let tree = self.tree;
-        let super::scopes::ScopeKind::Guard(construct, _) = self.resolved.scope_kind(opened) else { return };
+        let super::scopes::ScopeKind::Guard(construct, _) = self.resolved.scope_kind(scope) else { return };
         let Some(&header) = tree.constructs[construct].headers.first() else { return };
         let (StatementKind::SelectType(selector) | StatementKind::SelectRank(selector)) = &tree.statements[header].kind
         else {
@@ -315,21 +315,21 @@ impl Resolution<'_> {
             (None, ExpressionKind::Reference(Reference { parts })) if parts.len() == 1 => parts[0].name,
             _ => return,
         };
-        let (shape, type_) = self.resolved.shape_and_type(tree, outer, &selector.selector);
-        self.declare_associate_name(opened, outer, (header, 0, name), &selector.selector, narrow(shape, type_));
+        let (shape, type_) = self.resolved.shape_and_type(tree, parent, &selector.selector);
+        self.declare_associate_name(scope, parent, (header, 0, name), &selector.selector, narrow(shape, type_));
     }
 
     fn declare_associate_name(
         &mut self,
-        opened: ScopeId,
-        outer: ScopeId,
+        scope: ScopeId,
+        parent: ScopeId,
         (statement, index, name): (StatementId, u32, Identifier),
         selector: &Expression,
         (shape, type_): (Option<Shape>, Option<SymbolType>),
     ) {
         let variable =
             if let ExpressionKind::Reference(reference) = &selector.kind { reference.as_name() } else { None };
-        let selector_symbol = variable.and_then(|name| self.resolved.find(outer, name.name));
+        let selector_symbol = variable.and_then(|name| self.resolved.find(parent, name.name));
         // An assumed-rank selector stays assumed-rank unless the guard specifies a rank.
         let shape = shape.or_else(|| selector_symbol.and_then(|id| self.resolved.symbol(id).shape.clone()));
         let shape = shape.filter(|shape| {
@@ -342,6 +342,6 @@ impl Resolution<'_> {
         });
         let kind = SymbolKind::AssociateName { statement, index, whole_variable };
         let properties = EntityProperties { kind, type_, shape, ..EntityProperties::unknown() };
-        self.add_symbol(opened, name.name, properties, Properties::default(), Some(name.span));
+        self.add_symbol(scope, name.name, properties, Properties::default(), Some(name.span));
     }
 }

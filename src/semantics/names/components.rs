@@ -38,15 +38,15 @@ impl Resolution<'_> {
     /// found. `parents` lists the types that the file's types extend, each with its scope.
     pub(super) fn add_placeholder_types(&mut self, parents: impl Iterator<Item = (ScopeId, Name)>) {
         let scopes = &self.resolved.scopes.all;
-        let declared = scopes.iter_enumerated().flat_map(|(scope, declarations)| {
-            let types = declarations.symbols.iter().filter_map(|declared| declared.type_.as_ref());
+        let declared_types = scopes.iter_enumerated().flat_map(|(scope, declarations)| {
+            let types = declarations.symbols.iter().filter_map(|declaration| declaration.type_.as_ref());
             types.filter_map(move |type_| Some((scope, derived_type_name(type_)?)))
         });
-        let type_names: FxHashSet<(ScopeId, Name)> = declared.chain(parents).collect();
-        let missing = |&(scope, name): &(ScopeId, Name)| self.view(scope).derived_type(&name).is_none();
-        let mut missing: Vec<Name> = type_names.into_iter().filter(missing).map(|(_, name)| name).collect();
-        missing.sort_unstable();
-        for name in missing {
+        let type_names: FxHashSet<(ScopeId, Name)> = declared_types.chain(parents).collect();
+        let is_missing = |&(scope, name): &(ScopeId, Name)| self.view(scope).derived_type(&name).is_none();
+        let mut missing_names: Vec<Name> = type_names.into_iter().filter(is_missing).map(|(_, name)| name).collect();
+        missing_names.sort_unstable();
+        for name in missing_names {
             self.add_placeholder_type(PlaceholderKey::Named(name));
         }
     }
@@ -86,14 +86,14 @@ impl Resolution<'_> {
                     }
                     holder
                 }
-                Member::Doubtful(open) => {
-                    let open = match self.resolved.placeholder_types.table(open) {
-                        Some(_) => open,
-                        None => self.add_placeholder_type(PlaceholderKey::Extension(open)),
+                Member::Doubtful(incomplete_type) => {
+                    let placeholder = match self.resolved.placeholder_types.table(incomplete_type) {
+                        Some(_) => incomplete_type,
+                        None => self.add_placeholder_type(PlaceholderKey::Extension(incomplete_type)),
                     };
-                    self.component_evidence.entry((open, name)).or_default().add_part(part, left == 0, access);
+                    self.component_evidence.entry((placeholder, name)).or_default().add_part(part, left == 0, access);
                     type_ = None;
-                    open
+                    placeholder
                 }
                 Member::Binding(..) | Member::Absent => return,
             };
@@ -103,7 +103,7 @@ impl Resolution<'_> {
 
     fn add_placeholder_type(&mut self, owner: PlaceholderKey) -> TypeId {
         let names = &self.tree.names;
-        let title = match owner {
+        let type_name = match owner {
             PlaceholderKey::Named(name) | PlaceholderKey::Variable(name) => names.text(name).to_owned(),
             PlaceholderKey::Extension(id) => self.resolved.derived_type(id).map_or("", |table| &table.name).to_owned(),
             PlaceholderKey::Component(id, name) => {
@@ -111,15 +111,15 @@ impl Resolution<'_> {
                 format!("{type_name}%{}", names.text(name))
             }
         };
-        self.resolved.placeholder_types.intern(owner, || title)
+        self.resolved.placeholder_types.intern(owner, || type_name)
     }
 
     /// Infers the components of undeclared types from their uses.
     pub(super) fn infer_components(&mut self) {
         let mut components: BTreeMap<(TypeId, Name), TypeComponent> = BTreeMap::new();
-        let unseen = &self.resolved.placeholder_types;
+        let placeholders = &self.resolved.placeholder_types;
         for (&(id, name), evidence) in &self.component_evidence {
-            let structure = unseen.find(PlaceholderKey::Component(id, name));
+            let structure = placeholders.find(PlaceholderKey::Component(id, name));
             let rank = evidence.component_rank();
             if rank == 0 && structure.is_none() && !evidence.is_procedure {
                 continue;

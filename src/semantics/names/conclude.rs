@@ -54,8 +54,9 @@ impl Resolution<'_> {
     /// Both units must get the name from a module or an included file that was not found.
     fn share_undeclared_arrays(&mut self) {
         let is_unseen = |symbol: &Symbol| symbol.is_doubtful && symbol.declaration_span.is_none();
-        let unseen = self.resolved.symbols.iter().filter(|symbol| is_unseen(symbol));
-        let shapes: FxHashMap<_, _> = unseen.filter_map(|symbol| Some((symbol.name, symbol.shape.clone()?))).collect();
+        let unseen_symbols = self.resolved.symbols.iter().filter(|symbol| is_unseen(symbol));
+        let shapes: FxHashMap<_, _> =
+            unseen_symbols.filter_map(|symbol| Some((symbol.name, symbol.shape.clone()?))).collect();
         for (id, symbol) in self.resolved.symbols.iter_mut_enumerated() {
             if is_unseen(symbol)
                 && matches!(symbol.kind, SymbolKind::Unknown)
@@ -103,9 +104,9 @@ impl Resolution<'_> {
     /// Tests whether a USE statement lists a name whose declaration was not found. Such a name hides an intrinsic.
     fn is_missing_import(&self, id: SymbolId) -> bool {
         let (symbol, scopes) = (self.resolved.symbol(id), &self.resolved.scopes.all);
-        let chain = std::iter::successors(Some(symbol.scope), |&scope| scopes[scope].parent);
-        let mut uses = chain.flat_map(|scope| &scopes[scope].uses);
-        symbol.is_doubtful && uses.any(|declared| declared.remote_by_local.contains_key(&symbol.name))
+        let enclosing_scopes = std::iter::successors(Some(symbol.scope), |&scope| scopes[scope].parent);
+        let mut uses = enclosing_scopes.flat_map(|scope| &scopes[scope].uses);
+        symbol.is_doubtful && uses.any(|import| import.remote_by_local.contains_key(&symbol.name))
     }
 
     /// Classifies a name that occurs as `x(…)` in expressions but is not known to be an array.

@@ -72,26 +72,26 @@ pub(super) trait Environment<N> {
 }
 
 impl<N: Clone> Constant<N> {
-    /// Returns the expression with `to` applied to each name.
-    pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Constant<M> {
+    /// Returns the expression with `rename` applied to each name.
+    pub fn map<M>(&self, rename: &impl Fn(&N) -> Option<M>) -> Constant<M> {
         match self {
             Constant::Integer(value) => Constant::Integer(*value),
             Constant::Typed(literal) => {
                 let TypedLiteral { base, value, real_value, ref kind, length } = **literal;
-                let kind = kind.as_ref().map(|kind| kind.map(to));
+                let kind = kind.as_ref().map(|kind| kind.map(rename));
                 Constant::Typed(Box::new(TypedLiteral { base, value, real_value, kind, length }))
             }
-            Constant::Name(name) => to(name).map_or(Constant::Unknown, Constant::Name),
-            Constant::Call(name, arguments) => match to(name) {
-                Some(name) => Constant::Call(name, arguments.iter().map(|argument| argument.map(to)).collect()),
+            Constant::Name(name) => rename(name).map_or(Constant::Unknown, Constant::Name),
+            Constant::Call(name, arguments) => match rename(name) {
+                Some(name) => Constant::Call(name, arguments.iter().map(|argument| argument.map(rename)).collect()),
                 None => Constant::Unknown,
             },
-            Constant::Negate(operand) => Constant::Negate(Box::new(operand.map(to))),
+            Constant::Negate(operand) => Constant::Negate(Box::new(operand.map(rename))),
             Constant::Chain(first, rest) => {
-                let rest = rest.iter().map(|(operation, operand)| (*operation, operand.map(to))).collect();
-                Constant::Chain(Box::new(first.map(to)), rest)
+                let rest = rest.iter().map(|(operation, operand)| (*operation, operand.map(rename))).collect();
+                Constant::Chain(Box::new(first.map(rename)), rest)
             }
-            Constant::Array(values) => Constant::Array(values.iter().map(|value| value.map(to)).collect()),
+            Constant::Array(values) => Constant::Array(values.iter().map(|value| value.map(rename)).collect()),
             Constant::Unknown => Constant::Unknown,
         }
     }
@@ -110,7 +110,7 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
     }
     match &expression.kind {
         ExpressionKind::Literal(literal) => convert_literal(literal, names),
-        ExpressionKind::Parenthesised(inner) => convert(inner, names, depth + 1),
+        ExpressionKind::Parenthesised(operand) => convert(operand, names, depth + 1),
         ExpressionKind::Unary(UnaryOperator::Plus, operand) => convert(operand, names, depth + 1),
         ExpressionKind::Unary(UnaryOperator::Minus, operand) => {
             Constant::Negate(Box::new(convert(operand, names, depth + 1)))
@@ -128,7 +128,9 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
             match part.lists.as_slice() {
                 _ if part.image.is_some() => Constant::Unknown,
                 [] => Constant::Name(part.name.name),
-                [list] => Constant::Call(part.name.name, convert_arguments(part.name.name, list, names, depth)),
+                [arguments] => {
+                    Constant::Call(part.name.name, convert_arguments(part.name.name, arguments, names, depth))
+                }
                 _ => Constant::Unknown,
             }
         }
@@ -141,19 +143,19 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
 
 /// Converts the arguments of a reference to constant expressions, in the order of the dummy arguments. An argument that
 /// is omitted before a keyword argument becomes `Constant::Unknown`.
-fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, depth: u32) -> Vec<Constant<Name>> {
-    let has_keywords = list.items.iter().any(|item| item.keyword.is_some());
+fn convert_arguments(function: Name, actuals: &ArgumentList, names: &NameTable, depth: u32) -> Vec<Constant<Name>> {
+    let has_keywords = actuals.items.iter().any(|argument| argument.keyword.is_some());
     let dummies = has_keywords.then(|| intrinsics::function(names.text(function))).flatten();
     let dummies = dummies.map_or(&[][..], |function| function.arguments);
-    let mut arguments = Vec::with_capacity(list.items.len());
-    for (position, item) in list.items.iter().enumerate() {
-        let Some(dummy_position) = item.dummy_index(position, dummies.iter().map(|dummy| dummy.name), names) else {
+    let mut arguments = Vec::with_capacity(actuals.items.len());
+    for (position, argument) in actuals.items.iter().enumerate() {
+        let Some(dummy_position) = argument.dummy_index(position, dummies.iter().map(|dummy| dummy.name), names) else {
             return vec![Constant::Unknown];
         };
         if dummy_position >= arguments.len() {
             arguments.resize(dummy_position + 1, Constant::Unknown);
         }
-        if let ArgumentValue::Expression(value) = &item.value {
+        if let ArgumentValue::Expression(value) = &argument.value {
             arguments[dummy_position] = convert(value, names, depth + 1);
         }
     }
@@ -198,9 +200,9 @@ fn convert_literal(literal: &Literal, names: &NameTable) -> Constant<Name> {
 /// Returns the length of a character literal, counting doubled delimiters once. Returns `None` if it has a kind prefix.
 fn character_length(text: &str) -> Option<i64> {
     let delimiter = text.chars().next().filter(|first| matches!(first, '\'' | '"'))?;
-    let inner = text.strip_prefix(delimiter)?.strip_suffix(delimiter)?;
-    let doubled = inner.matches(delimiter).count() / 2;
-    i64::try_from(inner.chars().count() - doubled).ok()
+    let contents = text.strip_prefix(delimiter)?.strip_suffix(delimiter)?;
+    let escape_count = contents.matches(delimiter).count() / 2;
+    i64::try_from(contents.chars().count() - escape_count).ok()
 }
 
 pub(super) fn evaluate<N>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
@@ -226,9 +228,9 @@ fn evaluate_chain<N>(
     environment: &impl Environment<N>,
 ) -> Option<i64> {
     // Only `**` associates to the right, and it has a level of its own.
-    if let Some(((IntegerOperation::Power, last), before)) = rest.split_last() {
+    if let Some(((IntegerOperation::Power, last), preceding_operands)) = rest.split_last() {
         let mut value = evaluate(last, environment)?;
-        for (_, operand) in before.iter().rev() {
+        for (_, operand) in preceding_operands.iter().rev() {
             value = IntegerOperation::Power.apply(evaluate(operand, environment)?, value)?;
         }
         return IntegerOperation::Power.apply(evaluate(first, environment)?, value);
@@ -252,9 +254,9 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
         Constant::Negate(operand) => Some(-evaluate_real(operand, environment)?),
         Constant::Chain(first, rest) => {
             // The operations before the first real operand are integer operations: `1/2*x` is 0.
-            let integers = rest.iter().take_while(|(_, operand)| evaluate(operand, environment).is_some()).count();
-            let (mut value, rest) = match evaluate_chain(first, &rest[..integers], environment) {
-                Some(integer) => (integer as f64, &rest[integers..]),
+            let integer_count = rest.iter().take_while(|(_, operand)| evaluate(operand, environment).is_some()).count();
+            let (mut value, rest) = match evaluate_chain(first, &rest[..integer_count], environment) {
+                Some(integer) => (integer as f64, &rest[integer_count..]),
                 None => (evaluate_real(first, environment)?, &rest[..]),
             };
             for (operation, operand) in rest {
@@ -331,7 +333,7 @@ fn evaluate_array_inquiry<N>(
         _ => return None,
     };
     let extent = |bounds: &Bounds| Some(bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?.max(0));
-    let chosen = match dimension.first() {
+    let selected_bounds = match dimension.first() {
         Some(dimension) => {
             let index = evaluate(dimension, environment)?.checked_sub(1)?;
             bounds.get(usize::try_from(index).ok()?)?
@@ -343,9 +345,9 @@ fn evaluate_array_inquiry<N>(
         None => return None,
     };
     match inquiry {
-        Evaluation::Extent => extent(chosen),
-        Evaluation::LowerBound => chosen.lower,
-        _ => chosen.upper,
+        Evaluation::Extent => extent(selected_bounds),
+        Evaluation::LowerBound => selected_bounds.lower,
+        _ => selected_bounds.upper,
     }
 }
 

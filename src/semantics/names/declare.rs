@@ -127,7 +127,7 @@ impl DeclarationCollector<'_> {
             Kind::Enum { .. } => self.last_enumerator = None,
             Kind::Enumerator(values) => self.enumerators(scope, values),
             Kind::Structure { name, entities } => self.structure(id, scope, *name, entities),
-            Kind::CrayPointer(pairs) => self.cray_pointers(scope, pairs),
+            Kind::CrayPointer(pointers) => self.cray_pointers(scope, pointers),
             Kind::Assignment { target, .. } => self.assignment(id, scope, target),
             Kind::Unparsed(_) => {
                 self.unparsed_statement(scope);
@@ -193,9 +193,9 @@ impl DeclarationCollector<'_> {
 
     /// Returns the declaration of a name in a scope, creating it if necessary.
     pub(super) fn declaration_mut(&mut self, scope: ScopeId, name: Identifier) -> &mut Declared<Name> {
-        let declared = self.scopes.get_mut(scope).declare(name.name, Some(name.span));
-        declared.location.get_or_insert(name.span);
-        declared
+        let declaration = self.scopes.get_mut(scope).declare(name.name, Some(name.span));
+        declaration.location.get_or_insert(name.span);
+        declaration
     }
 
     fn mark_execution_part(&mut self, scope: ScopeId) {
@@ -259,9 +259,9 @@ impl DeclarationCollector<'_> {
     /// Declares a contained procedure or interface body in its host. A generic interface of the same name takes
     /// precedence.
     fn declare_procedure(&mut self, host: ScopeId, name: Identifier, is_function: bool) {
-        let outer = self.declaration_mut(host, name);
-        if !matches!(outer.kind, DeclaredKind::Generic(..) | DeclaredKind::DerivedType(_)) {
-            outer.kind = procedure_kind(is_function);
+        let declaration = self.declaration_mut(host, name);
+        if !matches!(declaration.kind, DeclaredKind::Generic(..) | DeclaredKind::DerivedType(_)) {
+            declaration.kind = procedure_kind(is_function);
         }
     }
 
@@ -299,8 +299,8 @@ impl DeclarationCollector<'_> {
 
     /// Adds specific procedures to a generic name. A derived type of the same name takes precedence.
     fn add_specifics(&mut self, scope: ScopeId, generic: Name, names: impl Iterator<Item = Name>) {
-        let declared = self.scopes.get_mut(scope).declare(generic, None);
-        match &mut declared.kind {
+        let declaration = self.scopes.get_mut(scope).declare(generic, None);
+        match &mut declaration.kind {
             DeclaredKind::Generic(specifics, _) => specifics.extend(names),
             DeclaredKind::DerivedType(_) => {}
             kind @ (DeclaredKind::Data
@@ -363,7 +363,7 @@ impl DeclarationCollector<'_> {
         has_only: bool,
         items: &[UseItem],
     ) {
-        let mut declared = DeclaredUse {
+        let mut import = DeclaredUse {
             module: module.name,
             only: has_only,
             remote_by_local: Default::default(),
@@ -373,12 +373,12 @@ impl DeclarationCollector<'_> {
         for item in items {
             let local = item.local.identifier();
             let remote = item.remote.as_ref().map(|remote| remote.identifier().name);
-            declared.remote_by_local.insert(local.name, remote.unwrap_or(local.name));
+            import.remote_by_local.insert(local.name, remote.unwrap_or(local.name));
             if let Some(remote) = remote {
-                declared.renamed.insert(remote);
+                import.renamed.insert(remote);
             }
         }
-        self.scopes.get_mut(scope).uses.push(declared);
+        self.scopes.get_mut(scope).uses.push(import);
     }
 
     fn import(&mut self, scope: ScopeId, mode: Option<Identifier>, names: &[Identifier]) {
@@ -390,7 +390,7 @@ impl DeclarationCollector<'_> {
             _ => HostAssociation::Listed(names.iter().map(|name| name.name).collect()),
         };
         match (&mut scope.association, association) {
-            (HostAssociation::Listed(imported), HostAssociation::Listed(new)) => imported.extend(new),
+            (HostAssociation::Listed(imported_names), HostAssociation::Listed(new)) => imported_names.extend(new),
             (current, association) => *current = association,
         }
     }
@@ -400,15 +400,16 @@ impl DeclarationCollector<'_> {
         let names = &self.tree.names;
         let rules = &mut self.scopes.get_mut(unit).implicit;
         match rule {
-            ImplicitRule::None(list) => {
+            ImplicitRule::None(specifiers) => {
                 // `implicit none (external)` leaves the types of variables implicit.
-                let types = list.is_empty() || list.iter().any(|item| names.text(item.name) == "type");
-                rules.has_implicit_none |= types;
+                let covers_types =
+                    specifiers.is_empty() || specifiers.iter().any(|specifier| names.text(specifier.name) == "type");
+                rules.has_implicit_none |= covers_types;
             }
             ImplicitRule::Types(types) => {
                 for (spec, ranges) in types {
                     let type_ = declared_type(spec, None, names);
-                    rules.letter_ranges.extend(ranges.iter().map(|&(from, to)| (from, to, type_.clone())));
+                    rules.letter_ranges.extend(ranges.iter().map(|&(first, last)| (first, last, type_.clone())));
                 }
             }
         }
@@ -425,12 +426,12 @@ impl DeclarationCollector<'_> {
         let parent = attributes
             .iter()
             .find_map(|attribute| if let Attribute::Extends(parent) = attribute { Some(parent.name) } else { None });
-        let Some(inner) = self.add_type(id, Some(name.name), parent) else { return };
+        let Some(type_scope) = self.add_type(id, Some(name.name), parent) else { return };
         let index = self.types.len() as u32 - 1;
         self.access_attributes(scope, name.name, attributes);
         self.declaration_mut(scope, name).kind = DeclaredKind::DerivedType(index);
         for parameter in parameters {
-            self.declaration_mut(inner, *parameter);
+            self.declaration_mut(type_scope, *parameter);
         }
     }
 
@@ -438,9 +439,9 @@ impl DeclarationCollector<'_> {
     /// its components.
     fn add_type(&mut self, id: StatementId, name: Option<Name>, parent: Option<Name>) -> Option<ScopeId> {
         let construct = self.tree.construct_of.get(id).copied().flatten()?;
-        let inner = self.scopes.by_construct.get(construct).copied().flatten()?;
-        self.types.push((inner, name, parent));
-        Some(inner)
+        let type_scope = self.scopes.by_construct.get(construct).copied().flatten()?;
+        self.types.push((type_scope, name, parent));
+        Some(type_scope)
     }
 
     fn structure(&mut self, id: StatementId, scope: ScopeId, name: Option<Identifier>, entities: &[Entity]) {
@@ -450,12 +451,12 @@ impl DeclarationCollector<'_> {
         let index = self.types.len() as u32 - 1;
         if let Some(name) = name {
             // The name is known in the whole unit, also when the structure is nested.
-            let mut outer = scope;
-            while let (ScopeKind::Type(_), Some(parent)) = (self.scopes.get(outer).kind, self.scopes.get(outer).parent)
+            let mut owner = scope;
+            while let (ScopeKind::Type(_), Some(parent)) = (self.scopes.get(owner).kind, self.scopes.get(owner).parent)
             {
-                outer = parent;
+                owner = parent;
             }
-            self.declaration_mut(outer, name).kind = DeclaredKind::DerivedType(index);
+            self.declaration_mut(owner, name).kind = DeclaredKind::DerivedType(index);
         }
         for entity in entities {
             let type_ = DeclaredType { base: DeclaredBase::Structure(index), kind: None, length: None };
@@ -466,15 +467,17 @@ impl DeclarationCollector<'_> {
     /// Records `f(x) = …` before the first executable statement as a possible statement function. The final decision is
     /// made after names have been resolved.
     fn assignment(&mut self, id: StatementId, scope: ScopeId, target: &Reference) {
-        let current = self.scopes.get(scope);
-        let may_define = current.is_unit()
-            && !current.in_execution_part
+        let current_scope = self.scopes.get(scope);
+        let may_define = current_scope.is_unit()
+            && !current_scope.in_execution_part
             && is_statement_function_form(target)
-            && target.parts.first().and_then(|part| current.declaration(part.name.name)).is_none_or(|declared| {
-                let properties = &declared.attributes;
-                let is_object = properties.dummy || properties.result || properties.in_common;
-                declared.shape.is_none() && !is_object && matches!(declared.kind, DeclaredKind::Data)
-            });
+            && target.parts.first().and_then(|part| current_scope.declaration(part.name.name)).is_none_or(
+                |declaration| {
+                    let properties = &declaration.attributes;
+                    let is_object = properties.dummy || properties.result || properties.in_common;
+                    declaration.shape.is_none() && !is_object && matches!(declaration.kind, DeclaredKind::Data)
+                },
+            );
         if may_define {
             self.scopes.get_mut(scope).statement_functions.push(id);
         } else {
@@ -484,21 +487,21 @@ impl DeclarationCollector<'_> {
 
     /// Marks the units with a missing include file, which may declare anything.
     fn mark_missing_includes(&mut self) {
-        let missing = &self.tree.source.missing_includes;
-        if missing.is_empty() {
+        let missing_includes = &self.tree.source.missing_includes;
+        if missing_includes.is_empty() {
             return;
         }
         let mut starts: Vec<(u32, StatementId)> = Vec::with_capacity(self.tree.statements.len());
         starts.extend(self.tree.statements.iter_enumerated().map(|(id, statement)| (statement.span.start, id)));
         starts.sort_unstable();
-        for (span, file) in missing {
-            let after = starts.partition_point(|&(start, _)| start < span.start);
-            let Some(&(_, before)) = after.checked_sub(1).and_then(|index| starts.get(index)) else { continue };
-            let scope = self.scopes.unit_scope(self.scopes.by_statement[before]);
-            let unseen = external_include(file).map_or(UnseenCode::Anything, |external| {
-                if external.may_declare_anything() { UnseenCode::Anything } else { UnseenCode::Library(external) }
+        for (span, file) in missing_includes {
+            let next_index = starts.partition_point(|&(start, _)| start < span.start);
+            let Some(&(_, previous)) = next_index.checked_sub(1).and_then(|index| starts.get(index)) else { continue };
+            let scope = self.scopes.unit_scope(self.scopes.by_statement[previous]);
+            let unseen_code = external_include(file).map_or(UnseenCode::Anything, |library| {
+                if library.may_declare_anything() { UnseenCode::Anything } else { UnseenCode::Library(library) }
             });
-            self.scopes.get_mut(scope).record_unseen_code(unseen);
+            self.scopes.get_mut(scope).record_unseen_code(unseen_code);
         }
     }
 
@@ -515,11 +518,13 @@ impl DeclarationCollector<'_> {
     fn apply_implicit_types(&mut self) {
         for id in self.scopes.all.indices() {
             for index in 0..self.scopes.get(id).symbols.len() {
-                let declared = &self.scopes.get(id).symbols[index];
-                let is_data =
-                    matches!(declared.kind, DeclaredKind::Data | DeclaredKind::Parameter(_) | DeclaredKind::External);
-                if is_data && declared.type_.is_none() {
-                    let type_ = implicit_type(&self.scopes, id, declared.name, &self.tree.names);
+                let declaration = &self.scopes.get(id).symbols[index];
+                let is_data = matches!(
+                    declaration.kind,
+                    DeclaredKind::Data | DeclaredKind::Parameter(_) | DeclaredKind::External
+                );
+                if is_data && declaration.type_.is_none() {
+                    let type_ = implicit_type(&self.scopes, id, declaration.name, &self.tree.names);
                     self.scopes.get_mut(id).symbols[index].type_ = type_;
                 }
             }
@@ -537,9 +542,10 @@ pub(super) fn implicit_type(
     let letter = names.text(name).bytes().next()?;
     let mut next_scope = Some(scopes.unit_scope(scope));
     while let Some(id) = next_scope {
-        let current = scopes.get(id);
-        let rules = &current.implicit;
-        let matching_rule = rules.letter_ranges.iter().rev().find(|(from, to, _)| (*from..=*to).contains(&letter));
+        let current_scope = scopes.get(id);
+        let rules = &current_scope.implicit;
+        let matching_rule =
+            rules.letter_ranges.iter().rev().find(|(first, last, _)| (*first..=*last).contains(&letter));
         if let Some((_, _, type_)) = matching_rule {
             return Some(type_.clone());
         }
@@ -547,8 +553,8 @@ pub(super) fn implicit_type(
             return None;
         }
         // An interface body has no host association, and so no implicit typing from its host.
-        next_scope = match current.association {
-            HostAssociation::All => current.parent.map(|parent| scopes.unit_scope(parent)),
+        next_scope = match current_scope.association {
+            HostAssociation::All => current_scope.parent.map(|parent| scopes.unit_scope(parent)),
             HostAssociation::Listed(_) | HostAssociation::Nothing => None,
         };
     }
@@ -564,16 +570,16 @@ fn procedure_kind(is_function: bool) -> DeclaredKind<Name> {
 /// (R1544).
 fn is_statement_function_form(target: &Reference) -> bool {
     let [Part { lists, image: None, .. }] = target.parts.as_slice() else { return false };
-    let [list] = lists.as_slice() else { return false };
-    let mut seen = Vec::with_capacity(list.items.len());
-    list.items.iter().all(|item| {
-        let ArgumentValue::Expression(Expression { kind: ExpressionKind::Reference(reference), .. }) = &item.value
+    let [arguments] = lists.as_slice() else { return false };
+    let mut dummies = Vec::with_capacity(arguments.items.len());
+    arguments.items.iter().all(|argument| {
+        let ArgumentValue::Expression(Expression { kind: ExpressionKind::Reference(reference), .. }) = &argument.value
         else {
             return false;
         };
         let Some(name) = reference.as_name() else { return false };
-        let is_new = item.keyword.is_none() && seen.len() < 64 && !seen.contains(&name.name);
-        seen.push(name.name);
+        let is_new = argument.keyword.is_none() && dummies.len() < 64 && !dummies.contains(&name.name);
+        dummies.push(name.name);
         is_new
     })
 }

@@ -47,11 +47,11 @@ impl DeclarationCollector<'_> {
     /// Declares an entity, with the array specification that follows its name, if any: `(10)` in `a(10)`.
     pub(super) fn entity_shape(&mut self, scope: ScopeId, entity: &Entity) -> &mut Declared<Name> {
         let shape = entity.shape.as_ref().map(|shape| declared_shape(shape, &self.tree.names));
-        let declared = self.declaration_mut(scope, entity.name);
+        let declaration = self.declaration_mut(scope, entity.name);
         if shape.is_some() {
-            declared.shape = shape;
+            declaration.shape = shape;
         }
-        declared
+        declaration
     }
 
     fn attributes(&mut self, scope: ScopeId, name: Identifier, attributes: &[Attribute]) {
@@ -71,14 +71,14 @@ impl DeclarationCollector<'_> {
         if is_access(attribute) {
             return self.access_attributes(scope, name.name, std::slice::from_ref(attribute));
         }
-        let declared = self.declaration_mut(scope, name);
-        let properties = &mut declared.attributes;
+        let declaration = self.declaration_mut(scope, name);
+        let properties = &mut declaration.attributes;
         match attribute {
             Attribute::Allocatable => properties.allocatable = true,
             Attribute::Pointer => {
                 properties.pointer = true;
-                if matches!(declared.kind, DeclaredKind::External) {
-                    declared.kind = DeclaredKind::ProcedurePointer;
+                if matches!(declaration.kind, DeclaredKind::External) {
+                    declaration.kind = DeclaredKind::ProcedurePointer;
                 }
             }
             Attribute::Target => properties.target = true,
@@ -89,16 +89,16 @@ impl DeclarationCollector<'_> {
             Attribute::Save | Attribute::Static => properties.saved = true,
             // Any C function may change a variable with BIND (Fortran 2023, 18.9.1).
             Attribute::Volatile | Attribute::Asynchronous | Attribute::Bind(_) => properties.volatile = true,
-            Attribute::Dimension(shape) => declared.shape = Some(declared_shape(shape, names)),
+            Attribute::Dimension(shape) => declaration.shape = Some(declared_shape(shape, names)),
             Attribute::Rank(rank) => {
-                declared.shape =
+                declaration.shape =
                     Some(DeclaredShape { dimensions: Vec::new(), rank: Constant::from_expression(rank, names) });
             }
             Attribute::External => {
-                declared.kind =
+                declaration.kind =
                     if properties.pointer { DeclaredKind::ProcedurePointer } else { DeclaredKind::External };
             }
-            Attribute::Intrinsic => declared.kind = DeclaredKind::Intrinsic,
+            Attribute::Intrinsic => declaration.kind = DeclaredKind::Intrinsic,
             // These attributes are either not needed or already recorded.
             Attribute::Abstract
             | Attribute::Automatic
@@ -155,10 +155,10 @@ impl DeclarationCollector<'_> {
         };
         for entity in entities {
             self.attributes(scope, entity.name, attributes);
-            let declared = self.declaration_mut(scope, entity.name);
-            let is_pointer = declared.attributes.pointer;
-            declared.kind = if is_pointer { DeclaredKind::ProcedurePointer } else { DeclaredKind::External };
-            declared.type_.clone_from(&type_);
+            let declaration = self.declaration_mut(scope, entity.name);
+            let is_pointer = declaration.attributes.pointer;
+            declaration.kind = if is_pointer { DeclaredKind::ProcedurePointer } else { DeclaredKind::External };
+            declaration.type_.clone_from(&type_);
         }
     }
 
@@ -198,9 +198,9 @@ impl DeclarationCollector<'_> {
                 }
                 (None, None) => Constant::Integer(0),
             };
-            let declared = self.declaration_mut(scope, *name);
-            declared.kind = DeclaredKind::Parameter(value);
-            declared.type_ = Some(DeclaredType::plain(BaseType::Integer));
+            let declaration = self.declaration_mut(scope, *name);
+            declaration.kind = DeclaredKind::Parameter(value);
+            declaration.type_ = Some(DeclaredType::plain(BaseType::Integer));
             self.last_enumerator = Some(name.name);
         }
     }

@@ -167,15 +167,15 @@ pub enum PassedObject<N> {
 }
 
 impl<N> DeclaredBinding<N> {
-    /// Returns the binding with `to` applied to each name.
-    pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Option<DeclaredBinding<M>> {
+    /// Returns the binding with `rename` applied to each name.
+    pub fn map<M>(&self, rename: &impl Fn(&N) -> Option<M>) -> Option<DeclaredBinding<M>> {
         let passed_object = match &self.passed_object {
             PassedObject::First => PassedObject::First,
-            PassedObject::Named(name) => PassedObject::Named(to(name)?),
+            PassedObject::Named(name) => PassedObject::Named(rename(name)?),
             PassedObject::NoPass => PassedObject::NoPass,
         };
-        let specifics = self.specifics.iter().filter_map(to).collect();
-        let (name, target) = (to(&self.name)?, self.target.as_ref().and_then(to));
+        let specifics = self.specifics.iter().filter_map(rename).collect();
+        let (name, target) = (rename(&self.name)?, self.target.as_ref().and_then(rename));
         Some(DeclaredBinding { name, target, specifics, passed_object, is_final: self.is_final })
     }
 }
@@ -320,28 +320,29 @@ impl<N: Clone> Declared<N> {
         }
     }
 
-    /// Returns the declaration under the new `name`, with `to` applied to the names inside it, and without its
-    /// location. Names that `to` does not map become unknown.
-    pub fn map<M: Clone>(&self, name: M, to: &impl Fn(&N) -> Option<M>) -> Declared<M> {
-        let map_interface = |interface: &Option<Box<DeclaredInterface<N>>>| Some(Box::new(interface.as_ref()?.map(to)));
+    /// Returns the declaration under the new `name`, with `rename` applied to the names inside it, and without its
+    /// location. Names that `rename` does not map become unknown.
+    pub fn map<M: Clone>(&self, name: M, rename: &impl Fn(&N) -> Option<M>) -> Declared<M> {
+        let map_interface =
+            |interface: &Option<Box<DeclaredInterface<N>>>| Some(Box::new(interface.as_ref()?.map(rename)));
         let kind = match &self.kind {
             DeclaredKind::Data => DeclaredKind::Data,
-            DeclaredKind::Parameter(value) => DeclaredKind::Parameter(value.map(to)),
+            DeclaredKind::Parameter(value) => DeclaredKind::Parameter(value.map(rename)),
             DeclaredKind::Function(interface) => DeclaredKind::Function(map_interface(interface)),
             DeclaredKind::Subroutine(interface) => DeclaredKind::Subroutine(map_interface(interface)),
             DeclaredKind::External => DeclaredKind::External,
             DeclaredKind::Intrinsic => DeclaredKind::Intrinsic,
             DeclaredKind::ProcedurePointer => DeclaredKind::ProcedurePointer,
             DeclaredKind::Generic(specifics, interface) => {
-                DeclaredKind::Generic(specifics.iter().filter_map(to).collect(), map_interface(interface))
+                DeclaredKind::Generic(specifics.iter().filter_map(rename).collect(), map_interface(interface))
             }
             DeclaredKind::DerivedType(index) => DeclaredKind::DerivedType(*index),
             DeclaredKind::Namelist => DeclaredKind::Namelist,
             DeclaredKind::Module => DeclaredKind::Module,
             DeclaredKind::ConstructName => DeclaredKind::ConstructName,
         };
-        let type_ = self.type_.as_ref().map(|type_| type_.map(to));
-        let shape = self.shape.as_ref().map(|shape| shape.map(to));
+        let type_ = self.type_.as_ref().map(|type_| type_.map(rename));
+        let shape = self.shape.as_ref().map(|shape| shape.map(rename));
         Declared { name, kind, type_, shape, attributes: self.attributes, location: None }
     }
 }
@@ -352,35 +353,35 @@ impl<N: Clone> DeclaredType<N> {
         DeclaredType { base: DeclaredBase::Known(base), kind: None, length: None }
     }
 
-    fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredType<M> {
+    fn map<M>(&self, rename: &impl Fn(&N) -> Option<M>) -> DeclaredType<M> {
         let unknown = DeclaredBase::Known(BaseType::Unknown);
         let base = match &self.base {
             DeclaredBase::Known(base) => DeclaredBase::Known(*base),
-            DeclaredBase::Derived(name) => to(name).map_or(unknown, DeclaredBase::Derived),
-            DeclaredBase::Class(name) => to(name).map_or(unknown, DeclaredBase::Class),
+            DeclaredBase::Derived(name) => rename(name).map_or(unknown, DeclaredBase::Derived),
+            DeclaredBase::Class(name) => rename(name).map_or(unknown, DeclaredBase::Class),
             DeclaredBase::Structure(index) => DeclaredBase::Structure(*index),
         };
-        let parameter = |value: &Option<Constant<N>>| value.as_ref().map(|value| value.map(to));
-        DeclaredType { base, kind: parameter(&self.kind), length: parameter(&self.length) }
+        let map_parameter = |value: &Option<Constant<N>>| value.as_ref().map(|value| value.map(rename));
+        DeclaredType { base, kind: map_parameter(&self.kind), length: map_parameter(&self.length) }
     }
 }
 
 impl<N: Clone> DeclaredShape<N> {
-    fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredShape<M> {
-        let bound = |bound: &Option<Constant<N>>| bound.as_ref().map(|bound| bound.map(to));
+    fn map<M>(&self, rename: &impl Fn(&N) -> Option<M>) -> DeclaredShape<M> {
+        let bound = |bound: &Option<Constant<N>>| bound.as_ref().map(|bound| bound.map(rename));
         let bounds =
             |bounds: &DeclaredBounds<N>| DeclaredBounds { lower: bound(&bounds.lower), upper: bound(&bounds.upper) };
-        DeclaredShape { dimensions: self.dimensions.iter().map(bounds).collect(), rank: self.rank.map(to) }
+        DeclaredShape { dimensions: self.dimensions.iter().map(bounds).collect(), rank: self.rank.map(rename) }
     }
 }
 
 impl<N: Clone> DeclaredInterface<N> {
-    /// Converts the names in the interface. A dummy argument that `to` does not map keeps its name, and references to
-    /// it in other declarations become unknown.
-    fn map<M: Clone>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredInterface<M> {
-        let dummy = |dummy: &Declared<N>| to(&dummy.name).map(|name| dummy.map(name, to));
+    /// Converts the names in the interface. A dummy argument that `rename` does not map keeps its name, and references
+    /// to it in other declarations become unknown.
+    fn map<M: Clone>(&self, rename: &impl Fn(&N) -> Option<M>) -> DeclaredInterface<M> {
+        let dummy = |dummy: &Declared<N>| rename(&dummy.name).map(|name| dummy.map(name, rename));
         DeclaredInterface {
-            dummies: self.dummies.iter().map(|entry| entry.as_ref().and_then(dummy)).collect(),
+            dummies: self.dummies.iter().map(|declaration| declaration.as_ref().and_then(dummy)).collect(),
             result: self.result.as_ref().and_then(dummy),
             is_elemental: self.is_elemental,
             is_pure: self.is_pure,
@@ -391,26 +392,26 @@ impl<N: Clone> DeclaredInterface<N> {
 }
 
 impl<N: Clone> DeclaredDerivedType<N> {
-    /// Returns the type with `to` applied to each name.
-    pub fn map<M: Clone>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredDerivedType<M> {
-        let component = |component: &Declared<N>| to(&component.name).map(|name| component.map(name, to));
+    /// Returns the type with `rename` applied to each name.
+    pub fn map<M: Clone>(&self, rename: &impl Fn(&N) -> Option<M>) -> DeclaredDerivedType<M> {
+        let component = |component: &Declared<N>| rename(&component.name).map(|name| component.map(name, rename));
         DeclaredDerivedType {
-            name: self.name.as_ref().and_then(to),
-            parent: self.parent.as_ref().and_then(to),
+            name: self.name.as_ref().and_then(rename),
+            parent: self.parent.as_ref().and_then(rename),
             components: self.components.iter().filter_map(component).collect(),
-            bindings: self.bindings.iter().filter_map(|binding| binding.map(to)).collect(),
+            bindings: self.bindings.iter().filter_map(|binding| binding.map(rename)).collect(),
             is_incomplete: self.is_incomplete,
         }
     }
 }
 
 /// Converts the names in a USE statement to strings.
-pub fn use_as_text(declared: &DeclaredUse<Name>, text: &impl Fn(&Name) -> String) -> DeclaredUse<String> {
+pub fn use_as_text(import: &DeclaredUse<Name>, text: &impl Fn(&Name) -> String) -> DeclaredUse<String> {
     DeclaredUse {
-        module: text(&declared.module),
-        only: declared.only,
-        remote_by_local: declared.remote_by_local.iter().map(|(local, remote)| (text(local), text(remote))).collect(),
-        renamed: declared.renamed.iter().map(text).collect(),
+        module: text(&import.module),
+        only: import.only,
+        remote_by_local: import.remote_by_local.iter().map(|(local, remote)| (text(local), text(remote))).collect(),
+        renamed: import.renamed.iter().map(text).collect(),
         location: (StatementId::default(), Span::default()),
     }
 }

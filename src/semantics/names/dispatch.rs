@@ -74,18 +74,19 @@ impl Resolved {
     /// Returns the derived types that an object and its subobjects may have. They include the ancestors, and the
     /// extensions of polymorphic types. The target of a pointer component is not a subobject.
     pub fn contained_types(&self, object: SymbolType) -> BTreeSet<TypeId> {
-        let (mut types, mut extended, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![object.base]);
+        let (mut types, mut extended_types, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![object.base]);
         while let Some(next) = pending.pop() {
             if let BaseType::Class(base) = next
-                && extended.insert(base)
+                && extended_types.insert(base)
             {
                 pending.extend(self.type_ids().filter(|&id| self.extends(id, base)).map(BaseType::Derived));
             } else if let BaseType::Derived(id) = next
                 && types.insert(id)
             {
                 let components = self.derived_type(id).into_iter().flat_map(|table| &table.components);
-                let owned = components.filter(|component| !component.attributes.pointer && !component.is_procedure);
-                pending.extend(owned.filter_map(|component| Some(component.type_?.base)));
+                let subobjects =
+                    components.filter(|component| !component.attributes.pointer && !component.is_procedure);
+                pending.extend(subobjects.filter_map(|component| Some(component.type_?.base)));
             }
         }
         types

@@ -42,8 +42,8 @@ impl Resolved {
         for part in rest {
             let text = tree.names.text(part.name.name);
             let declared_type = type_.and_then(|type_| type_.derived());
-            let unseen = || self.placeholder_types.find(owner);
-            let Some(structure) = declared_type.or_else(unseen) else {
+            let placeholder = || self.placeholder_types.find(owner);
+            let Some(structure) = declared_type.or_else(placeholder) else {
                 return if type_.is_none() { doubt_of_type(&path, "") } else { None };
             };
             if let Some(table) = self.placeholder_types.table(structure) {
@@ -71,23 +71,23 @@ impl Resolved {
     /// statement's module.
     fn missing_modules(&self, tree: &Tree, scope: ScopeId, name: Name) -> Vec<String> {
         let mut modules: Vec<String> = Vec::new();
-        for id in std::iter::successors(Some(scope), |&inner| self.parent_scope(inner)) {
-            let Some(current) = self.scopes.all.get(id) else { break };
-            for (declared, target) in current.uses.iter().zip(self.use_targets.get(id).into_iter().flatten()) {
-                let Some(remote) = declared.remote_name(&name) else { continue };
-                let missing = match target {
-                    UseTarget::Missing => Some(tree.names.text(declared.module)),
-                    UseTarget::External(external) => {
-                        external.may_declare_anything().then(|| tree.names.text(declared.module))
+        for id in std::iter::successors(Some(scope), |&scope| self.parent_scope(scope)) {
+            let Some(current_scope) = self.scopes.all.get(id) else { break };
+            for (import, target) in current_scope.uses.iter().zip(self.use_targets.get(id).into_iter().flatten()) {
+                let Some(remote) = import.remote_name(&name) else { continue };
+                let missing_module = match target {
+                    UseTarget::Missing => Some(tree.names.text(import.module)),
+                    UseTarget::External(library) => {
+                        library.may_declare_anything().then(|| tree.names.text(import.module))
                     }
                     UseTarget::Module(module) => self.index.missing_source_of(*module, tree.names.text(*remote)),
                 };
-                let Some(missing) = missing.map(str::to_owned) else { continue };
-                if declared.remote_by_local.contains_key(&name) {
-                    return vec![missing];
+                let Some(missing_module) = missing_module.map(str::to_owned) else { continue };
+                if import.remote_by_local.contains_key(&name) {
+                    return vec![missing_module];
                 }
-                if !modules.contains(&missing) {
-                    modules.push(missing);
+                if !modules.contains(&missing_module) {
+                    modules.push(missing_module);
                 }
             }
         }

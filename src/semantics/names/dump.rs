@@ -67,7 +67,7 @@ impl Resolved {
             (symbol.is_optional, "optional"),
             (symbol.is_equivalenced, "equivalence"),
         ];
-        words.extend(flags.into_iter().filter(|(set, _)| *set).map(|(_, word)| word.to_owned()));
+        words.extend(flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, label)| label.to_owned()));
         words.extend(symbol.intent.map(|intent| format!("intent({})", format!("{intent:?}").to_lowercase())));
         words.join(" ")
     }

@@ -25,7 +25,7 @@ pub(super) fn declared_type(spec: &TypeSpec, length: Option<&Length>, names: &Na
         }
         TypeSpecKind::Class(name, _) => DeclaredType { base: DeclaredBase::Class(name.name), kind: None, length: None },
         TypeSpecKind::ClassStar | TypeSpecKind::TypeStar => DeclaredType::plain(BaseType::Unlimited),
-        TypeSpecKind::TypeOfIntrinsic(inner) => declared_type(inner, length, names),
+        TypeSpecKind::TypeOfIntrinsic(intrinsic_spec) => declared_type(intrinsic_spec, length, names),
         TypeSpecKind::TypeOf(_) | TypeSpecKind::ClassOf(_) | TypeSpecKind::Generic(_) | TypeSpecKind::Macro(..) => {
             DeclaredType::plain(BaseType::Unknown)
         }
@@ -79,9 +79,11 @@ pub(super) fn declared_shape(spec: &ArraySpec, names: &NameTable) -> DeclaredSha
     let constant = |bound: &Expression| Constant::from_expression(bound, names);
     let lower = |bound: &Option<Expression>| Some(bound.as_ref().map_or(Constant::Integer(1), constant));
     let dimensions = spec.dimensions.iter().map(|dimension| match dimension {
-        DimensionSpec::Explicit(from, to) => DeclaredBounds { lower: lower(from), upper: Some(constant(to)) },
-        DimensionSpec::Colon(from) => DeclaredBounds { lower: from.as_ref().map(constant), upper: None },
-        DimensionSpec::Star(from) => DeclaredBounds { lower: lower(from), upper: None },
+        DimensionSpec::Explicit(lower_bound, upper_bound) => {
+            DeclaredBounds { lower: lower(lower_bound), upper: Some(constant(upper_bound)) }
+        }
+        DimensionSpec::Colon(lower_bound) => DeclaredBounds { lower: lower_bound.as_ref().map(constant), upper: None },
+        DimensionSpec::Star(lower_bound) => DeclaredBounds { lower: lower(lower_bound), upper: None },
     });
     let dimensions: Vec<_> = if spec.is_assumed_rank { Vec::new() } else { dimensions.collect() };
     let rank = Constant::Integer(dimensions.len() as i64);
@@ -119,15 +121,15 @@ impl EntityProperties {
 }
 
 /// Evaluates the type and shape of a declaration.
-pub(super) fn resolve_properties<N>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
-    let mut type_ = declared.type_.as_ref().map(|type_| resolve_type(type_, resolver));
-    let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.attributes, resolver));
+pub(super) fn resolve_properties<N>(declaration: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
+    let mut type_ = declaration.type_.as_ref().map(|type_| resolve_type(type_, resolver));
+    let mut shape = declaration.shape.as_ref().map(|shape| resolve_shape(shape, &declaration.attributes, resolver));
     let (mut elements, mut real_value) = (None, None);
     let text = |name: &N| resolver.text(name).to_owned();
     let shared_interface = |interface: &Option<Box<DeclaredInterface<N>>>| {
         Some(Arc::new(resolve_interface(interface.as_ref()?, resolver)))
     };
-    let kind = match &declared.kind {
+    let kind = match &declaration.kind {
         DeclaredKind::Data => SymbolKind::Variable,
         DeclaredKind::Parameter(value) => {
             let may_be_integer = type_.is_none_or(|type_| type_.is_integer() || type_.base == BaseType::Unknown);
@@ -200,11 +202,11 @@ fn resolve_shape<N>(shape: &DeclaredShape<N>, properties: &Properties, resolver:
         Bounds { lower, upper: value(&dimension.upper) }
     });
     let rank = evaluate(&shape.rank, resolver).and_then(|rank| u8::try_from(rank).ok()).unwrap_or(0);
-    let leading = shape.dimensions.len().saturating_sub(1);
-    let is_explicit = shape.dimensions.iter().take(leading).any(|dimension| dimension.upper.is_some());
+    let leading_count = shape.dimensions.len().saturating_sub(1);
+    let is_explicit = shape.dimensions.iter().take(leading_count).any(|dimension| dimension.upper.is_some());
     let bounds: Vec<Bounds> = bounds.collect();
     let has_named_bounds = (shape.dimensions.iter().zip(&bounds))
-        .any(|(declared, bounds)| bounds.upper.is_some() && !matches!(declared.upper, Some(Constant::Integer(_))));
+        .any(|(dimension, bounds)| bounds.upper.is_some() && !matches!(dimension.upper, Some(Constant::Integer(_))));
     let mut upper_bounds = shape.dimensions.iter().filter_map(|dimension| dimension.upper.as_ref());
     let has_zero_capacity = has_named_bounds && upper_bounds.any(|upper| has_zero_named_constant(upper, resolver));
     Shape { rank, bounds, is_explicit, has_named_bounds, has_zero_capacity, has_placeholder_bound: false }
@@ -220,12 +222,12 @@ fn has_zero_named_constant<N>(constant: &Constant<N>, resolver: &impl Resolver<N
 }
 
 fn resolve_interface<N>(interface: &DeclaredInterface<N>, resolver: &impl Resolver<N>) -> ProcedureInterface {
-    let dummy = |declared: &Declared<N>| InterfaceDummy {
-        name: resolver.text(&declared.name).to_owned(),
-        type_: declared.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
-        shape: declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.attributes, resolver)),
-        attributes: declared.attributes,
-        is_procedure: is_procedure(&declared.kind),
+    let dummy = |declaration: &Declared<N>| InterfaceDummy {
+        name: resolver.text(&declaration.name).to_owned(),
+        type_: declaration.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
+        shape: declaration.shape.as_ref().map(|shape| resolve_shape(shape, &declaration.attributes, resolver)),
+        attributes: declaration.attributes,
+        is_procedure: is_procedure(&declaration.kind),
     };
     let alternate_return = || InterfaceDummy {
         name: "*".to_owned(),
@@ -235,7 +237,11 @@ fn resolve_interface<N>(interface: &DeclaredInterface<N>, resolver: &impl Resolv
         is_procedure: false,
     };
     ProcedureInterface {
-        dummies: interface.dummies.iter().map(|entry| entry.as_ref().map_or_else(alternate_return, dummy)).collect(),
+        dummies: interface
+            .dummies
+            .iter()
+            .map(|declaration| declaration.as_ref().map_or_else(alternate_return, dummy))
+            .collect(),
         result: interface.result.as_ref().map(dummy),
         is_elemental: interface.is_elemental,
         is_pure: interface.is_pure,
@@ -251,19 +257,19 @@ fn is_procedure<N>(kind: &DeclaredKind<N>) -> bool {
 
 /// Resolves the definition of a derived type: its parent type and the types and shapes of its components.
 pub(super) fn resolve_derived_type<N>(
-    declared: &DeclaredDerivedType<N>,
+    definition: &DeclaredDerivedType<N>,
     module: Option<&str>,
     resolver: &impl Resolver<N>,
 ) -> DerivedTypeTable {
-    let parent = declared.parent.as_ref().and_then(|parent| resolver.derived_type(parent));
+    let parent = definition.parent.as_ref().and_then(|parent| resolver.derived_type(parent));
     let mut table = DerivedTypeTable {
-        name: declared.name.as_ref().map_or(String::new(), |name| resolver.text(name).to_owned()),
+        name: definition.name.as_ref().map_or(String::new(), |name| resolver.text(name).to_owned()),
         parent,
-        is_incomplete: declared.is_incomplete || (declared.parent.is_some() && parent.is_none()),
+        is_incomplete: definition.is_incomplete || (definition.parent.is_some() && parent.is_none()),
         module: module.map(str::to_owned),
         ..DerivedTypeTable::default()
     };
-    for component in &declared.components {
+    for component in &definition.components {
         let name = resolver.text(&component.name).to_owned();
         table.by_name.insert(name.clone(), MemberIndex::Component(table.components.len() as u32));
         table.components.push(TypeComponent {
@@ -274,7 +280,7 @@ pub(super) fn resolve_derived_type<N>(
             is_procedure: is_procedure(&component.kind),
         });
     }
-    for binding in &declared.bindings {
+    for binding in &definition.bindings {
         let Some(binding) = binding.map(&|name| Some(resolver.text(name).to_owned())) else { continue };
         if !binding.is_final {
             table.by_name.entry(binding.name.clone()).or_insert(MemberIndex::Binding(table.bindings.len() as u32));

@@ -35,18 +35,18 @@ impl NameEvidence {
             self.is_procedure = true;
             return;
         }
-        let Some(list) = part.lists.first() else { return };
-        if list.items.is_empty() || list.items.iter().any(|item| item.keyword.is_some()) {
+        let Some(arguments) = part.lists.first() else { return };
+        if arguments.items.is_empty() || arguments.items.iter().any(|argument| argument.keyword.is_some()) {
             self.is_procedure = true;
         }
-        let has_section = || list.items.iter().any(|item| matches!(item.value, ArgumentValue::Section(_)));
+        let has_section = || arguments.items.iter().any(|argument| matches!(argument.value, ArgumentValue::Section(_)));
         let is_range = part.lists.len() == 1
-            && list.items.len() == 1
-            && matches!(&list.items[0].value, ArgumentValue::Section(section) if section.stride.is_none());
+            && arguments.items.len() == 1
+            && matches!(&arguments.items[0].value, ArgumentValue::Section(section) if section.stride.is_none());
         if is_range {
             self.has_range = true;
         } else if access.requires_variable() || !is_last || has_section() {
-            self.max_subscripts = self.max_subscripts.max(list.items.len());
+            self.max_subscripts = self.max_subscripts.max(arguments.items.len());
         } else {
             self.has_parenthesised_list = true;
         }

@@ -22,11 +22,11 @@ impl ExpressionContext<'_> {
     /// Returns the intrinsic function that a reference calls, with its arguments.
     pub fn intrinsic<'r>(&self, reference: &'r Reference) -> Option<(&'static Intrinsic, &'r ArgumentList)> {
         let [part] = reference.parts.as_slice() else { return None };
-        let [list] = part.lists.as_slice() else { return None };
+        let [arguments] = part.lists.as_slice() else { return None };
         if self.resolved.classify(self.tree, self.statement, reference).as_slice() != [PartClass::Intrinsic] {
             return None;
         }
-        Some((intrinsics::function(self.tree.names.text(part.name.name))?, list))
+        Some((intrinsics::function(self.tree.names.text(part.name.name))?, arguments))
     }
 
     /// Returns whether any text of the statement comes from a macro expansion.

@@ -88,14 +88,14 @@ fn matches(patterns: &[&str], name: &str) -> bool {
 
 /// Returns the compiler or library entry that provides the module with this name, such as `mpi`.
 pub fn external_module(name: &str) -> Option<&'static ExternalLibrary> {
-    EXTERNAL_LIBRARIES.iter().find(|external| matches(external.modules, name))
+    EXTERNAL_LIBRARIES.iter().find(|library| matches(library.modules, name))
 }
 
 /// Returns the compiler or library entry that provides the include file with this name, ignoring directories.
 pub fn external_include(file: &str) -> Option<&'static ExternalLibrary> {
     let lower = file.to_ascii_lowercase();
-    let base = lower.rsplit(['/', '\\']).next().unwrap_or(&lower);
-    EXTERNAL_LIBRARIES.iter().find(|external| matches(external.includes, base))
+    let file_name = lower.rsplit(['/', '\\']).next().unwrap_or(&lower);
+    EXTERNAL_LIBRARIES.iter().find(|library| matches(library.includes, file_name))
 }
 
 /// Tests whether an include file, such as `mpif.h`, is known to declare nothing but the names of its library.

@@ -56,10 +56,10 @@ impl Resolved {
         let name = tree.names.get(text);
         let mut result = Specifics { procedures: Vec::new(), is_complete: true };
         for scope in std::iter::successors(Some(scope), |&scope| self.parent_scope(scope)) {
-            let Some(current) = self.scopes.all.get(scope) else { break };
-            result.is_complete &= current.unseen_code.iter().all(|unseen| match unseen {
+            let Some(current_scope) = self.scopes.all.get(scope) else { break };
+            result.is_complete &= current_scope.unseen_code.iter().all(|code| match code {
                 UnseenCode::Anything => false,
-                UnseenCode::Library(external) => !external.may_declare(text),
+                UnseenCode::Library(library) => !library.may_declare(text),
             });
             let own_symbol = name.and_then(|name| self.own_symbol(scope, name)).map(|symbol| self.symbol(symbol));
             if let Some(generic) = own_symbol.filter(|symbol| symbol.declaration_span.is_some())
@@ -67,16 +67,16 @@ impl Resolved {
             {
                 specifics.iter().for_each(|specific| result.add(self.procedure_in_scope(tree, scope, specific)));
             }
-            for (declared, target) in current.uses.iter().zip(&self.use_targets[scope]) {
+            for (import, target) in current_scope.uses.iter().zip(&self.use_targets[scope]) {
                 // A name that occurs nowhere in the file is in no ONLY list and is not renamed.
                 let remote = match &name {
-                    Some(name) => declared.remote_name(name).map(|remote| tree.names.text(*remote)),
-                    None => (!declared.only).then_some(text),
+                    Some(name) => import.remote_name(name).map(|remote| tree.names.text(*remote)),
+                    None => (!import.only).then_some(text),
                 };
                 let Some(remote) = remote else { continue };
                 match target {
                     UseTarget::Module(module) => self.add_specifics(*module, remote, false, &mut result),
-                    UseTarget::External(external) => result.is_complete &= !external.may_declare(remote),
+                    UseTarget::External(library) => result.is_complete &= !library.may_declare(remote),
                     UseTarget::Missing => result.is_complete = false,
                 }
             }
@@ -115,7 +115,7 @@ impl Resolved {
         let _: ControlFlow<()> = self.index.view().visit_sources(module, name, host_view, |source| {
             match source {
                 NameSource::Missing(_) => result.is_complete = false,
-                NameSource::External(external, remote, _) => result.is_complete &= !external.may_declare(remote),
+                NameSource::External(library, remote, _) => result.is_complete &= !library.may_declare(remote),
                 NameSource::Module { id, own_symbol, is_incomplete } => {
                     result.is_complete &= !is_incomplete;
                     let symbol = own_symbol.and_then(|symbol| self.index.own_symbol(id, &symbol.name));

@@ -29,12 +29,12 @@ pub(super) fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {
 fn attach(scopes: &mut Scopes, host: ScopeId, name: Name, interface: DeclaredInterface<Name>) {
     let host = scopes.get_mut(host);
     let Some(&index) = host.by_name.get(&name) else { return };
-    let declared = &mut host.symbols[index as usize];
-    if let DeclaredKind::Function(_) = declared.kind {
-        declared.type_ = interface.result.as_ref().and_then(|result| result.type_.clone());
+    let declaration = &mut host.symbols[index as usize];
+    if let DeclaredKind::Function(_) = declaration.kind {
+        declaration.type_ = interface.result.as_ref().and_then(|result| result.type_.clone());
     }
     if let DeclaredKind::Function(slot) | DeclaredKind::Subroutine(slot) | DeclaredKind::Generic(_, slot) =
-        &mut declared.kind
+        &mut declaration.kind
     {
         *slot = Some(Box::new(interface));
     }
@@ -44,7 +44,7 @@ fn interface_of(subprogram: &Subprogram, is_function: bool, scope: &Scope) -> De
     // Names that are declared inside the procedure are not visible outside it.
     let if_visible_outside = |name: &Name| (!scope.by_name.contains_key(name)).then_some(*name);
     let seen_from_outside = |name: Name| -> Option<Declared<Name>> {
-        scope.declaration(name).map(|declared| declared.map(name, &if_visible_outside))
+        scope.declaration(name).map(|declaration| declaration.map(name, &if_visible_outside))
     };
     let dummies = subprogram.dummies.iter().map(|dummy| match dummy {
         DummyArgument::Name(name) => seen_from_outside(name.name),

@@ -30,8 +30,8 @@ pub trait BuildTargets: Debug + Send + Sync {
     /// Returns the target of a source file, or `None` if the build does not compile the file.
     fn target(&self, file: &Path) -> Option<BuildTarget>;
 
-    /// Returns whether `file` belongs to another program than the file `user`.
-    fn is_foreign(&self, file: &Path, user: &Path) -> bool;
+    /// Returns whether `file` belongs to another program than the file `using_file`.
+    fn is_foreign(&self, file: &Path, using_file: &Path) -> bool;
 
     /// Returns whether other programs make their own versions of a file from a template.
     fn is_private_copy(&self, file: &Path) -> bool;
@@ -114,42 +114,42 @@ impl ModuleNames {
         (ModuleNames { meanings, targets, by_build_directory: in_build }, ties)
     }
 
-    /// Returns the id of the module that a lower-case name refers to in the file `user`. If several modules are equally
-    /// near, returns the id that stands for all of them.
-    pub(super) fn find(&self, name: &str, user: &Path) -> Option<u32> {
+    /// Returns the id of the module that a lower-case name refers to in the file `using_file`. If several modules are
+    /// equally near, returns the id that stands for all of them.
+    pub(super) fn find(&self, name: &str, using_file: &Path) -> Option<u32> {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
-            ModuleMeaning::Ambiguous { by_path, files } => self.find_in_build(name, user).or_else(|| {
+            ModuleMeaning::Ambiguous { by_path, files } => self.find_in_build(name, using_file).or_else(|| {
                 let is_in_same_program =
-                    |file: &Path| !self.targets.as_ref().is_some_and(|targets| targets.is_foreign(file, user));
+                    |file: &Path| !self.targets.as_ref().is_some_and(|targets| targets.is_foreign(file, using_file));
                 let candidates =
                     files.iter().map(|(id, file)| (*id, file.as_path())).filter(|(_, file)| is_in_same_program(file));
                 let (ids, paths): (Vec<u32>, Vec<&Path>) = candidates.unzip();
-                let nearest = || enclosing_paths(user).iter().find_map(|path| by_path.get(path)).copied();
+                let nearest = || enclosing_paths(using_file).iter().find_map(|path| by_path.get(path)).copied();
                 if paths.len() == files.len() {
                     return nearest();
                 }
-                match nearest_files(&paths, user)[..] {
+                match nearest_files(&paths, using_file)[..] {
                     [] => None,
                     [index] => Some(ids[index]),
                     // The name is unknown unless the nearest modules of all form a tie.
-                    _ => nearest().filter(|id| files.iter().all(|(single, _)| single != id)),
+                    _ => nearest().filter(|id| files.iter().all(|(module, _)| module != id)),
                 }
             }),
         }
     }
 
-    fn find_in_build(&self, name: &str, user: &Path) -> Option<u32> {
-        let mut searched = self.targets.as_ref()?.target(user)?.search_directories.into_iter();
-        *searched.find_map(|directory| self.by_build_directory.get(&(name.to_owned(), directory)))?
+    fn find_in_build(&self, name: &str, using_file: &Path) -> Option<u32> {
+        let mut directories = self.targets.as_ref()?.target(using_file)?.search_directories.into_iter();
+        *directories.find_map(|directory| self.by_build_directory.get(&(name.to_owned(), directory)))?
     }
 }
 
-/// Returns the indices of the files that are nearest to the file `user` in the directory tree, by the same rule as for
-/// modules.
-pub fn nearest_files(files: &[&Path], user: &Path) -> Vec<usize> {
+/// Returns the indices of the files that are nearest to the file `using_file` in the directory tree, by the same rule
+/// as for modules.
+pub fn nearest_files(files: &[&Path], using_file: &Path) -> Vec<usize> {
     let mut nearest = nearest_candidates(files.iter().copied().enumerate().collect());
-    enclosing_paths(user).iter().find_map(|path| nearest.remove(path)).unwrap_or_default()
+    enclosing_paths(using_file).iter().find_map(|path| nearest.remove(path)).unwrap_or_default()
 }
 
 /// Maps each candidate file, and each directory that contains one, to the least deeply nested candidates at or below

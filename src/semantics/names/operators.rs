@@ -58,12 +58,12 @@ impl ExpressionContext<'_> {
 
     /// Returns whether a unary operation is certainly a defined operation.
     pub fn is_defined_unary(&self, operator: UnaryOperator, operand: &Expression) -> bool {
-        let intrinsic = match operator {
+        let intrinsic_family = match operator {
             UnaryOperator::Plus | UnaryOperator::Minus => TypeFamily::Numeric,
             UnaryOperator::Not => TypeFamily::Logical,
             UnaryOperator::Defined(_) => return true,
         };
-        self.family(operand).is_some_and(|family| family != intrinsic)
+        self.family(operand).is_some_and(|family| family != intrinsic_family)
     }
 
     /// Returns whether an expression has a derived type or is polymorphic.

@@ -86,12 +86,12 @@ impl Resolution<'_> {
         let hosts = &self.resolved.hosts;
         self.resolved.scope_index = ScopeIndex::new(&self.resolved.scopes, |scope| hosts[scope].is_some());
         self.add_declared_symbols();
-        let parents = types.iter().filter_map(|(scope, declared)| Some((*scope, declared.parent?)));
+        let parents = types.iter().filter_map(|(scope, definition)| Some((*scope, definition.parent?)));
         self.add_placeholder_types(parents);
         self.evaluate_declared();
-        for (scope, declared) in types {
+        for (scope, definition) in types {
             let module = self.enclosing_module(scope);
-            let table = resolve_derived_type(&declared, module, &self.view(scope));
+            let table = resolve_derived_type(&definition, module, &self.view(scope));
             self.resolved.types.push(table);
         }
         self.declare_separate_procedures();
@@ -110,16 +110,16 @@ impl Resolution<'_> {
         let (tree, resolved) = (self.tree, &self.resolved);
         let variables =
             resolved.symbols.iter_enumerated().filter(|(_, symbol)| matches!(symbol.kind, SymbolKind::Variable));
-        let imported = variables.filter(|(_, symbol)| symbol.use_associated).filter_map(|(id, symbol)| {
+        let imports = variables.filter(|(_, symbol)| symbol.use_associated).filter_map(|(id, symbol)| {
             resolved.origin(tree, id).map(|origin| (id, symbol, (origin.module, origin.name)))
         });
-        let imported: Vec<_> = imported.collect();
+        let imports: Vec<_> = imports.collect();
         let mut first = FxHashMap::default();
-        for &(id, symbol, origin) in &imported {
+        for &(id, symbol, origin) in &imports {
             first.entry((symbol.scope, origin)).or_insert(id);
         }
-        let mut joined = Vec::new();
-        for &(id, symbol, origin) in &imported {
+        let mut links = Vec::new();
+        for &(id, symbol, origin) in &imports {
             let unit = resolved.scopes.unit_scope(symbol.scope);
             // A host's import under the same name is hidden throughout the unit.
             let is_seen = |&candidate: &SymbolId| {
@@ -129,9 +129,9 @@ impl Resolution<'_> {
             let enclosing_scopes = std::iter::successors(Some(symbol.scope), |&scope| resolved.parent_scope(scope));
             let outermost =
                 enclosing_scopes.filter_map(|scope| first.get(&(scope, origin)).copied()).filter(is_seen).last();
-            joined.push((id, outermost.filter(|&candidate| candidate != id)));
+            links.push((id, outermost.filter(|&candidate| candidate != id)));
         }
-        for (id, same_as) in joined {
+        for (id, same_as) in links {
             self.resolved.symbols[id].same_as = same_as;
         }
     }
@@ -149,7 +149,7 @@ impl Resolution<'_> {
 
     /// Finds the modules that USE statements name, and the hosts of submodules.
     fn find_modules(&mut self) {
-        let mut reported: FxHashSet<Name> = FxHashSet::default();
+        let mut reported_modules: FxHashSet<Name> = FxHashSet::default();
         let mut cycles: FxHashSet<String> = FxHashSet::default();
         let names = &self.tree.names;
         for id in self.resolved.scopes.all.indices() {
@@ -157,18 +157,18 @@ impl Resolution<'_> {
             let opening = if let ScopeKind::Unit(unit) = scope.kind { self.tree.units[unit].opening } else { None };
             let module = summary_name(self.tree, opening);
             let mut targets = Vec::with_capacity(scope.uses.len());
-            for declared in &scope.uses {
-                let used_module = names.text(declared.module);
+            for import in &scope.uses {
+                let used_module = names.text(import.module);
                 let target = self.resolved.index.use_target(used_module);
                 targets.push(target);
-                if target == UseTarget::Missing && reported.insert(declared.module) {
-                    self.resolved.notes.push((declared.location.1, NameNote::ModuleNotFound(used_module.to_owned())));
+                if target == UseTarget::Missing && reported_modules.insert(import.module) {
+                    self.resolved.notes.push((import.location.1, NameNote::ModuleNotFound(used_module.to_owned())));
                 }
-                if let Some((user, _)) = &module
-                    && let Some(cycle) = self.resolved.index.use_cycle(user, used_module)
+                if let Some((using_module, _)) = &module
+                    && let Some(cycle) = self.resolved.index.use_cycle(using_module, used_module)
                     && cycles.insert(cycle.to_owned())
                 {
-                    self.resolved.notes.push((declared.location.1, NameNote::CircularUse(cycle.to_owned())));
+                    self.resolved.notes.push((import.location.1, NameNote::CircularUse(cycle.to_owned())));
                 }
             }
             if let Some((_, Some(host))) = &module {
@@ -194,22 +194,22 @@ impl Resolution<'_> {
 
     /// Creates an unresolved symbol for each declaration, and assigns ids to derived types.
     fn add_declared_symbols(&mut self) {
-        let declared = self.resolved.scopes.all.iter().map(|scope| scope.symbols.len()).sum();
-        self.resolved.symbols.reserve(declared);
-        self.evidence.reserve(declared);
+        let symbol_count = self.resolved.scopes.all.iter().map(|scope| scope.symbols.len()).sum();
+        self.resolved.symbols.reserve(symbol_count);
+        self.evidence.reserve(symbol_count);
         for scope in self.resolved.scopes.all.indices() {
             let is_type = matches!(self.resolved.scopes.all[scope].kind, ScopeKind::Type(_));
             let count = self.resolved.scopes.all[scope].symbols.len();
             self.resolved.symbols_by_scope[scope].reserve(count);
             for index in 0..count {
-                let declared = &self.resolved.scopes.all[scope].symbols[index];
-                let (name, span, attributes) = (declared.name, declared.location, declared.attributes);
-                let is_constant = matches!(declared.kind, DeclaredKind::Parameter(_));
+                let declaration = &self.resolved.scopes.all[scope].symbols[index];
+                let (name, span, attributes) = (declaration.name, declaration.location, declaration.attributes);
+                let is_constant = matches!(declaration.kind, DeclaredKind::Parameter(_));
                 if is_type && !is_constant {
                     continue;
                 }
                 let mut properties = EntityProperties::unknown();
-                if let DeclaredKind::DerivedType(index) = declared.kind {
+                if let DeclaredKind::DerivedType(index) = declaration.kind {
                     let id = TypeId::from_raw(self.resolved.index.type_count() + index);
                     properties.kind = SymbolKind::DerivedType;
                     properties.type_ = Some(SymbolType::plain(BaseType::Derived(id)));
@@ -266,14 +266,14 @@ impl Resolution<'_> {
     fn evaluate_declared(&mut self) {
         for scope in self.resolved.scopes.all.indices() {
             for position in 0..self.resolved.scopes.all[scope].mention_order.len() {
-                let current = &self.resolved.scopes.all[scope];
-                let declared = &current.symbols[current.mention_order[position] as usize];
-                let Some(&id) = self.resolved.symbols_by_scope[scope].get(&declared.name) else { continue };
+                let current_scope = &self.resolved.scopes.all[scope];
+                let declaration = &current_scope.symbols[current_scope.mention_order[position] as usize];
+                let Some(&id) = self.resolved.symbols_by_scope[scope].get(&declaration.name) else { continue };
                 // Each specific procedure mentions its generic name, but the generic name has no dependencies.
                 if matches!(self.resolved.symbol(id).kind, SymbolKind::Generic { .. }) {
                     continue;
                 }
-                let properties = resolve_properties(declared, &self.view(scope));
+                let properties = resolve_properties(declaration, &self.view(scope));
                 let symbol = &mut self.resolved.symbols[id];
                 symbol.kind = properties.kind;
                 symbol.type_ = properties.type_;
@@ -313,7 +313,7 @@ impl Resolution<'_> {
     /// Returns the symbol of a name in a scope, importing it if necessary. If the name is not found, returns
     /// `Err(true)` when a missing module, a missing include file or an unparsed statement may declare it.
     pub(super) fn lookup(&mut self, scope: ScopeId, name: Name) -> Result<SymbolId, bool> {
-        let mut doubtful = false;
+        let mut is_doubtful = false;
         let mut next_scope = Some(scope);
         while let Some(id) = next_scope {
             let gate = match self.resolved.find_to_gate(id, name) {
@@ -322,37 +322,38 @@ impl Resolution<'_> {
             };
             match self.import(gate, name) {
                 Ok(symbol) => return Ok(symbol),
-                Err(may_exist) => doubtful |= may_exist,
+                Err(may_exist) => is_doubtful |= may_exist,
             }
             next_scope = self.resolved.visible_host_scope(gate, name);
         }
-        Err(doubtful)
+        Err(is_doubtful)
     }
 
     /// Imports a name through the USE statements of one scope.
     fn import(&mut self, scope: ScopeId, name: Name) -> Result<SymbolId, bool> {
-        let current = &self.resolved.scopes.all[scope];
-        if current.uses.is_empty() && current.unseen_code.is_empty() && self.resolved.hosts[scope].is_none() {
+        let current_scope = &self.resolved.scopes.all[scope];
+        if current_scope.uses.is_empty() && current_scope.unseen_code.is_empty() && self.resolved.hosts[scope].is_none()
+        {
             return Err(false);
         }
-        if let Some(&doubtful) = self.failed_imports[scope].get(&name) {
-            return Err(doubtful);
+        if let Some(&is_doubtful) = self.failed_imports[scope].get(&name) {
+            return Err(is_doubtful);
         }
         let lookup = self.resolved.find_in_used_modules(scope, name, &self.tree.names);
         let (properties, attributes, is_external) = match lookup {
-            LookupResult::Symbol(_, shared) => {
-                self.may_import_twice |= matches!(shared.properties.kind, SymbolKind::Variable)
-                    && (shared.name != self.tree.names.text(name) || self.resolved.scopes.unit_scope(scope) != scope);
-                (shared.properties.clone(), shared.attributes, false)
+            LookupResult::Symbol(_, export) => {
+                self.may_import_twice |= matches!(export.properties.kind, SymbolKind::Variable)
+                    && (export.name != self.tree.names.text(name) || self.resolved.scopes.unit_scope(scope) != scope);
+                (export.properties.clone(), export.attributes, false)
             }
             LookupResult::External(value) => {
                 let kind = value.map_or(SymbolKind::Unknown, |value| SymbolKind::Parameter(Some(value)));
                 (EntityProperties { kind, ..EntityProperties::unknown() }, Properties::default(), true)
             }
             LookupResult::Doubtful | LookupResult::Absent => {
-                let doubtful = matches!(lookup, LookupResult::Doubtful);
-                self.failed_imports[scope].insert(name, doubtful);
-                return Err(doubtful);
+                let is_doubtful = matches!(lookup, LookupResult::Doubtful);
+                self.failed_imports[scope].insert(name, is_doubtful);
+                return Err(is_doubtful);
             }
         };
         let id = self.add_symbol(scope, name, properties, attributes, None);
@@ -365,8 +366,8 @@ impl Resolution<'_> {
 
     /// Returns the type that the scope's IMPLICIT rules assign to a name.
     pub(super) fn implicit_type(&self, scope: ScopeId, name: Name) -> Option<SymbolType> {
-        let declared = implicit_type(&self.resolved.scopes, scope, name, &self.tree.names)?;
-        Some(resolve_type(&declared, &self.view(scope)))
+        let declared_type = implicit_type(&self.resolved.scopes, scope, name, &self.tree.names)?;
+        Some(resolve_type(&declared_type, &self.view(scope)))
     }
 
     /// Identifies statement functions (R1544). An assignment `f(x) = …` before the first executable statement defines a
@@ -377,13 +378,13 @@ impl Resolution<'_> {
                 let StatementKind::Assignment { target, .. } = &self.tree.statements[statement].kind else { break };
                 let Some(part) = target.parts.first() else { break };
                 let name = part.name.name;
-                let implied = self.implicit_type(scope, name);
+                let implicit_type = self.implicit_type(scope, name);
                 let id = match self.lookup(scope, name) {
                     Ok(id) if self.resolved.symbol(id).scope == scope && !self.resolved.symbol(id).use_associated => id,
-                    Ok(id) if self.is_plain_scalar(id) && implied.is_some() => {
-                        self.add_function_symbol(scope, part, implied)
+                    Ok(id) if self.is_plain_scalar(id) && implicit_type.is_some() => {
+                        self.add_function_symbol(scope, part, implicit_type)
                     }
-                    Err(false) if implied.is_some() => self.add_function_symbol(scope, part, implied),
+                    Err(false) if implicit_type.is_some() => self.add_function_symbol(scope, part, implicit_type),
                     _ => break,
                 };
                 self.resolved.symbols[id].kind = SymbolKind::StatementFunction { statement };
@@ -417,8 +418,8 @@ impl Resolution<'_> {
         for (id, statement) in tree.statements.iter_enumerated() {
             let scope = self.resolved.scopes.by_statement[id];
             walk_statement(&mut OccurrenceVisitor { resolution: self, scope }, &statement.kind);
-            if let Some(&opened) = self.scope_by_opening.get(&id) {
-                self.declare_associate_names(id, opened);
+            if let Some(&opened_scope) = self.scope_by_opening.get(&id) {
+                self.declare_associate_names(id, opened_scope);
             }
         }
     }
@@ -427,13 +428,13 @@ impl Resolution<'_> {
     fn evidence_mut(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
         let id = match self.resolved.own_symbol(scope, name).map_or_else(|| self.lookup(scope, name), Ok) {
             Ok(id) => id,
-            Err(doubtful) => {
+            Err(is_doubtful) => {
                 let unit = self.resolved.scopes.unit_scope(scope);
                 let type_ = self.implicit_type(scope, name);
-                let kind = if doubtful && type_.is_none() { SymbolKind::Unknown } else { SymbolKind::Variable };
+                let kind = if is_doubtful && type_.is_none() { SymbolKind::Unknown } else { SymbolKind::Variable };
                 let properties = EntityProperties { kind, type_, ..EntityProperties::unknown() };
                 let id = self.add_symbol(unit, name, properties, Properties::default(), None);
-                self.resolved.symbols[id].is_doubtful = doubtful;
+                self.resolved.symbols[id].is_doubtful = is_doubtful;
                 id
             }
         };

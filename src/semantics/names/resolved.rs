@@ -85,10 +85,10 @@ impl Resolved {
             matches!(self.symbols[id].kind, SymbolKind::Parameter(Some(0 | 1)))
                 && self.origin(tree, id).is_some_and(|origin| origin.file != own_file)
         };
-        let degenerate: Vec<SymbolId> = self.symbols.indices().filter(is_degenerate).collect();
-        let mut general = (!degenerate.is_empty()).then(|| self.clone())?;
-        degenerate.into_iter().for_each(|id| general.symbols[id].kind = SymbolKind::Parameter(None));
-        Some(general)
+        let constants: Vec<SymbolId> = self.symbols.indices().filter(is_degenerate).collect();
+        let mut copy = (!constants.is_empty()).then(|| self.clone())?;
+        constants.into_iter().for_each(|id| copy.symbols[id].kind = SymbolKind::Parameter(None));
+        Some(copy)
     }
 
     /// Returns whether an imported integer constant lacks its value in another index of the same modules.
@@ -240,8 +240,8 @@ impl Resolved {
     pub fn interface_of_bound(&self, bound: &BoundProcedure<'_>) -> Option<Arc<ProcedureInterface>> {
         let (module, name) = bound.procedure?;
         let UseTarget::Module(module) = self.index.use_target(module) else { return None };
-        let LookupResult::Symbol(_, shared) = self.index.find(module, name, true) else { return None };
-        shared.properties.kind.interface().cloned()
+        let LookupResult::Symbol(_, symbol) = self.index.find(module, name, true) else { return None };
+        symbol.properties.kind.interface().cloned()
     }
 
     /// Returns the file of the module that a lower-case name refers to in this file, if that is known.
@@ -319,9 +319,9 @@ impl Resolved {
     /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
         let &Symbol { scope, name, .. } = self.symbol(symbol);
-        let LookupResult::Symbol(id, shared) = self.find_in_used_modules(scope, name, &tree.names) else { return None };
+        let LookupResult::Symbol(id, export) = self.find_in_used_modules(scope, name, &tree.names) else { return None };
         let (module, file) = self.index.module_name_and_file(id)?;
-        Some(ImportOrigin { module, file, name: &shared.name })
+        Some(ImportOrigin { module, file, name: &export.name })
     }
 
     /// Returns the origin of a named constant that a statement sees through USE. The name need not occur in any
@@ -334,10 +334,10 @@ impl Resolved {
     ) -> Option<ImportOrigin<'a>> {
         let mut scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
         scopes.find_map(|scope| {
-            let LookupResult::Symbol(id, shared) = self.find_in_used_modules(scope, name, names) else { return None };
+            let LookupResult::Symbol(id, export) = self.find_in_used_modules(scope, name, names) else { return None };
             let (module, file) = self.index.module_name_and_file(id)?;
-            let is_constant = matches!(shared.properties.kind, SymbolKind::Parameter(_));
-            is_constant.then_some(ImportOrigin { module, file, name: &shared.name })
+            let is_constant = matches!(export.properties.kind, SymbolKind::Parameter(_));
+            is_constant.then_some(ImportOrigin { module, file, name: &export.name })
         })
     }
 
@@ -351,17 +351,17 @@ impl Resolved {
         let mut modules = Vec::new();
         let mut next_scope = Some(scope);
         while let Some(id) = next_scope {
-            let Some(current) = self.scopes.all.get(id) else { break };
-            for (declared, target) in current.uses.iter().zip(&self.use_targets[id]) {
+            let Some(current_scope) = self.scopes.all.get(id) else { break };
+            for (import, target) in current_scope.uses.iter().zip(&self.use_targets[id]) {
                 if let UseTarget::Module(module) = target
                     && let Some(name) = self.index.module_name(*module)
                 {
-                    modules.push((name, declared.location.1));
+                    modules.push((name, import.location.1));
                 }
             }
-            next_scope = match current.association {
+            next_scope = match current_scope.association {
                 HostAssociation::Nothing => None,
-                HostAssociation::All | HostAssociation::Listed(_) => current.parent,
+                HostAssociation::All | HostAssociation::Listed(_) => current_scope.parent,
             };
         }
         modules
@@ -374,8 +374,8 @@ impl Resolved {
         let mut rules = scopes().map(|scope| &self.scopes.get(scope).implicit);
         let is_declared =
             |symbol: &Symbol| symbol.declaration_span.is_some() || symbol.use_associated || symbol.type_.is_some();
-        let nearest = rules.find(|rules| rules.has_implicit_none || !rules.letter_ranges.is_empty());
-        nearest.is_some_and(|rules| rules.has_implicit_none)
+        let nearest_rules = rules.find(|rules| rules.has_implicit_none || !rules.letter_ranges.is_empty());
+        nearest_rules.is_some_and(|rules| rules.has_implicit_none)
             && !self.symbol_at(statement, name).is_some_and(|symbol| is_declared(self.symbol(symbol)))
             && scopes().all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
     }
@@ -387,41 +387,41 @@ impl Resolved {
         name: Name,
         names: &'a NameTable,
     ) -> LookupResult<'a> {
-        let (Some(current), Some(targets)) = (self.scopes.all.get(scope), self.use_targets.get(scope)) else {
+        let (Some(current_scope), Some(targets)) = (self.scopes.all.get(scope), self.use_targets.get(scope)) else {
             return LookupResult::Absent;
         };
-        let mut best = LookupResult::Absent;
-        for unseen in &current.unseen_code {
-            match unseen {
-                UnseenCode::Anything => best = LookupResult::Doubtful,
-                UnseenCode::Library(external) if external.may_declare(names.text(name)) => {
+        let mut fallback = LookupResult::Absent;
+        for code in &current_scope.unseen_code {
+            match code {
+                UnseenCode::Anything => fallback = LookupResult::Doubtful,
+                UnseenCode::Library(library) if library.may_declare(names.text(name)) => {
                     return LookupResult::External(None);
                 }
                 UnseenCode::Library(_) => {}
             }
         }
-        let uses = current.uses.iter().zip(targets).filter_map(|(declared, target)| {
-            declared.remote_name(&name).map(|remote| (names.text(*remote), *target, false))
+        let uses = current_scope.uses.iter().zip(targets).filter_map(|(import, target)| {
+            import.remote_name(&name).map(|remote| (names.text(*remote), *target, false))
         });
         let host =
             self.hosts.get(scope).copied().flatten().map(|host| (names.text(name), UseTarget::Module(host), true));
         for (text, target, host_view) in uses.chain(host) {
             let lookup = match target {
                 UseTarget::Module(id) => self.index.find(id, text, host_view),
-                UseTarget::External(external) if external.may_declare_anything() => LookupResult::Doubtful,
-                UseTarget::External(external) if external.may_declare(text) => {
+                UseTarget::External(library) if library.may_declare_anything() => LookupResult::Doubtful,
+                UseTarget::External(library) if library.may_declare(text) => {
                     LookupResult::External(super::external::external_constant(text))
                 }
                 UseTarget::External(_) => LookupResult::Absent,
                 UseTarget::Missing => LookupResult::Doubtful,
             };
-            match (lookup, best) {
+            match (lookup, fallback) {
                 (LookupResult::Symbol(..), _) => return lookup,
-                (LookupResult::External(_), _) | (LookupResult::Doubtful, LookupResult::Absent) => best = lookup,
+                (LookupResult::External(_), _) | (LookupResult::Doubtful, LookupResult::Absent) => fallback = lookup,
                 _ => {}
             }
         }
-        best
+        fallback
     }
 }
 
@@ -460,7 +460,7 @@ impl<'a> ScopeView<'a> {
                 Err(gate) => gate?,
             };
             match self.resolved.find_in_used_modules(gate, name, self.names) {
-                LookupResult::Symbol(_, shared) => return Some(VisibleEntity::InModule(shared)),
+                LookupResult::Symbol(_, export) => return Some(VisibleEntity::InModule(export)),
                 LookupResult::External(value) => return Some(VisibleEntity::External(value)),
                 LookupResult::Doubtful | LookupResult::Absent => {
                     next_scope = self.resolved.visible_host_scope(gate, name)
@@ -479,7 +479,7 @@ impl Environment<Name> for ScopeView<'_> {
     fn integer_parameter(&self, name: &Name) -> Option<i64> {
         let kind = match self.lookup(*name)? {
             VisibleEntity::InFile(symbol) => &symbol.kind,
-            VisibleEntity::InModule(shared) => &shared.properties.kind,
+            VisibleEntity::InModule(export) => &export.properties.kind,
             VisibleEntity::External(value) => return value,
         };
         if let SymbolKind::Parameter(value) = kind { *value } else { None }
@@ -488,7 +488,7 @@ impl Environment<Name> for ScopeView<'_> {
     fn real_parameter(&self, name: &Name) -> Option<f64> {
         match self.lookup(*name)? {
             VisibleEntity::InFile(symbol) => symbol.real_value,
-            VisibleEntity::InModule(shared) => shared.properties.real_value,
+            VisibleEntity::InModule(export) => export.properties.real_value,
             VisibleEntity::External(_) => None,
         }
     }
@@ -496,7 +496,7 @@ impl Environment<Name> for ScopeView<'_> {
     fn elements(&self, name: &Name) -> Option<Arc<[i64]>> {
         match self.lookup(*name)? {
             VisibleEntity::InFile(symbol) => symbol.elements.clone(),
-            VisibleEntity::InModule(shared) => shared.properties.elements.clone(),
+            VisibleEntity::InModule(export) => export.properties.elements.clone(),
             VisibleEntity::External(_) => None,
         }
     }
@@ -504,7 +504,7 @@ impl Environment<Name> for ScopeView<'_> {
     fn bounds(&self, name: &Name) -> Option<Vec<Bounds>> {
         let shape = match self.lookup(*name)? {
             VisibleEntity::InFile(symbol) => symbol.shape.as_ref(),
-            VisibleEntity::InModule(shared) => shared.properties.shape.as_ref(),
+            VisibleEntity::InModule(export) => export.properties.shape.as_ref(),
             VisibleEntity::External(_) => None,
         };
         shape.map(|shape| shape.bounds.clone())
@@ -513,7 +513,7 @@ impl Environment<Name> for ScopeView<'_> {
     fn type_of(&self, name: &Name) -> Option<SymbolType> {
         match self.lookup(*name)? {
             VisibleEntity::InFile(symbol) => symbol.type_,
-            VisibleEntity::InModule(shared) => shared.properties.type_,
+            VisibleEntity::InModule(export) => export.properties.type_,
             VisibleEntity::External(_) => None,
         }
     }
@@ -521,7 +521,7 @@ impl Environment<Name> for ScopeView<'_> {
     fn is_declared(&self, name: &Name) -> bool {
         match self.lookup(*name) {
             Some(VisibleEntity::InFile(symbol)) => !matches!(symbol.kind, SymbolKind::Intrinsic),
-            Some(VisibleEntity::InModule(shared)) => !matches!(shared.properties.kind, SymbolKind::Intrinsic),
+            Some(VisibleEntity::InModule(export)) => !matches!(export.properties.kind, SymbolKind::Intrinsic),
             Some(VisibleEntity::External(_)) => true,
             None => false,
         }
@@ -530,14 +530,14 @@ impl Environment<Name> for ScopeView<'_> {
 
 impl Resolver<Name> for ScopeView<'_> {
     fn derived_type(&self, name: &Name) -> Option<TypeId> {
-        let declared = match self.lookup(*name) {
+        let entity = match self.lookup(*name) {
             Some(VisibleEntity::InFile(symbol)) => Some((&symbol.kind, symbol.type_)),
-            Some(VisibleEntity::InModule(shared)) => Some((&shared.properties.kind, shared.properties.type_)),
+            Some(VisibleEntity::InModule(export)) => Some((&export.properties.kind, export.properties.type_)),
             Some(VisibleEntity::External(_)) | None => None,
         };
-        let declared = declared.filter(|(kind, _)| matches!(kind, SymbolKind::DerivedType));
-        let declared = declared.and_then(|(_, type_)| type_?.derived());
-        declared.or_else(|| self.resolved.placeholder_types.find(PlaceholderKey::Named(*name)))
+        let type_entity = entity.filter(|(kind, _)| matches!(kind, SymbolKind::DerivedType));
+        let type_id = type_entity.and_then(|(_, type_)| type_?.derived());
+        type_id.or_else(|| self.resolved.placeholder_types.find(PlaceholderKey::Named(*name)))
     }
 
     fn derived_type_id(&self, index: u32) -> TypeId {

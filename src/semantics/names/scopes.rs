@@ -94,9 +94,9 @@ pub(super) struct ImplicitRules {
 
 impl Scope {
     /// Records that missing or unparsed code may declare names in this scope.
-    pub(super) fn record_unseen_code(&mut self, unseen: UnseenCode) {
-        if !self.unseen_code.contains(&unseen) {
-            self.unseen_code.push(unseen);
+    pub(super) fn record_unseen_code(&mut self, code: UnseenCode) {
+        if !self.unseen_code.contains(&code) {
+            self.unseen_code.push(code);
         }
     }
 
@@ -212,7 +212,7 @@ impl Scopes {
             return unit_scope;
         };
         let construct = &tree.constructs[construct_id];
-        let outer = construct.parent.and_then(|parent| inner_scopes[parent]).unwrap_or(unit_scope);
+        let enclosing_scope = construct.parent.and_then(|parent| inner_scopes[parent]).unwrap_or(unit_scope);
         let is_opening = construct.headers.first() == Some(&id);
         let kind = match (&construct.kind, is_opening) {
             (ConstructKind::Block, true) => Some(ScopeKind::Block(construct_id)),
@@ -226,15 +226,15 @@ impl Scopes {
             _ => None,
         };
         if let Some(kind) = kind {
-            let scope = self.all.push(Scope::new(kind, Some(outer), unit_scope, HostAssociation::All));
+            let scope = self.all.push(Scope::new(kind, Some(enclosing_scope), unit_scope, HostAssociation::All));
             inner_scopes[construct_id] = Some(scope);
             self.by_construct[construct_id] = Some(scope);
-            return outer;
+            return enclosing_scope;
         }
         if is_opening {
-            inner_scopes[construct_id] = Some(outer);
+            inner_scopes[construct_id] = Some(enclosing_scope);
         }
-        inner_scopes[construct_id].unwrap_or(outer)
+        inner_scopes[construct_id].unwrap_or(enclosing_scope)
     }
 }
 
@@ -242,5 +242,5 @@ impl Scopes {
 /// prefix MODULE do.
 fn has_host_association(tree: &Tree, unit: UnitId) -> bool {
     tree.units[unit].kind != UnitKind::InterfaceBody
-        || tree.subprogram(unit).is_some_and(|body| body.prefixes.contains(&Prefix::Module))
+        || tree.subprogram(unit).is_some_and(|subprogram| subprogram.prefixes.contains(&Prefix::Module))
 }

@@ -60,9 +60,9 @@ fn external_functions(tree: &Tree) -> Vec<ExternalFunction> {
 /// Hashes the statements of a unit and of its internal procedures, ignoring their layout.
 pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
     let mut hasher = FxHasher::default();
-    for logical in &tree.source.statements[unit.first.index()..=unit.last.index()] {
-        hasher.write_u32(logical.label.unwrap_or(u32::MAX));
-        hasher.write(tree.source.text(logical));
+    for statement in &tree.source.statements[unit.first.index()..=unit.last.index()] {
+        hasher.write_u32(statement.label.unwrap_or(u32::MAX));
+        hasher.write(tree.source.text(statement));
     }
     hasher.finish()
 }
@@ -72,7 +72,7 @@ pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
 fn has_call_or_io(tree: &Tree, unit: UnitId) -> bool {
     let Unit { first, last, .. } = tree.units[unit];
     let statements = tree.unit_of[first..=last].iter().zip(&tree.source.statements[first.index()..=last.index()]);
-    statements.into_iter().any(|(&owner, logical)| owner == Some(unit) && is_call_or_io(tree.source.text(logical)))
+    statements.into_iter().any(|(&owner, statement)| owner == Some(unit) && is_call_or_io(tree.source.text(statement)))
 }
 
 /// Returns the summary name of the module or submodule that a statement opens: `module` or `ancestor:submodule`. For a
@@ -102,21 +102,21 @@ fn summarise_scope(
     let scope = declarations.scopes.get(id);
     let text = |name: &Name| tree.names.text(*name).to_owned();
     let to_text = |name: &Name| Some(text(name));
-    let renumbered: HashMap<u32, u32> = types.iter().copied().zip(0..).collect();
-    let symbols = scope.symbols.iter().map(|declared| {
-        let mut declared = declared.map(text(&declared.name), &to_text);
-        renumber_types(&mut declared, &renumbered);
-        declared
+    let type_numbers: HashMap<u32, u32> = types.iter().copied().zip(0..).collect();
+    let symbols = scope.symbols.iter().map(|declaration| {
+        let mut declaration = declaration.map(text(&declaration.name), &to_text);
+        renumber_types(&mut declaration, &type_numbers);
+        declaration
     });
     let types = types.iter().map(|&index| {
-        let mut declared = declared_type(declarations, index).map(&to_text);
-        declared.components.iter_mut().for_each(|component| renumber_types(component, &renumbered));
-        declared
+        let mut definition = declared_type(declarations, index).map(&to_text);
+        definition.components.iter_mut().for_each(|component| renumber_types(component, &type_numbers));
+        definition
     });
-    let mut uses: Vec<_> = scope.uses.iter().map(|declared| use_as_text(declared, &text)).collect();
-    for unseen in &scope.unseen_code {
-        if let UnseenCode::Library(external) = unseen {
-            uses.push(DeclaredUse::importing_all(external.module_name().to_owned()));
+    let mut uses: Vec<_> = scope.uses.iter().map(|import| use_as_text(import, &text)).collect();
+    for code in &scope.unseen_code {
+        if let UnseenCode::Library(library) = code {
+            uses.push(DeclaredUse::importing_all(library.module_name().to_owned()));
         }
     }
     let access = scope.access.is_private_by_name.iter();
@@ -149,13 +149,13 @@ pub(super) fn declared_type(declarations: &Declarations, index: u32) -> Declared
 }
 
 /// Replaces the indices of the derived types that a declaration refers to.
-pub(super) fn renumber_types<N>(declared: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
-    if let DeclaredKind::DerivedType(index) = &mut declared.kind
+pub(super) fn renumber_types<N>(declaration: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
+    if let DeclaredKind::DerivedType(index) = &mut declaration.kind
         && let Some(&new) = numbers.get(index)
     {
         *index = new;
     }
-    if let Some(DeclaredType { base: DeclaredBase::Structure(index), .. }) = &mut declared.type_
+    if let Some(DeclaredType { base: DeclaredBase::Structure(index), .. }) = &mut declaration.type_
         && let Some(&new) = numbers.get(index)
     {
         *index = new;

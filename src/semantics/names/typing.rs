@@ -154,8 +154,8 @@ impl ExpressionContext<'_> {
     }
 
     /// Like [`type_of`](Self::type_of), for an analysis that has its own rule for the types of references.
-    pub fn type_assuming(&self, expression: &Expression, references: ReferenceTypes<'_>) -> Option<ExpressionType> {
-        let type_of = |operand| self.type_assuming(operand, references);
+    pub fn type_assuming(&self, expression: &Expression, reference_type: ReferenceTypes<'_>) -> Option<ExpressionType> {
+        let type_of = |operand| self.type_assuming(operand, reference_type);
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal_type(literal),
             ExpressionKind::Complex(_) => {
@@ -163,10 +163,10 @@ impl ExpressionContext<'_> {
             }
             ExpressionKind::Substring(..) => Some(ExpressionType::CHARACTER),
             ExpressionKind::Reference(reference) => match self.intrinsic(reference) {
-                Some((function, list)) => self.result_type(reference, function, list, references),
-                None => references(reference),
+                Some((function, arguments)) => self.result_type(reference, function, arguments, reference_type),
+                None => reference_type(reference),
             },
-            ExpressionKind::Parenthesised(inner) => type_of(inner),
+            ExpressionKind::Parenthesised(operand) => type_of(operand),
             ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus, operand) => {
                 type_of(operand).filter(|type_| type_.category.is_numeric())
             }
@@ -240,13 +240,13 @@ impl ExpressionContext<'_> {
         &self,
         call: &Reference,
         function: &Intrinsic,
-        list: &ArgumentList,
-        references: ReferenceTypes<'_>,
+        arguments: &ArgumentList,
+        reference_type: ReferenceTypes<'_>,
     ) -> Option<ExpressionType> {
         let names = &self.tree.names;
-        let type_of = |argument| self.type_assuming(argument, references);
-        let first = || type_of(function.argument(function.arguments.first()?.name, list, names)?);
-        let mut other_types = list.items.iter().filter_map(Argument::expression).skip(1).map(type_of);
+        let type_of = |argument| self.type_assuming(argument, reference_type);
+        let first = || type_of(function.argument(function.arguments.first()?.name, arguments, names)?);
+        let mut other_types = arguments.items.iter().filter_map(Argument::expression).skip(1).map(type_of);
         let real = |kind| ExpressionType { category: TypeCategory::Real, kind };
         let mut type_ = match (function.result, function.name) {
             (ResultType::Integer, _) => ExpressionType::INTEGER,
@@ -274,7 +274,7 @@ impl ExpressionContext<'_> {
             (ResultType::OfArgument, _) => first()?,
             (ResultType::Other, _) => return None,
         };
-        if let Some(kind) = function.argument("kind", list, names) {
+        if let Some(kind) = function.argument("kind", arguments, names) {
             type_.kind = TypeKind::from_value(self.integer_constant(kind));
         }
         Some(type_)
@@ -299,17 +299,17 @@ impl ExpressionContext<'_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "the rank of any other expression needs no intrinsic function")]
     pub fn is_scalar(&self, expression: &Expression) -> bool {
         match &expression.kind {
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => self.is_scalar(inner),
+            ExpressionKind::Parenthesised(operand) | ExpressionKind::Unary(_, operand) => self.is_scalar(operand),
             ExpressionKind::Binary(operations) => operations.operands().all(|operand| self.is_scalar(operand)),
-            ExpressionKind::Conditional(tests, last) => {
-                tests.iter().all(|(_, value)| self.is_scalar(value)) && self.is_scalar(last)
+            ExpressionKind::Conditional(branches, last) => {
+                branches.iter().all(|(_, value)| self.is_scalar(value)) && self.is_scalar(last)
             }
-            ExpressionKind::Reference(call) if let Some((function, list)) = self.intrinsic(call) => {
+            ExpressionKind::Reference(call) if let Some((function, arguments)) = self.intrinsic(call) => {
                 match function.shape {
                     ResultShape::Elemental => {
-                        list.items.iter().filter_map(Argument::expression).all(|argument| self.is_scalar(argument))
+                        arguments.items.iter().filter_map(Argument::expression).all(|argument| self.is_scalar(argument))
                     }
-                    ResultShape::Reduction => function.argument("dim", list, &self.tree.names).is_none(),
+                    ResultShape::Reduction => function.argument("dim", arguments, &self.tree.names).is_none(),
                     shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
                 }
             }

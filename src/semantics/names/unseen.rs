@@ -37,9 +37,9 @@ impl PlaceholderTypes {
         PlaceholderTypes { first_id, ..PlaceholderTypes::default() }
     }
 
-    /// Returns the id of the placeholder type that `owner` identifies, if it has been created.
-    pub(super) fn find(&self, owner: PlaceholderKey) -> Option<TypeId> {
-        self.by_key.get(&owner).copied()
+    /// Returns the id of the placeholder type that `key` identifies, if it has been created.
+    pub(super) fn find(&self, key: PlaceholderKey) -> Option<TypeId> {
+        self.by_key.get(&key).copied()
     }
 
     /// Returns the components of a type, as inferred from their uses.
@@ -47,13 +47,17 @@ impl PlaceholderTypes {
         self.tables.get(id.raw().checked_sub(self.first_id)? as usize)
     }
 
-    /// Returns the id of the placeholder type that `owner` identifies. If necessary, creates the type and calls `title`
-    /// for its name.
-    pub(super) fn intern(&mut self, owner: PlaceholderKey, title: impl FnOnce() -> String) -> TypeId {
+    /// Returns the id of the placeholder type that `key` identifies. If necessary, creates the type and calls
+    /// `make_name` for its name.
+    pub(super) fn intern(&mut self, key: PlaceholderKey, make_name: impl FnOnce() -> String) -> TypeId {
         let next = TypeId::from_raw(self.first_id + self.tables.len() as u32);
-        let id = *self.by_key.entry(owner).or_insert(next);
+        let id = *self.by_key.entry(key).or_insert(next);
         if id == next {
-            self.tables.push(DerivedTypeTable { name: title(), is_incomplete: true, ..DerivedTypeTable::default() });
+            self.tables.push(DerivedTypeTable {
+                name: make_name(),
+                is_incomplete: true,
+                ..DerivedTypeTable::default()
+            });
         }
         id
     }

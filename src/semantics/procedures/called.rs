@@ -17,11 +17,11 @@ impl<'t> EffectCollector<'t> {
         if self.intrinsic(procedure).is_none() {
             self.effects.calls.push(self.position);
         }
-        let Some((last, before)) = procedure.parts.split_last() else { return };
-        before.iter().flat_map(Part::all_lists).for_each(|list| walk_list(self, list, Access::Read));
+        let Some((last, object_parts)) = procedure.parts.split_last() else { return };
+        object_parts.iter().flat_map(Part::all_lists).for_each(|list| walk_list(self, list, Access::Read));
         let dummies = self.dummy_effects(procedure);
         self.in_call = true;
-        if !before.is_empty() {
+        if !object_parts.is_empty() {
             self.passed_object(procedure);
         }
         for (position, argument) in last.lists.iter().flat_map(|list| &list.items).enumerate() {

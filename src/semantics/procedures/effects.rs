@@ -19,22 +19,22 @@ use crate::names::{BaseType, PartClass, Resolved, SymbolId, SymbolKind};
 
 /// Collects the effects of a unit's own statements.
 pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Effects {
-    let known = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
-    effects_with_known_callees(tree, resolved, statements, &known)
+    let known_procedures = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
+    effects_with_known_callees(tree, resolved, statements, &known_procedures)
 }
 
-/// Like [`effects`], but also uses the facts about callees in `known`.
+/// Like [`effects`], but also uses the facts about callees in `known_procedures`.
 pub fn effects_with_known_callees(
     tree: &Tree,
     resolved: &Resolved,
     statements: &[StatementId],
-    known: &KnownProcedures<'_>,
+    known_procedures: &KnownProcedures<'_>,
 ) -> Effects {
     let result_variables = result_variables(tree, resolved, statements);
     let mut collector = EffectCollector {
         tree,
         resolved,
-        known,
+        known: known_procedures,
         id: StatementId::default(),
         position: FlowPosition::default(),
         result_variables,
@@ -116,9 +116,9 @@ impl<'t> StatementVisitor<'t> for EffectCollector<'t> {
 
     /// Visits the action of a one-line IF, WHERE or FORALL, which is executed only conditionally.
     fn action(&mut self, action: &'t Statement) {
-        let before = std::mem::replace(&mut self.is_certain, false);
+        let was_certain = std::mem::replace(&mut self.is_certain, false);
         self.kind(&action.kind);
-        self.is_certain = before;
+        self.is_certain = was_certain;
     }
 
     /// Records that an unparsed statement may define every name in its text and call anything.
@@ -193,13 +193,13 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         if access == Access::Selector {
-            walk_subexpressions(expression, &mut |inner| self.record_scalar_use(inner, false));
+            walk_subexpressions(expression, &mut |subexpression| self.record_scalar_use(subexpression, false));
         }
         // The list of an implied DO may be empty.
         let is_certain = self.is_certain && !matches!(expression.kind, ExpressionKind::ImpliedDo(_));
-        let before = std::mem::replace(&mut self.is_certain, is_certain);
+        let was_certain = std::mem::replace(&mut self.is_certain, is_certain);
         walk_expression(self, expression, access);
-        self.is_certain = before;
+        self.is_certain = was_certain;
     }
 }
 
@@ -280,8 +280,8 @@ impl<'t> EffectCollector<'t> {
     /// Records the integer scalars in a condition as used, because a test such as `if (i == n)` may select an iteration
     /// of a loop.
     fn record_condition_uses(&mut self, condition: &Expression) {
-        walk_subexpressions(condition, &mut |inner| {
-            let Some((symbol, components)) = self.scalar(inner) else { return };
+        walk_subexpressions(condition, &mut |subexpression| {
+            let Some((symbol, components)) = self.scalar(subexpression) else { return };
             if self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer()) {
                 self.record_use((symbol, components), false);
             }
@@ -302,9 +302,9 @@ impl<'t> EffectCollector<'t> {
         let may_end_early =
             |keyword: Identifier| matches!(self.tree.names.text(keyword.name), "err" | "end" | "eor" | "iostat");
         let is_certain = self.is_certain && !keywords.into_iter().any(may_end_early);
-        let before = std::mem::replace(&mut self.is_certain, is_certain);
+        let was_certain = std::mem::replace(&mut self.is_certain, is_certain);
         walk_statement(self, kind);
-        self.is_certain = before;
+        self.is_certain = was_certain;
         if transfer.operation.is_input()
             && let Some(group) = transferred_namelist(self.tree, self.resolved, self.id, transfer)
         {
@@ -424,16 +424,16 @@ impl<'t> EffectCollector<'t> {
     /// Records that a variable may change. For an associate name, the variable that contains its selector may change
     /// too (19.6.7).
     fn record_change(&mut self, symbol: SymbolId) {
-        let mut changed = canonical_symbol(self.resolved, symbol);
-        self.effects.changes.push((changed, self.position));
-        while let Some((statement, selector)) = selector_of(self.tree, self.resolved, changed)
+        let mut changed_symbol = canonical_symbol(self.resolved, symbol);
+        self.effects.changes.push((changed_symbol, self.position));
+        while let Some((statement, selector)) = selector_of(self.tree, self.resolved, changed_symbol)
             && let ExpressionKind::Reference(Reference { parts }) = &selector.kind
             && let Some(first) = parts.first()
             && let Some(variable) = self.resolved.symbol_at(statement, first.name.name)
-            && variable != changed
+            && variable != changed_symbol
         {
-            changed = canonical_symbol(self.resolved, variable);
-            self.effects.changes.push((changed, self.position));
+            changed_symbol = canonical_symbol(self.resolved, variable);
+            self.effects.changes.push((changed_symbol, self.position));
         }
     }
 
@@ -455,7 +455,7 @@ impl<'t> EffectCollector<'t> {
     fn record_function_argument(&mut self, expression: &Expression) {
         match &expression.kind {
             ExpressionKind::Reference(reference) => self.define(reference, DefinitionKind::FunctionArgument, false),
-            ExpressionKind::PercentFunction(_, inner) => self.record_function_argument(inner),
+            ExpressionKind::PercentFunction(_, argument) => self.record_function_argument(argument),
             ExpressionKind::Conditional(branches, default_value) => {
                 branches.iter().for_each(|(_, value)| self.record_function_argument(value));
                 self.record_function_argument(default_value);
@@ -506,7 +506,7 @@ impl<'t> EffectCollector<'t> {
         for argument in functions.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             if let ArgumentValue::Expression(value) = &argument.value {
                 self.record_function_argument(value);
-                walk_subexpressions(value, &mut |inner| self.record_scalar_use(inner, false));
+                walk_subexpressions(value, &mut |subexpression| self.record_scalar_use(subexpression, false));
             }
         }
     }
@@ -521,14 +521,14 @@ impl<'t> EffectCollector<'t> {
 /// Returns whether an expression is a dummy argument of the statement function whose left side is `target`, such as `x`
 /// in `f(x) = ...`.
 fn is_dummy_of(target: &Reference, expression: &Expression) -> bool {
-    let single = |expression: &Expression| {
+    let plain_name = |expression: &Expression| {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         reference.as_name().map(|name| name.name)
     };
     let dummies = target.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
-    let mut names = dummies.filter_map(|item| {
-        let ArgumentValue::Expression(dummy) = &item.value else { return None };
-        single(dummy)
+    let mut names = dummies.filter_map(|argument| {
+        let ArgumentValue::Expression(dummy) = &argument.value else { return None };
+        plain_name(dummy)
     });
-    single(expression).is_some_and(|name| names.any(|dummy| dummy == name))
+    plain_name(expression).is_some_and(|name| names.any(|dummy| dummy == name))
 }

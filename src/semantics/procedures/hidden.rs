@@ -20,14 +20,15 @@ pub struct HiddenText<'t> {
 impl<'t> HiddenText<'t> {
     /// Finds the hidden text of a file.
     pub fn new(tree: &'t Tree) -> Self {
-        let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
+        let malformed_notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
         let includes = tree.source.missing_includes.iter().filter(|(_, file)| !is_library_header(file));
-        let missing = includes.map(|(span, _)| span.start).chain(unread.map(|(span, _)| span.start));
-        let unparsed = tree.statements.iter_enumerated().filter(|(id, statement)| {
+        let missing_offsets = includes.map(|(span, _)| span.start).chain(malformed_notes.map(|(span, _)| span.start));
+        let opaque_statements = tree.statements.iter_enumerated().filter(|(id, statement)| {
             matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
                 || tree.is_fypp_generated(*id)
         });
-        let mut gaps: Vec<u32> = missing.chain(unparsed.map(|(_, statement)| statement.span.start)).collect();
+        let mut gaps: Vec<u32> =
+            missing_offsets.chain(opaque_statements.map(|(_, statement)| statement.span.start)).collect();
         gaps.sort_unstable();
         HiddenText { tree, gaps, inactive_names: OnceCell::new() }
     }
@@ -36,14 +37,14 @@ impl<'t> HiddenText<'t> {
     /// is a missing include file, an undefined macro, an unparsed statement or an inactive preprocessor branch.
     pub fn may_hide(&self, name: Name, first: StatementId, last: StatementId) -> bool {
         let (start, end) = (self.tree.statements[first].span.start, self.tree.statements[last].span.end);
-        let inactive = self.inactive_names.get_or_init(|| inactive_names(self.tree));
-        let inactive = inactive.get(&name).map_or(&[][..], Vec::as_slice);
+        let name_offsets = self.inactive_names.get_or_init(|| inactive_names(self.tree));
+        let inactive_offsets = name_offsets.get(&name).map_or(&[][..], Vec::as_slice);
         let texts = &self.tree.source.texts;
         if texts.index_at(start) != texts.index_at(end) {
             // The offsets of different files are not ordered like their statements.
-            return !self.gaps.is_empty() || !inactive.is_empty();
+            return !self.gaps.is_empty() || !inactive_offsets.is_empty();
         }
-        [&self.gaps[..], inactive].iter().any(|offsets| {
+        [&self.gaps[..], inactive_offsets].iter().any(|offsets| {
             offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
         })
     }

@@ -35,9 +35,9 @@ pub fn namelist_members(tree: &Tree, resolved: &Resolved, id: StatementId, group
         for declaration in groups.iter().filter(|declaration| declaration.name.is_some_and(|name| name.name == group)) {
             if resolved.symbol_at(statement_id, group) == symbol {
                 let members = declaration.entities.iter().map(|entity| entity.name);
-                let located =
+                let occurrences =
                     members.filter_map(|name| Some((resolved.symbol_at(statement_id, name.name)?, name.span)));
-                variables.extend(located);
+                variables.extend(occurrences);
             }
         }
     }

@@ -49,9 +49,10 @@ impl FileProcedures<'_> {
     /// Given a callee's non-local variable, returns the variable with the same name at `statement`, if both may be the
     /// same variable.
     fn corresponding_symbol(&self, statement: StatementId, symbol: SymbolId) -> Option<SymbolId> {
-        let seen = self.resolved.symbol_at(statement, self.resolved.symbol(symbol).name)?;
-        let variable = self.resolved.symbol(seen);
-        (seen == symbol || variable.in_common || variable.use_associated).then(|| canonical_symbol(self.resolved, seen))
+        let namesake = self.resolved.symbol_at(statement, self.resolved.symbol(symbol).name)?;
+        let variable = self.resolved.symbol(namesake);
+        (namesake == symbol || variable.in_common || variable.use_associated)
+            .then(|| canonical_symbol(self.resolved, namesake))
     }
 
     /// Returns the file's procedures that the statement at a position may reference.
@@ -67,8 +68,8 @@ impl FileProcedures<'_> {
         for callees in self.callees(unit).chunk_by(|previous, next| previous.0 == next.0) {
             let (position, procedures) = (callees[0].0, callees.iter().map(|&(_, callee)| callee).collect());
             let statement = self.statements(unit)[position.index()];
-            let NonlocalScalars { defined, used } = self.nonlocal_scalars(statement, procedures);
-            if defined.is_empty() && used.is_empty() {
+            let NonlocalScalars { defined, used: used_scalars } = self.nonlocal_scalars(statement, procedures);
+            if defined.is_empty() && used_scalars.is_empty() {
                 continue;
             }
             is_sorted = false;
@@ -79,7 +80,7 @@ impl FileProcedures<'_> {
                     let kind = DefinitionKind::CallArgument;
                     effects.definitions.push(Definition { position, variable, kind, kills: false });
                 }
-                if used.contains(&symbol) {
+                if used_scalars.contains(&symbol) {
                     effects.uses.push(Use { position, variable, is_data_flow: true });
                 }
             }
@@ -92,7 +93,7 @@ impl FileProcedures<'_> {
 
     /// Returns the file's procedures that a unit may reference, in order, each with the position of the reference.
     fn callees(&self, unit: UnitId) -> &[(FlowPosition, UnitId)] {
-        let find = || {
+        let find_callees = || {
             let mut callees = Vec::new();
             for (position, &id) in (0..).map(FlowPosition::new).zip(self.statements(unit)) {
                 walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
@@ -105,7 +106,7 @@ impl FileProcedures<'_> {
             callees
         };
         // A procedure that is alone in its file has no callee there.
-        if self.tree.units.len() > 1 { self.callees[unit].get_or_init(find) } else { &[] }
+        if self.tree.units.len() > 1 { self.callees[unit].get_or_init(find_callees) } else { &[] }
     }
 
     /// Returns whether a symbol is a variable that a unit shares with other units.
@@ -124,9 +125,14 @@ impl FileProcedures<'_> {
                 definition.kills || !matches!(definition.kind, DefinitionKind::FunctionArgument | DefinitionKind::Other)
             };
             let symbol = |variable| effects.variables.symbol(variable);
-            let defined = effects.definitions.iter().filter(is_evident).map(|definition| symbol(definition.variable));
-            let used = effects.uses.iter().filter(|usage| usage.is_data_flow).map(|usage| symbol(usage.variable));
-            NonlocalScalars { defined: defined.filter(is_nonlocal).collect(), used: used.filter(is_nonlocal).collect() }
+            let defined_symbols =
+                effects.definitions.iter().filter(is_evident).map(|definition| symbol(definition.variable));
+            let used_scalars =
+                effects.uses.iter().filter(|usage| usage.is_data_flow).map(|usage| symbol(usage.variable));
+            NonlocalScalars {
+                defined: defined_symbols.filter(is_nonlocal).collect(),
+                used: used_scalars.filter(is_nonlocal).collect(),
+            }
         })
     }
 

@@ -19,10 +19,9 @@ impl FileProcedures<'_> {
     }
 
     fn is_pure_unit(&self, unit: UnitId) -> bool {
-        let references = |unit| self.purity_dependencies(unit).map_or(Dependencies::None(false), Dependencies::Keys);
+        let dependencies = |unit| self.purity_dependencies(unit).map_or(Dependencies::None(false), Dependencies::Keys);
         // It remains to check that all its callees are pure. Their results are already cached.
-        self.purity
-            .get(unit, &false, references, |_, referenced| referenced.iter().all(|&unit| self.is_pure_unit(unit)))
+        self.purity.get(unit, &false, dependencies, |_, callees| callees.iter().all(|&unit| self.is_pure_unit(unit)))
     }
 
     /// Returns the functions of this file on which a function's purity depends, or `None` if the function is impure
@@ -76,28 +75,29 @@ impl FileProcedures<'_> {
             host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule))
                 && procedure.kind != UnitKind::InterfaceBody
         };
-        let internal = self.tree.units.indices().filter(is_internal);
-        internal.map(|unit| (unit, self.effects(unit))).collect()
+        let procedures = self.tree.units.indices().filter(is_internal);
+        procedures.map(|unit| (unit, self.effects(unit))).collect()
     }
 
     /// Returns the effects of a unit's own statements, and its implicit effects.
     pub fn effects(&self, unit: UnitId) -> Effects {
-        let known = KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), argument_effects: &|_| None };
-        self.with_implicit_effects(unit, self.effects_with_known_callees(unit, &known))
+        let known_procedures =
+            KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), argument_effects: &|_| None };
+        self.with_implicit_effects(unit, self.effects_with_known_callees(unit, &known_procedures))
     }
 
     /// Returns the host variables that internal procedures may change, given the effects of each internal procedure.
-    pub fn changed_by_internal(&self, internal: &BTreeMap<UnitId, Effects>) -> BTreeSet<SymbolId> {
+    pub fn changed_by_internal(&self, internal_effects: &BTreeMap<UnitId, Effects>) -> BTreeSet<SymbolId> {
         let is_host_variable = |unit: UnitId, symbol: SymbolId| {
             let scope = self.resolved.scope_kind(self.resolved.symbol(symbol).scope);
             matches!(scope, ScopeKind::Unit(owner) if owner != unit)
         };
-        let mut changed = BTreeSet::new();
-        for (&unit, effects) in internal {
+        let mut variables = BTreeSet::new();
+        for (&unit, effects) in internal_effects {
             let symbols = effects.changes.iter().map(|&(symbol, _)| symbol);
-            changed.extend(symbols.filter(|&symbol| is_host_variable(unit, symbol)));
+            variables.extend(symbols.filter(|&symbol| is_host_variable(unit, symbol)));
         }
-        changed
+        variables
     }
 }
 

@@ -15,10 +15,10 @@ const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,i
 /// The beginnings of words that occur in the message of a normal end, possibly together with one of [`ERROR_WORDS`].
 const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,without error";
 
-fn has_word(message: &str, list: &str) -> bool {
+fn has_word(message: &str, phrases: &str) -> bool {
     let words = message.split(|character: char| !character.is_ascii_alphabetic()).filter(|word| !word.is_empty());
     let text = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_ascii_lowercase());
-    list.split(',').any(|word| text.contains(&format!(" {word}")))
+    phrases.split(',').any(|phrase| text.contains(&format!(" {phrase}")))
 }
 
 /// Returns whether a message reports an error.
@@ -66,11 +66,11 @@ impl StopReport {
 
 /// Returns the message that the output statements and calls at the beginning of a block print.
 pub fn opening_message(tree: &Tree, block: &[StatementId]) -> String {
-    let reports = |id: &&StatementId| {
+    let is_report = |id: &&StatementId| {
         let kind = tree.statements[**id].kind.executed_statement();
         matches!(kind, StatementKind::InputOutput(_) | StatementKind::Call { .. })
     };
-    printed_text(tree, &block[..block.iter().take(MAX_REPORT_STATEMENTS).take_while(reports).count()])
+    printed_text(tree, &block[..block.iter().take(MAX_REPORT_STATEMENTS).take_while(is_report).count()])
 }
 
 /// Returns the text of an expression that is a character literal.
@@ -94,11 +94,11 @@ fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usiz
         let is_boundary = tree.construct_of[id].is_some_and(|construct| {
             tree.constructs[construct].end == Some(id) || tree.constructs[construct].headers.first() == Some(&id)
         });
-        let reports = is_output || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue);
+        let is_report = is_output || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue);
         if headers.contains(&id) || is_logical_if(stop) && !is_logical_if(index) {
             break;
         }
-        if !(reports || is_nested && is_boundary) {
+        if !(is_report || is_nested && is_boundary) {
             break;
         }
         // A nested construct counts only as a whole, because it may have a STOP of its own.

@@ -45,14 +45,14 @@ struct PendingKey<K> {
 }
 
 impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
-    /// Returns the summary of a key. `references` returns all keys on which a summary may depend. `summarise` computes
-    /// the summary from the key and those dependencies. It may request the summaries of the dependencies, which are
-    /// already known by then.
+    /// Returns the summary of a key. `dependencies_of` returns all keys on which a summary may depend. `summarise`
+    /// computes the summary from the key and those dependencies. It may request the summaries of the dependencies,
+    /// which are already known by then.
     pub fn get(
         &self,
         key: K,
-        conservative: &V,
-        references: impl Fn(K) -> Dependencies<K, V>,
+        fallback: &V,
+        dependencies_of: impl Fn(K) -> Dependencies<K, V>,
         summarise: impl Fn(K, &[K]) -> V,
     ) -> V {
         if let Some(cached_summary) = self.cached(key) {
@@ -60,20 +60,20 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         }
         let mut path: Vec<PendingKey<K>> = Vec::new();
         // The keys that may still be in a cycle with a key on the path, in the order of discovery.
-        let mut open: Vec<K> = Vec::new();
+        let mut stack: Vec<K> = Vec::new();
         let mut stack_positions: FxHashMap<K, usize> = FxHashMap::default();
         let mut next = Some(key);
         loop {
             if let Some(key) = next.take() {
-                match references(key) {
+                match dependencies_of(key) {
                     Dependencies::None(summary) => self.store(key, summary),
-                    Dependencies::Keys(references) => {
-                        let (stack_index, lowlink) = (open.len(), open.len());
-                        open.push(key);
+                    Dependencies::Keys(dependencies) => {
+                        let (stack_index, lowlink) = (stack.len(), stack.len());
+                        stack.push(key);
                         stack_positions.insert(key, stack_index);
                         path.push(PendingKey {
                             key,
-                            references,
+                            references: dependencies,
                             visited_count: 0,
                             stack_index,
                             lowlink,
@@ -83,37 +83,37 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                 }
             }
             let Some(step) = path.last_mut() else { break };
-            if let Some(&referenced) = step.references.get(step.visited_count) {
+            if let Some(&dependency) = step.references.get(step.visited_count) {
                 step.visited_count += 1;
-                match stack_positions.get(&referenced) {
+                match stack_positions.get(&dependency) {
                     Some(&stack_position) => {
                         step.is_in_cycle |= stack_position == step.stack_index;
                         step.lowlink = step.lowlink.min(stack_position);
                     }
-                    None if self.cached(referenced).is_none() => next = Some(referenced),
+                    None if self.cached(dependency).is_none() => next = Some(dependency),
                     None => {}
                 }
                 continue;
             }
-            let Some(finished) = path.pop() else { break };
-            if finished.lowlink < finished.stack_index {
-                if let Some(above) = path.last_mut() {
-                    above.lowlink = above.lowlink.min(finished.lowlink);
+            let Some(finished_step) = path.pop() else { break };
+            if finished_step.lowlink < finished_step.stack_index {
+                if let Some(parent) = path.last_mut() {
+                    parent.lowlink = parent.lowlink.min(finished_step.lowlink);
                 }
                 continue;
             }
             // All keys that lead back to this key come after it.
-            let cycle = open.split_off(finished.stack_index);
+            let cycle = stack.split_off(finished_step.stack_index);
             for &key in &cycle {
                 stack_positions.remove(&key);
-                self.store(key, conservative.clone());
+                self.store(key, fallback.clone());
             }
-            if cycle.len() == 1 && !finished.is_in_cycle {
-                let summary = summarise(finished.key, &finished.references);
-                self.store(finished.key, summary);
+            if cycle.len() == 1 && !finished_step.is_in_cycle {
+                let summary = summarise(finished_step.key, &finished_step.references);
+                self.store(finished_step.key, summary);
             }
         }
-        self.cached(key).unwrap_or_else(|| conservative.clone())
+        self.cached(key).unwrap_or_else(|| fallback.clone())
     }
 
     fn cached(&self, key: K) -> Option<V> {
@@ -141,16 +141,16 @@ mod tests {
             computations: &Cell<usize>,
             key: usize,
         ) -> Option<u64> {
-            let references = |key: usize| match graph[key].as_slice() {
+            let dependencies_of = |key: usize| match graph[key].as_slice() {
                 [] => Dependencies::None(Some(1)),
                 successors => Dependencies::Keys(successors.to_vec()),
             };
-            let summarise = |_, references: &[usize]| {
+            let summarise = |_, dependencies: &[usize]| {
                 computations.set(computations.get() + 1);
                 let summary_of = |&successor: &usize| get(summaries, graph, computations, successor);
-                Some(references.iter().filter_map(summary_of).fold(0, u64::saturating_add))
+                Some(dependencies.iter().filter_map(summary_of).fold(0, u64::saturating_add))
             };
-            summaries.get(key, &None, references, summarise)
+            summaries.get(key, &None, dependencies_of, summarise)
         }
         for &key in requested_keys {
             let _ = get(&summaries, graph, &computations, key);

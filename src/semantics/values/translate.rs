@@ -56,10 +56,10 @@ pub fn integer_term(values: &mut dyn Translator, expression: &Expression) -> Opt
             let LiteralKind::Integer(value) = literal.kind else { return None };
             value.map(constant)
         }
-        ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
-            values.operand(inner)
+        ExpressionKind::Parenthesised(operand) | ExpressionKind::Unary(UnaryOperator::Plus, operand) => {
+            values.operand(operand)
         }
-        ExpressionKind::Unary(UnaryOperator::Minus, inner) => values.operand(inner)?.checked_mul(-1),
+        ExpressionKind::Unary(UnaryOperator::Minus, operand) => values.operand(operand)?.checked_mul(-1),
         ExpressionKind::Binary(operations) => arithmetic(values, operations),
         ExpressionKind::Reference(reference) => values.integer_reference(expression, reference),
         ExpressionKind::Unary(UnaryOperator::Not | UnaryOperator::Defined(_), _)
@@ -112,20 +112,24 @@ pub fn intrinsic_term(
     values: &mut dyn Translator,
     expression: &Expression,
     function: &Intrinsic,
-    list: &ArgumentList,
+    arguments: &ArgumentList,
 ) -> Option<Term> {
     let names = &values.expression_context().tree.names;
-    let argument = |position| list.items[function.actual_index(position, list, names)?].expression();
+    let argument = |position| arguments.items[function.actual_index(position, arguments, names)?].expression();
     let [first, second, third] = [0, 1, 2].map(argument);
-    let all_arguments = || list.items.iter().filter_map(|item| item.expression()).collect::<Vec<_>>();
+    let all_arguments = || arguments.items.iter().filter_map(|argument| argument.expression()).collect::<Vec<_>>();
     match function.evaluation? {
         Evaluation::Maximum => maximum(operands(values, &all_arguments())?),
         Evaluation::Minimum => minimum(operands(values, &all_arguments())?),
         Evaluation::Magnitude => absolute(operands(values, &[first?])?.pop()?),
         // A conversion to another kind preserves every value that fits.
         Evaluation::Integer => operands(values, &[first?])?.pop(),
-        Evaluation::Remainder => operand_pair(values, first?, second?).and_then(|(a, divisor)| remainder(&a, &divisor)),
-        Evaluation::Modulo => operand_pair(values, first?, second?).and_then(|(a, divisor)| modulo(&a, &divisor)),
+        Evaluation::Remainder => {
+            operand_pair(values, first?, second?).and_then(|(dividend, divisor)| remainder(&dividend, &divisor))
+        }
+        Evaluation::Modulo => {
+            operand_pair(values, first?, second?).and_then(|(dividend, divisor)| modulo(&dividend, &divisor))
+        }
         Evaluation::PositiveDifference => {
             let (left, right) = operand_pair(values, first?, second?)?;
             maximum(vec![constant(0), difference(&left, &right)?])
@@ -183,8 +187,8 @@ pub fn logical_condition(values: &mut dyn Translator, expression: &Expression) -
             let LiteralKind::Logical(value) = literal.kind else { return None };
             Some(if value { Condition::True } else { Condition::False })
         }
-        ExpressionKind::Parenthesised(inner) => Some(values.logical_operand(inner)),
-        ExpressionKind::Unary(UnaryOperator::Not, inner) => Some(values.logical_operand(inner).not()),
+        ExpressionKind::Parenthesised(operand) => Some(values.logical_operand(operand)),
+        ExpressionKind::Unary(UnaryOperator::Not, operand) => Some(values.logical_operand(operand).not()),
         ExpressionKind::Binary(operations) if limits::exceeds!(operations.rest.len(), MAX_CONDITION_SIZE) => None,
         ExpressionKind::Binary(operations) => logical_operations(values, operations)
             .filter(|condition| !limits::exceeds!(condition.size(), MAX_CONDITION_SIZE)),
@@ -203,14 +207,14 @@ pub fn logical_condition(values: &mut dyn Translator, expression: &Expression) -
 }
 
 fn logical_operations(values: &mut dyn Translator, operations: &Operations) -> Option<Condition> {
-    let mut parts = || operations.operands().map(|operand| values.logical_operand(operand)).collect::<Vec<_>>();
+    let mut conditions = || operations.operands().map(|operand| values.logical_operand(operand)).collect::<Vec<_>>();
     match operations.rest.as_slice() {
-        [(BinaryOperator::And, _), ..] => Some(Condition::all(parts())),
-        [(BinaryOperator::Or, _), ..] => Some(Condition::any(parts())),
+        [(BinaryOperator::And, _), ..] => Some(Condition::all(conditions())),
+        [(BinaryOperator::Or, _), ..] => Some(Condition::any(conditions())),
         [(operator @ (BinaryOperator::Equivalent | BinaryOperator::NotEquivalent), _)] => {
-            let parts = parts();
-            let both_false = Condition::all(parts.iter().map(Condition::not));
-            let equivalence = Condition::any([Condition::all(parts), both_false]);
+            let conditions = conditions();
+            let both_false = Condition::all(conditions.iter().map(Condition::not));
+            let equivalence = Condition::any([Condition::all(conditions), both_false]);
             Some(if *operator == BinaryOperator::Equivalent { equivalence } else { equivalence.not() })
         }
         [(operator, right)] if operator.is_relational() => comparison(values, &operations.first, *operator, right),
@@ -232,9 +236,9 @@ fn comparison(
     let context = values.expression_context();
     let is_scalar = !context.is_array(left) && !context.is_array(right);
     let terms = if is_scalar { operand_pair(values, left, right) } else { None };
-    let exact =
+    let exact_condition =
         terms.and_then(|(left, right)| if is_reversed { compare(&right, &left) } else { compare(&left, &right) });
     let (left, right) = if is_reversed { (right, left) } else { (left, right) };
-    let condition = exact.or_else(|| values.unknown_comparison(left, right, is_equality))?;
+    let condition = exact_condition.or_else(|| values.unknown_comparison(left, right, is_equality))?;
     Some(if matches!(operator, Less | Greater | Equal) { condition } else { condition.not() })
 }

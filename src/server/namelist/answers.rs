@@ -37,8 +37,8 @@ impl<'d> NamelistDocument<'d> {
                 parents.flat_map(NamelistEntity::members).map(NamelistEntity::Member).collect()
             }
         };
-        let mut seen = FxHashSet::default();
-        candidates.retain(|candidate| seen.insert(candidate.spelling().to_ascii_lowercase()));
+        let mut seen_names = FxHashSet::default();
+        candidates.retain(|candidate| seen_names.insert(candidate.spelling().to_ascii_lowercase()));
         candidates.into_iter().map(|candidate| candidate.completion(range)).collect()
     }
 

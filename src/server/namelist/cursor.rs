@@ -19,11 +19,11 @@ pub(super) struct CursorName {
 pub(super) fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
     let end = offset + text[offset..].iter().take_while(|&&byte| is_name_byte(byte)).count();
     let line_start = text[..offset].iter().rposition(|&byte| byte == b'\n').map_or(0, |newline| newline + 1);
-    let (mut before, name) = split_name(&text[line_start..end]);
+    let (mut prefix, name) = split_name(&text[line_start..end]);
     let range = end - name.len()..end;
     let mut path = vec![name];
     let outline = NamelistOutline::new(text);
-    if matches!(before.trim_ascii_start(), b"&" | b"$") || outline.groups.iter().any(|group| group.name.range == range)
+    if matches!(prefix.trim_ascii_start(), b"&" | b"$") || outline.groups.iter().any(|group| group.name.range == range)
     {
         return Some(CursorName { range, path });
     }
@@ -31,13 +31,13 @@ pub(super) fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
     if is_in_string_or_comment(&text[line_start..offset]) {
         return None;
     }
-    while let Some(parent) = before.strip_suffix(b"%") {
+    while let Some(parent) = prefix.strip_suffix(b"%") {
         let (rest, name) = split_name(without_subscripts(parent));
         path.push(name);
-        before = rest;
+        prefix = rest;
     }
-    let is_separated = before.last().is_none_or(|byte| matches!(byte, b' ' | b'\t' | b',' | b';'));
-    let is_value = before.trim_ascii_end().ends_with(b"=")
+    let is_separated = prefix.last().is_none_or(|byte| matches!(byte, b' ' | b'\t' | b',' | b';'));
+    let is_value = prefix.trim_ascii_end().ends_with(b"=")
         || path.iter().any(|name| name.starts_with(|first: char| first.is_ascii_digit()));
     path.push(group.name.text.clone());
     path.reverse();

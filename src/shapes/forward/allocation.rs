@@ -52,7 +52,7 @@ impl SymbolicUnit<'_> {
     /// function whose result is assigned.
     pub(super) fn apply_callee_allocations(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         kind: &StatementKind,
@@ -67,7 +67,7 @@ impl SymbolicUnit<'_> {
             (calls.all.iter().find(|call| !call.site.is_function)?, None)
         };
         let callee = call.callee().filter(|callee| !callee.allocations.is_empty())?;
-        let mut point = self.point(before, execution);
+        let mut point = self.point(old_state, execution);
         let mut binding = CallSubstitution::new(callee, call.site);
         for CalleeAllocation { root, components, bounds } in &callee.allocations {
             let whole_object_key = |reference: &Reference| {

@@ -63,14 +63,14 @@ impl<'c> CallSubstitution<'c> {
     }
 
     fn bind(&mut self, point: &mut Point<'_, '_>, mut pending: Vec<SymbolicVariable>) -> Option<()> {
-        let mut copied: Vec<(SymbolicVariable, SymbolicVariable)> = Vec::new();
+        let mut copies: Vec<(SymbolicVariable, SymbolicVariable)> = Vec::new();
         while let Some(variable) = pending.pop() {
             if self.terms.contains_key(&variable) {
                 continue;
             }
             let info = self.callee.variables.get(variable.0 as usize)?;
-            if let VariableOrigin::Entry(entry) = &info.origin
-                && let Some(term) = self.entry_term(point, entry)
+            if let VariableOrigin::Entry(entry_value) = &info.origin
+                && let Some(term) = self.entry_term(point, entry_value)
             {
                 self.terms.insert(variable, term);
                 continue;
@@ -81,10 +81,10 @@ impl<'c> CallSubstitution<'c> {
             if let Some(definition) = &info.definition {
                 definition.collect_variables(&mut pending);
             }
-            copied.push((variable, copy));
+            copies.push((variable, copy));
             self.terms.insert(variable, variable_term(copy));
         }
-        for (variable, copy) in copied {
+        for (variable, copy) in copies {
             if let Some(definition) = &self.callee.variables[variable.0 as usize].definition {
                 let definition = definition.substitute(&|variable| self.terms.get(&variable).cloned())?;
                 point.unit.store.variables.define(copy, definition);
@@ -94,17 +94,19 @@ impl<'c> CallSubstitution<'c> {
     }
 
     /// Returns the caller's term for an entry value of the callee.
-    fn entry_term(&self, point: &mut Point<'_, '_>, entry: &EntryValue) -> Option<Term> {
-        match &entry.root {
+    fn entry_term(&self, point: &mut Point<'_, '_>, entry_value: &EntryValue) -> Option<Term> {
+        match &entry_value.root {
             EntryVariable::Local => None,
-            EntryVariable::Global(name) => point.unit.global_value(point.state, name, &entry.components, entry.aspect),
-            EntryVariable::Dummy(position) => match entry.aspect {
+            EntryVariable::Global(name) => {
+                point.unit.global_value(point.state, name, &entry_value.components, entry_value.aspect)
+            }
+            EntryVariable::Dummy(position) => match entry_value.aspect {
                 Aspect::Present => self.presence_term(point, *position),
                 Aspect::Storage => {
                     point.unit.obligation_source.passed_element_count(point, self.actual_argument(*position)?)
                 }
-                Aspect::Value | Aspect::Extent(_) | Aspect::LowerBound(_) if !entry.components.is_empty() => {
-                    self.component_term(point, *position, entry)
+                Aspect::Value | Aspect::Extent(_) | Aspect::LowerBound(_) if !entry_value.components.is_empty() => {
+                    self.component_term(point, *position, entry_value)
                 }
                 Aspect::Value => argument_value(point, self.actual_argument(*position)?),
                 Aspect::Extent(dimension) => point.shape(self.actual_argument(*position)?)?.get(dimension).cloned(),
@@ -136,17 +138,17 @@ impl<'c> CallSubstitution<'c> {
     }
 
     /// Returns the caller's term for a component of an argument.
-    fn component_term(&self, point: &mut Point<'_, '_>, position: usize, entry: &EntryValue) -> Option<Term> {
+    fn component_term(&self, point: &mut Point<'_, '_>, position: usize, entry_value: &EntryValue) -> Option<Term> {
         let ExpressionKind::Reference(reference) = &self.actual_argument(position)?.kind else { return None };
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
             return None;
         }
         let symbol = camfort_semantics::flow::canonical_symbol(point.unit.code.resolved, point.symbol(reference)?);
         let mut key = ArrayKey::canonical(point.unit.code.resolved, symbol, &reference.parts);
-        for component in &entry.components {
+        for component in &entry_value.components {
             key.components.push(point.unit.code.tree.names.get(component)?);
         }
-        point.unit.aspect_value(point.state, &key, entry.aspect)
+        point.unit.aspect_value(point.state, &key, entry_value.aspect)
     }
 }
 
@@ -184,20 +186,20 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact || assumption.depends_on_data) {
         let is_counter =
             |variable: SymbolicVariable| callee.variables[variable.0 as usize].origin == VariableOrigin::Counter;
-        let is_loop_range = |part: &Condition| part.any_variable(&mut |variable| is_counter(variable));
+        let is_loop_range = |conjunct: &Condition| conjunct.any_variable(&mut |variable| is_counter(variable));
         let (loops, branches): (Vec<_>, Vec<_>) = assumption.guard.conjuncts().iter().cloned().partition(is_loop_range);
         let Some(branches) = binding.translate_condition(point, &Condition::all(branches)) else { continue };
         let Some(loops) = binding.translate_condition(point, &Condition::all(loops)) else { continue };
         let Some(condition) = binding.translate_condition(point, &assumption.condition) else { continue };
         // A test that a counter has one particular value also counts as a branch.
-        let is_equality = |part: &Condition| matches!(part, Condition::Compare(Relation::Zero, _));
+        let is_equality = |conjunct: &Condition| matches!(conjunct, Condition::Compare(Relation::Zero, _));
         let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
         let guard = Condition::implies(&branches, Condition::all(loops));
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
         // Other data may avoid the statement, so the call is never certain to fail.
         let origin = VariableOrigin::Data(ThinVec::new());
-        let avoided = assumption.depends_on_data.then(|| Condition::Logical(point.fresh("the data", origin), true));
-        let condition = Condition::any(avoided.into_iter().chain([condition]));
+        let avoidance = assumption.depends_on_data.then(|| Condition::Logical(point.fresh("the data", origin), true));
+        let condition = Condition::any(avoidance.into_iter().chain([condition]));
         let span = call.site.span;
         let file = (assumption.file != *caller_path).then(|| assumption.file.clone());
         let procedure = callee.name.clone();
@@ -218,9 +220,9 @@ pub fn record_provisos(point: &mut Point<'_, '_>) {
         for proviso in &callee.provisos {
             let condition = binding.translate_condition(point, proviso);
             proviso_results.push(condition.is_some_and(|condition| {
-                let broken =
+                let violation =
                     point.unit.checker().with_background([point.path_condition.clone(), condition.not()], true);
-                point.unit.solver.is_impossible(&broken)
+                point.unit.solver.is_impossible(&violation)
             }));
         }
         point.unit.code.callees.record_provisos(call.site, &proviso_results);

@@ -33,8 +33,8 @@ impl SymbolicUnit<'_> {
         reference: &Reference,
     ) -> Option<Dimensions> {
         let key = ArrayKey::canonical(self.code.resolved, symbol, &reference.parts);
-        let (_, before) = reference.parts.split_last()?;
-        let is_one_array = before.iter().all(|part| part.lists.is_empty());
+        let (_, prefix) = reference.parts.split_last()?;
+        let is_one_array = prefix.iter().all(|part| part.lists.is_empty());
         if is_one_array && let Some(dimensions) = self.changed_shape(state, &key) {
             return dimensions.or_else(|| self.dimensions_from_facts(&key, state));
         }
@@ -129,12 +129,12 @@ impl SymbolicUnit<'_> {
 
     /// Returns the dimensions that an allocation or a pointer assignment gave an array before the unit was entered.
     fn deferred_dimensions(&mut self, key: &ArrayKey, rank: usize) -> Option<Dimensions> {
-        let unknown = (0..rank).map(|dimension| {
+        let dimensions = (0..rank).map(|dimension| {
             let lower = variable_term(self.entry_variable(key, Aspect::LowerBound(dimension)));
             from_extent(lower, variable_term(self.entry_variable(key, Aspect::Extent(dimension))))
         });
-        let unknown = unknown.collect::<Option<Dimensions>>()?;
-        Some(self.with_allocation_bounds(key, unknown, None))
+        let dimensions = dimensions.collect::<Option<Dimensions>>()?;
+        Some(self.with_allocation_bounds(key, dimensions, None))
     }
 
     /// Returns the lower and upper bounds that every allocation gives a deferred-shape array. If `state` is `None`, the
@@ -154,20 +154,20 @@ impl SymbolicUnit<'_> {
     pub(super) fn with_allocation_bounds(
         &mut self,
         key: &ArrayKey,
-        unknown: Dimensions,
+        dimensions: Dimensions,
         state: Option<&SymbolicState>,
     ) -> Dimensions {
-        let bounds = self.allocation_bounds(key, state).filter(|bounds| bounds.len() == 2 * unknown.len());
-        let Some(bounds) = bounds else { return unknown };
-        let refine = |(unknown, bounds): (&DimensionBounds, &[Option<Term>])| {
+        let bounds = self.allocation_bounds(key, state).filter(|bounds| bounds.len() == 2 * dimensions.len());
+        let Some(bounds) = bounds else { return dimensions };
+        let refine = |(original, bounds): (&DimensionBounds, &[Option<Term>])| {
             let dimension = match (bounds[0].clone(), bounds[1].clone()) {
-                (lower, Some(upper)) => explicit_dimension(lower.unwrap_or_else(|| unknown.lower.clone()), upper),
-                (Some(lower), None) => unknown.extent.clone().and_then(|extent| from_extent(lower, extent)),
+                (lower, Some(upper)) => explicit_dimension(lower.unwrap_or_else(|| original.lower.clone()), upper),
+                (Some(lower), None) => original.extent.clone().and_then(|extent| from_extent(lower, extent)),
                 (None, None) => None,
             };
-            dimension.unwrap_or_else(|| unknown.clone())
+            dimension.unwrap_or_else(|| original.clone())
         };
-        unknown.iter().zip(bounds.chunks(2)).map(refine).collect()
+        dimensions.iter().zip(bounds.chunks(2)).map(refine).collect()
     }
 
     /// Returns the dimensions of an array component after its parent object has changed, if whole-program facts

@@ -98,5 +98,8 @@ fn comparison_conditions(
         Ordering::Equal => Condition::equal(&value, &constant(bound)),
         Ordering::Greater => Condition::less(&constant(bound), &value),
     };
-    outcomes.iter().map(|tests| tests.iter().map(compare).collect::<Option<Vec<_>>>().map(Condition::any)).collect()
+    outcomes
+        .iter()
+        .map(|comparisons| comparisons.iter().map(compare).collect::<Option<Vec<_>>>().map(Condition::any))
+        .collect()
 }

@@ -46,9 +46,11 @@ impl UnitExits {
         condition: &Condition,
         loops: &[LoopRegionId],
     ) -> Condition {
-        let is_loop_dependent =
-            |part: &Condition| part.any_variable(&mut |variable| loops.contains(&variables.info(variable).region));
-        let is_retained = |part: &&Condition| !is_loop_dependent(part) || !self.return_conditions.contains(*part);
+        let is_loop_dependent = |conjunct: &Condition| {
+            conjunct.any_variable(&mut |variable| loops.contains(&variables.info(variable).region))
+        };
+        let is_retained =
+            |conjunct: &&Condition| !is_loop_dependent(conjunct) || !self.return_conditions.contains(*conjunct);
         Condition::all(condition.conjuncts().iter().filter(is_retained).cloned())
     }
 }

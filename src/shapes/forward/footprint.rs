@@ -25,7 +25,7 @@ impl LastAccess {
     /// Returns whether this access is possible in every call in which `other` is.
     fn is_implied_by(&self, other: &LastAccess) -> bool {
         self.guard == Condition::True
-            || self.guard.conjuncts().iter().all(|part| other.guard.conjuncts().contains(part))
+            || self.guard.conjuncts().iter().all(|conjunct| other.guard.conjuncts().contains(conjunct))
     }
 }
 

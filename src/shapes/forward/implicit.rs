@@ -11,36 +11,36 @@ use super::step::Execution;
 use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
-    /// Assigns fresh values to the variables that may change just before a statement. `applied` holds the effects that
-    /// the state already reflects.
+    /// Assigns fresh values to the variables that may change just before a statement. `applied_effects` holds the
+    /// effects that the state already reflects.
     pub(super) fn havoc_implicit(
         &mut self,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        applied: &mut BTreeSet<ImplicitEffect>,
+        applied_effects: &mut BTreeSet<ImplicitEffect>,
     ) {
         let code = self.code;
         let effects = code.flow.effects.implicit_in(execution.position..=execution.position);
-        for effect in effects.filter(|&effect| applied.insert(effect)) {
+        for effect in effects.filter(|&effect| applied_effects.insert(effect)) {
             let may_change = |name: &str| code.callees.may_change_implicitly(name);
-            let mut changed: Vec<SymbolId> = match effect.variable() {
+            let mut symbols: Vec<SymbolId> = match effect.variable() {
                 Some(symbol) => vec![symbol],
                 None => {
-                    let shared = code.shared_variables().iter();
-                    let changed = shared.filter(|variable| variable.name.as_deref().is_none_or(may_change));
-                    changed.map(|variable| variable.symbol).collect()
+                    let variables = code.shared_variables().iter();
+                    let variables = variables.filter(|variable| variable.name.as_deref().is_none_or(may_change));
+                    variables.map(|variable| variable.symbol).collect()
                 }
             };
             let (counters, renewal) = (self.counters_at(execution), self.history.renewal(execution.enclosing_loops));
-            changed.retain(|&symbol| !self.is_constant(symbol, &counters));
-            let before = state.clone();
-            for symbol in changed {
+            symbols.retain(|&symbol| !self.is_constant(symbol, &counters));
+            let old_state = state.clone();
+            for symbol in symbols {
                 let key = ArrayKey::new(symbol, &[]);
                 for name in code.associated_with(&key).iter().chain([&key]) {
                     self.history.renew_value(state, name, renewal);
                 }
                 if !matches!(effect, ImplicitEffect::Value(_)) {
-                    self.history.renew_shapes(&before, state, symbol, renewal);
+                    self.history.renew_shapes(&old_state, state, symbol, renewal);
                 }
             }
         }

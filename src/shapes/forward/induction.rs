@@ -12,28 +12,28 @@ use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
     /// Sets the variables that a counted loop increments, as in `n = n + 1`, to their values at the start of an
-    /// iteration (`body_state`) and after the last iteration (`after`).
+    /// iteration (`body_state`) and after the last iteration (`exit_state`).
     pub(super) fn advance_counters(
         &mut self,
         region: LoopRegionId,
-        before: &SymbolicState,
+        entry_state: &SymbolicState,
         body_state: &mut SymbolicState,
-        after: &mut SymbolicState,
+        exit_state: &mut SymbolicState,
     ) {
         let [counter] = self.store.regions[region].counters.as_slice() else { return };
         let direction = if counter.is_descending { -1 } else { 1 };
         let iterations_before =
             |counter_value: &Term| difference(counter_value, &counter.first)?.checked_mul(direction);
         let Some(last) = counter.last.as_ref().and_then(iterations_before) else { return };
-        let Some(completed) = iterations_before(&variable_term(counter.variable)) else { return };
-        let trips = last.checked_add_constant(1).and_then(|trips| maximum(vec![constant(0), trips]));
+        let Some(completed_count) = iterations_before(&variable_term(counter.variable)) else { return };
+        let trip_count = last.checked_add_constant(1).and_then(|count| maximum(vec![constant(0), count]));
         for (key, increment) in self.code.increments(&self.store.regions[region]) {
-            let Some(start) = self.value(before, &key) else { continue };
-            if let Some(value) = start.clone().checked_add_multiple(&completed, increment) {
+            let Some(start) = self.value(entry_state, &key) else { continue };
+            if let Some(value) = start.clone().checked_add_multiple(&completed_count, increment) {
                 self.history.set_scalar(body_state, &key, value);
             }
-            if let Some(value) = trips.as_ref().and_then(|trips| start.checked_add_multiple(trips, increment)) {
-                self.history.set_scalar(after, &key, value);
+            if let Some(value) = trip_count.as_ref().and_then(|count| start.checked_add_multiple(count, increment)) {
+                self.history.set_scalar(exit_state, &key, value);
             }
         }
     }
@@ -43,32 +43,34 @@ impl SymbolicUnit<'_> {
     pub(super) fn count_while_loop(
         &mut self,
         enclosing_loops: &[LoopRegionId],
-        before: &SymbolicState,
+        entry_state: &SymbolicState,
         body_state: &SymbolicState,
     ) -> Option<()> {
         let (&region, tree) = (enclosing_loops.last()?, self.code.tree);
         let header = self.code.flow.loops.loops[self.store.regions[region].do_loop?].header;
-        let StatementKind::Do { control: DoControl::While(test), .. } = &tree.statements[header].kind else {
+        let StatementKind::Do { control: DoControl::While(condition), .. } = &tree.statements[header].kind else {
             return None;
         };
         let increments = self.code.increments(&self.store.regions[region]);
         if increments.is_empty() {
             return None;
         }
-        let test = self.point_at(body_state, header, enclosing_loops, &Condition::True).condition(test);
-        let Condition::Compare(Relation::NotNegative, margin) = &test else { return None };
+        let condition = self.point_at(body_state, header, enclosing_loops, &Condition::True).condition(condition);
+        let Condition::Compare(Relation::NotNegative, margin) = &condition else { return None };
         for (key, increment) in increments.into_iter().filter(|(_, increment)| increment.abs() == 1) {
             let value = self.value(body_state, &key)?;
             let Some((atom @ &Atom::SymbolicVariable(variable), 1)) = value.single_term() else { continue };
-            let mut varies = |other| {
-                other != variable && is_within(&self.store.regions, self.store.variables.info(other).region, region)
+            let mut varies = |candidate| {
+                candidate != variable
+                    && is_within(&self.store.regions, self.store.variables.info(candidate).region, region)
             };
-            if margin.coefficient(atom) != -increment || test.any_variable(&mut varies) {
+            if margin.coefficient(atom) != -increment || condition.any_variable(&mut varies) {
                 continue;
             }
-            let (first, last) = (self.value(before, &key)?, value.clone().checked_add_multiple(margin, increment)?);
-            let has_passed = |from: &Term, to: &Term| {
-                Some(Condition::compare(Relation::NotNegative, difference(to, from)?.checked_mul(increment)?))
+            let (first, last) =
+                (self.value(entry_state, &key)?, value.clone().checked_add_multiple(margin, increment)?);
+            let has_passed = |start: &Term, end: &Term| {
+                Some(Condition::compare(Relation::NotNegative, difference(end, start)?.checked_mul(increment)?))
             };
             self.store.variables.define(variable, has_passed(&first, &value)?);
             let counter = Counter {

@@ -10,10 +10,10 @@ use super::store::{VariableOrigin, term_variables};
 
 impl Point<'_, '_> {
     /// Evaluates SIZE, LBOUND or UBOUND with a scalar result.
-    pub(super) fn inquiry(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
+    pub(super) fn inquiry(&mut self, function: &Intrinsic, arguments: &ArgumentList) -> Option<Term> {
         let names = &self.unit.code.tree.names;
-        let array = function.argument("array", list, names)?;
-        let dimension = match function.argument("dim", list, names) {
+        let array = function.argument("array", arguments, names)?;
+        let dimension = match function.argument("dim", arguments, names) {
             None if function.name == "size" => None,
             None => return None,
             Some(dimension) => Some(usize::try_from(self.context().integer_constant(dimension)?).ok()?.checked_sub(1)?),
@@ -49,7 +49,7 @@ impl Point<'_, '_> {
             let one = constant(1);
             let non_empty_case = [Condition::at_most(&one, extent), Condition::equal(&term, &bound)];
             let empty_case = [Condition::less(extent, &one), Condition::equal(&term, &empty_bound)];
-            let conjunction = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
+            let conjunction = |conjuncts: [Option<Condition>; 2]| Condition::all(conjuncts.into_iter().flatten());
             (term, Condition::any([conjunction(non_empty_case), conjunction(empty_case)]))
         }))
     }

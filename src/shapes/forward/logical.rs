@@ -42,12 +42,14 @@ impl Point<'_, '_> {
 
     /// Returns the value of a logical variable or constant, or of PRESENT.
     pub(super) fn logical_value(&mut self, reference: &Reference) -> Option<Condition> {
-        if let Some((function, list)) = self.context().intrinsic(reference) {
+        if let Some((function, arguments)) = self.context().intrinsic(reference) {
             let names = &self.unit.code.tree.names;
             if function.name != "present" {
                 return None;
             }
-            let ExpressionKind::Reference(argument) = &function.argument("a", list, names)?.kind else { return None };
+            let ExpressionKind::Reference(argument) = &function.argument("a", arguments, names)?.kind else {
+                return None;
+            };
             let symbol = self.unit.code.resolved.symbol_at(self.statement, argument.as_name()?.name)?;
             let key = ArrayKey::new(canonical_symbol(self.unit.code.resolved, symbol), &[]);
             return Some(Condition::Logical(self.unit.entry_variable(&key, Aspect::Present), true));

@@ -30,18 +30,18 @@ impl SymbolicUnit<'_> {
         state: &SymbolicState,
         path_condition: &Condition,
     ) -> Option<LoopEntry> {
-        let (&region, outer) = enclosing_loops.split_last()?;
+        let (&region, outer_loops) = enclosing_loops.split_last()?;
         let StatementKind::Do { control, .. } = &self.code.tree.statements[id].kind else { return None };
-        let (mut body_state, mut after) = (state.clone(), state.clone());
+        let (mut body_state, mut exit_state) = (state.clone(), state.clone());
         self.begin_region(&mut body_state, region, enclosing_loops);
-        self.havoc_changed(state, &mut after, region, outer);
-        let mut point = self.point_at(state, id, outer, path_condition);
+        self.havoc_changed(state, &mut exit_state, region, outer_loops);
+        let mut point = self.point_at(state, id, outer_loops, path_condition);
         let range = match control {
             DoControl::Counted { variable, lower, upper, step } => add_do_counter(
                 &mut point,
                 region,
                 (variable, lower, upper, step.as_deref()),
-                (&mut body_state, &mut after),
+                (&mut body_state, &mut exit_state),
             ),
             DoControl::Concurrent(header) => {
                 point.enclosing_loops = enclosing_loops.to_vec();
@@ -51,14 +51,14 @@ impl SymbolicUnit<'_> {
         };
         let mut exit_condition = path_condition.clone();
         if self.store.regions[region].exits.is_left_early() {
-            let parent = outer.last().copied().unwrap_or_default();
+            let parent = outer_loops.last().copied().unwrap_or_default();
             let variable = self.store.variables.fresh("the loop ends", parent, VariableOrigin::Opaque(ThinVec::new()));
             self.store.variables.add_dependence(variable, &range);
             self.store.regions[region].ends_normally = Some(variable);
             exit_condition = Condition::all([exit_condition, Condition::Logical(variable, true)]);
         }
         let inside = (Condition::all([path_condition.clone(), range]), body_state);
-        Some(LoopEntry { inside, after: (exit_condition, after) })
+        Some(LoopEntry { inside, after: (exit_condition, exit_state) })
     }
 
     pub(super) fn is_counted(&self, region: LoopRegionId) -> bool {
@@ -75,16 +75,16 @@ impl SymbolicUnit<'_> {
         region: LoopRegionId,
         enclosing_loops: &[LoopRegionId],
     ) {
-        let before = state.clone();
-        self.havoc_changed(&before, state, region, enclosing_loops);
-        self.history.repeat(&before, state, region);
+        let old_state = state.clone();
+        self.havoc_changed(&old_state, state, region, enclosing_loops);
+        self.history.repeat(&old_state, state, region);
     }
 
     /// Assigns fresh symbolic values to everything that one iteration of a loop may change before the next iteration
     /// starts.
     pub(super) fn havoc_changed(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         region: LoopRegionId,
         enclosing_loops: &[LoopRegionId],
@@ -98,8 +98,8 @@ impl SymbolicUnit<'_> {
             path_condition,
         };
         let executions: Vec<Execution<'_>> = positions.map(execution).collect();
-        self.havoc_at(before, state, &executions);
-        self.havoc_assigned(before, state, &executions);
+        self.havoc_at(old_state, state, &executions);
+        self.havoc_assigned(old_state, state, &executions);
     }
 }
 
@@ -128,7 +128,7 @@ fn add_do_counter(
     point: &mut Point<'_, '_>,
     region: LoopRegionId,
     (variable, lower, upper, step): (&Reference, &Expression, &Expression, Option<&Expression>),
-    (body_state, after): (&mut SymbolicState, &mut SymbolicState),
+    (body_state, exit_state): (&mut SymbolicState, &mut SymbolicState),
 ) -> Condition {
     let code = point.unit.code;
     let (lower, upper) = (point.integer(lower), point.integer(upper));
@@ -149,10 +149,10 @@ fn add_do_counter(
             _ => None,
         };
         if let Some(value) = final_value {
-            point.unit.history.set_scalar(after, &key, value);
+            point.unit.history.set_scalar(exit_state, &key, value);
         }
     }
-    point.unit.advance_counters(region, point.state, body_state, after);
+    point.unit.advance_counters(region, point.state, body_state, exit_state);
     range
 }
 
@@ -167,19 +167,19 @@ pub fn add_concurrent_counters(
     region: LoopRegionId,
     header: &ConcurrentHeader,
 ) -> Condition {
-    let mut parts = Vec::new();
+    let mut conjuncts = Vec::new();
     for control in &header.controls {
         let (lower, upper) = (point.integer(&control.lower), point.integer(&control.upper));
         let step = control.step.as_ref().map_or(Some(1), |step| constant_step(point, step));
         let name = point.unit.code.tree.names.text(control.variable.name).to_owned();
         let (range, value) = point.unit.store.add_counter(region, name, lower, upper, step);
-        parts.push(range);
+        conjuncts.push(range);
         let binding = (control.variable.name, value);
         point.unit.store.regions[region].index_names.push(binding.clone());
         point.bound_names.push(binding);
     }
     if let Some(mask) = &header.mask {
-        parts.push(point.condition(mask));
+        conjuncts.push(point.condition(mask));
     }
-    Condition::all(parts)
+    Condition::all(conjuncts)
 }

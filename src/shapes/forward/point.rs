@@ -104,19 +104,19 @@ impl<'t> Point<'_, 't> {
         (!is_pointer).then_some(ArrayKey { symbol, components })
     }
 
-    fn intrinsic(&mut self, expression: &Expression, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
+    fn intrinsic(&mut self, expression: &Expression, function: &Intrinsic, arguments: &ArgumentList) -> Option<Term> {
         if matches!(function.name, "size" | "lbound" | "ubound") {
-            self.inquiry(function, list)
+            self.inquiry(function, arguments)
         } else if function.evaluation == Some(Evaluation::And) {
-            self.iand_with_constant(list)
+            self.iand_with_constant(arguments)
         } else {
-            intrinsic_term(self, expression, function, list)
+            intrinsic_term(self, expression, function, arguments)
         }
     }
 
     /// Evaluates `iand(i, m)` for a constant `m >= 0`. The result lies in 0..m.
-    fn iand_with_constant(&mut self, list: &ArgumentList) -> Option<Term> {
-        let arguments: Vec<&Expression> = list.items.iter().filter_map(|item| item.expression()).collect();
+    fn iand_with_constant(&mut self, actuals: &ArgumentList) -> Option<Term> {
+        let arguments: Vec<&Expression> = actuals.items.iter().filter_map(|argument| argument.expression()).collect();
         let mut constants = arguments.iter().filter_map(|argument| self.context().integer_constant(argument));
         let mask = constants.find(|mask| *mask >= 0)?;
         let reads = arguments.iter().flat_map(|argument| self.variables_read(argument)).collect();
@@ -149,8 +149,8 @@ impl<'t> Point<'_, 't> {
     /// Returns the symbolic variables that an expression reads: scalars, and the extents of whole arrays.
     pub fn variables_read(&mut self, expression: &Expression) -> Vec<SymbolicVariable> {
         let mut references = Vec::new();
-        walk_subexpressions(expression, &mut |inner| {
-            if let ExpressionKind::Reference(reference) = &inner.kind {
+        walk_subexpressions(expression, &mut |subexpression| {
+            if let ExpressionKind::Reference(reference) = &subexpression.kind {
                 references.push(reference);
             }
         });
@@ -220,8 +220,8 @@ impl Translator for Point<'_, '_> {
         if let Some(term) = self.bound_value(reference) {
             return Some(term.clone());
         }
-        if let Some((function, list)) = self.context().intrinsic(reference) {
-            return self.intrinsic(expression, function, list);
+        if let Some((function, arguments)) = self.context().intrinsic(reference) {
+            return self.intrinsic(expression, function, arguments);
         }
         let named_constant = self.unit.named_constant(self.statement, reference);
         named_constant.or_else(|| self.scalar(reference)).or_else(|| self.element(reference))
@@ -234,11 +234,11 @@ impl Translator for Point<'_, '_> {
     fn merge_value(&mut self, _: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term> {
         let variable = self.fresh("merge(...)", VariableOrigin::Joined);
         let term = variable_term(variable);
-        let chosen = Condition::any([
+        let definition = Condition::any([
             Condition::all([mask.clone(), Condition::equal(&term, &if_true)?]),
             Condition::all([mask.not(), Condition::equal(&term, &if_false)?]),
         ]);
-        self.unit.store.variables.define(variable, chosen);
+        self.unit.store.variables.define(variable, definition);
         Some(term)
     }
 

@@ -172,25 +172,26 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
     let unit_region = LoopRegion { last, ..LoopRegion::default() };
     let mut regions = LoopRegions::from_vec(vec![unit_region]);
-    let mut open = vec![LoopRegionId::new(0)];
+    let mut stack = vec![LoopRegionId::new(0)];
     let repetitions: Vec<_> =
         ranges.iter().map(|&(first, last, do_loop)| LoopRange { first, last, is_do: do_loop.is_some() }).collect();
     let exits = early_exits(tree, &flow.statements, &flow.control, &repetitions);
     for ((first, last, do_loop), exits) in ranges.into_iter().zip(exits) {
-        while open.len() > 1 && open.last().is_some_and(|&outer_region| regions[outer_region].last < first) {
-            open.pop();
+        while stack.len() > 1 && stack.last().is_some_and(|&outer_region| regions[outer_region].last < first) {
+            stack.pop();
         }
-        if limits::exceeds!(open.len(), MAX_DEPTH) {
+        if limits::exceeds!(stack.len(), MAX_DEPTH) {
             return Err(NotAnalysed::TooManyLoops);
         }
-        let region = LoopRegion { parent: open.last().copied(), first, last, do_loop, exits, ..LoopRegion::default() };
-        open.push(regions.push(region));
+        let region = LoopRegion { parent: stack.last().copied(), first, last, do_loop, exits, ..LoopRegion::default() };
+        stack.push(regions.push(region));
     }
     let blocks = &flow.control.blocks;
     for (source, target) in edges(flow).filter(|(source, target)| target <= source) {
-        let (from, to) = (blocks[source].last, blocks[target].first);
-        if let Some(enclosing_region) = regions.iter_mut().rfind(|region| region.first <= to && from <= region.last)
-            && enclosing_region.first != to
+        let (source_position, target_position) = (blocks[source].last, blocks[target].first);
+        if let Some(enclosing_region) =
+            regions.iter_mut().rfind(|region| region.first <= target_position && source_position <= region.last)
+            && enclosing_region.first != target_position
             && !enclosing_region.reentries.contains(&target)
         {
             enclosing_region.reentries.push(target);
@@ -211,23 +212,25 @@ fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, Not
     let blocks = &flow.control.blocks;
     let jumps: Vec<_> = edges(flow).map(|(source, target)| (blocks[source], blocks[target].first)).collect();
     let jumps_into = |first, end| {
-        jumps.iter().filter(move |&&(from, to)| first < to && to <= end && !(first..=end).contains(&from.last))
+        jumps
+            .iter()
+            .filter(move |&&(source, target)| first < target && target <= end && !(first..=end).contains(&source.last))
     };
     if loops.iter().any(|&(first, end, _)| jumps_into(first, end).next().is_some()) {
         return Err(NotAnalysed::JumpIntoLoop);
     }
     let is_by_goto =
         |&(first, end): &_| first <= end && !loops.iter().any(|&(header, last, _)| header == first && end <= last);
-    let mut by_goto: Vec<_> = jumps.iter().map(|&(from, to)| (to, from.last)).filter(is_by_goto).collect();
+    let mut by_goto: Vec<_> = jumps.iter().map(|&(source, target)| (target, source.last)).filter(is_by_goto).collect();
     if limits::exceeds!(by_goto.len(), MAX_JUMPS_BACK) {
         return Err(NotAnalysed::TooManyLoops);
     }
     // Each region grows to cover the regions that overlap it and the jumps into it, until all regions nest.
     loop {
-        let mut changed = false;
+        let mut has_grown = false;
         for index in 0..by_goto.len() {
             let (mut first, mut end) = by_goto[index];
-            first = jumps_into(first, end).map(|(from, _)| from.first).fold(first, Ord::min);
+            first = jumps_into(first, end).map(|(source, _)| source.first).fold(first, Ord::min);
             let other_ranges = loops.iter().map(|&(first, end, _)| (first, end)).chain(by_goto.iter().copied());
             for (other_first, other_end) in other_ranges.collect::<Vec<_>>() {
                 let overlaps = other_first <= end && first <= other_end;
@@ -237,10 +240,10 @@ fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, Not
                     (first, end) = (first.min(other_first), end.max(other_end));
                 }
             }
-            changed |= by_goto[index] != (first, end);
+            has_grown |= by_goto[index] != (first, end);
             by_goto[index] = (first, end);
         }
-        if !changed {
+        if !has_grown {
             break;
         }
     }

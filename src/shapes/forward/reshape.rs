@@ -20,7 +20,7 @@ impl<'t> SymbolicUnit<'t> {
     /// array keeps its shape if the assigned value is a scalar or has the same shape as the array.
     pub(super) fn havoc_assigned(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         executions: &[Execution<'_>],
     ) {
@@ -35,7 +35,7 @@ impl<'t> SymbolicUnit<'t> {
             candidates.retain(|&(execution, (target, value))| {
                 let is_unchanged = keeps_shape(&mut self.point(state, execution), target, value);
                 if !is_unchanged {
-                    self.havoc_shape(before, state, execution, target);
+                    self.havoc_shape(old_state, state, execution, target);
                 }
                 is_unchanged
             });
@@ -74,7 +74,7 @@ impl<'t> SymbolicUnit<'t> {
 
     pub(super) fn allocate(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         object: &'t Reference,
@@ -84,9 +84,9 @@ impl<'t> SymbolicUnit<'t> {
         let Some(last) = object.parts.last() else { return };
         let names = &self.code.tree.names;
         let model = options.iter().find(|(name, _)| matches!(names.text(name.name), "source" | "mold"));
-        let mut point = self.point(before, execution);
+        let mut point = self.point(old_state, execution);
         let new_dimensions = match (last.lists.first(), model) {
-            (Some(list), _) => allocated_bounds(&mut point, &list.items),
+            (Some(bounds), _) => allocated_bounds(&mut point, &bounds.items),
             (None, Some((_, model))) => expression_dimensions(&mut point, model),
             (None, None) => None,
         };
@@ -101,7 +101,7 @@ impl<'t> SymbolicUnit<'t> {
 
     pub(super) fn assign_pointer(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         target: &'t Reference,
@@ -109,7 +109,7 @@ impl<'t> SymbolicUnit<'t> {
     ) {
         let Some(key) = self.code.key_of(execution.statement, target) else { return };
         let Some(last) = target.parts.last() else { return };
-        let mut point = self.point(before, execution);
+        let mut point = self.point(old_state, execution);
         let source_dimensions = point.whole_array_dimensions(value);
         let extents = match &source_dimensions {
             Some(dimensions) => dimensions.iter().map(|dimension| dimension.extent.clone()).collect(),
@@ -117,7 +117,7 @@ impl<'t> SymbolicUnit<'t> {
         };
         let new_dimensions = match last.lists.first() {
             None => source_dimensions.or_else(|| dimensions_of_extents(extents?)),
-            Some(list) => pointer_bounds(&mut point, &list.items, extents),
+            Some(bounds) => pointer_bounds(&mut point, &bounds.items, extents),
         };
         self.history.forget_components(state, &key);
         self.history.set_array(state, &key, new_dimensions);
@@ -125,7 +125,7 @@ impl<'t> SymbolicUnit<'t> {
 
     pub(super) fn associate(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         kind: &'t StatementKind,
@@ -141,7 +141,7 @@ impl<'t> SymbolicUnit<'t> {
             let key = ArrayKey::new(symbol, &[]);
             let is_array = self.code.resolved.symbol(symbol).shape.is_some();
             let selector = &association.selector;
-            let mut point = self.point(before, execution);
+            let mut point = self.point(old_state, execution);
             if is_array {
                 let dimensions = expression_dimensions(&mut point, selector);
                 self.history.set_array(state, &key, dimensions);
@@ -153,14 +153,14 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// Declares the arrays of a BLOCK construct.
-    pub(super) fn declare_in_block(&mut self, before: &SymbolicState, state: &mut SymbolicState, id: StatementId) {
+    pub(super) fn declare_in_block(&mut self, old_state: &SymbolicState, state: &mut SymbolicState, id: StatementId) {
         let scope = self.code.resolved.scope_of(id + 1);
         if !matches!(self.code.resolved.scope_kind(scope), ScopeKind::Block(_)) {
             return;
         }
-        let declared = self.code.declared_arrays;
+        let declared_arrays = self.code.declared_arrays;
         let mut arrays: Vec<_> =
-            declared.specs().filter(|(symbol, ..)| self.code.resolved.symbol(*symbol).scope == scope).collect();
+            declared_arrays.specs().filter(|(symbol, ..)| self.code.resolved.symbol(*symbol).scope == scope).collect();
         arrays.sort_by_key(|(symbol, ..)| *symbol);
         for (symbol, statement, spec) in arrays {
             let array = self.code.resolved.symbol(symbol);
@@ -168,7 +168,7 @@ impl<'t> SymbolicUnit<'t> {
                 continue;
             }
             let key = ArrayKey::new(symbol, &[]);
-            let dimensions = self.declared_dimensions(before, statement, spec, &key);
+            let dimensions = self.declared_dimensions(old_state, statement, spec, &key);
             self.history.set_array(state, &key, dimensions);
         }
     }
@@ -176,7 +176,7 @@ impl<'t> SymbolicUnit<'t> {
     /// Executes `call move_alloc(from, to)`.
     pub(super) fn move_allocation(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         id: StatementId,
         procedure: &'t Reference,
@@ -191,7 +191,7 @@ impl<'t> SymbolicUnit<'t> {
         let (Some(from_key), Some(to_key)) = (self.code.key_of(id, from), self.code.key_of(id, to)) else { return };
         let Some(symbol) = self.code.resolved.symbol_at(id, from.parts[0].name.name) else { return };
         let symbol = canonical_symbol(self.code.resolved, symbol);
-        let dimensions = self.dimensions(before, id, symbol, from);
+        let dimensions = self.dimensions(old_state, id, symbol, from);
         self.history.set_array(state, &to_key, dimensions);
         self.history.set_array(state, &from_key, None);
     }
@@ -213,10 +213,10 @@ fn expression_dimensions(point: &mut Point<'_, '_>, array: &Expression) -> Optio
 }
 
 /// Evaluates the bounds in an ALLOCATE statement.
-pub fn allocated_bounds(point: &mut Point<'_, '_>, items: &[Argument]) -> Option<Dimensions> {
-    let mut dimensions = Vec::with_capacity(items.len());
-    for item in items {
-        let (lower, upper) = match &item.value {
+pub fn allocated_bounds(point: &mut Point<'_, '_>, bounds: &[Argument]) -> Option<Dimensions> {
+    let mut dimensions = Vec::with_capacity(bounds.len());
+    for bound in bounds {
+        let (lower, upper) = match &bound.value {
             ArgumentValue::Expression(upper) => (constant(1), point.integer(upper)),
             ArgumentValue::Section(section) => {
                 let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
@@ -230,10 +230,10 @@ pub fn allocated_bounds(point: &mut Point<'_, '_>, items: &[Argument]) -> Option
 }
 
 /// Evaluates the bounds in a pointer assignment whose target has these extents.
-fn pointer_bounds(point: &mut Point<'_, '_>, items: &[Argument], extents: Option<Vec<Term>>) -> Option<Dimensions> {
-    let mut dimensions = Vec::with_capacity(items.len());
-    for (index, item) in items.iter().enumerate() {
-        let ArgumentValue::Section(section) = &item.value else { return None };
+fn pointer_bounds(point: &mut Point<'_, '_>, bounds: &[Argument], extents: Option<Vec<Term>>) -> Option<Dimensions> {
+    let mut dimensions = Vec::with_capacity(bounds.len());
+    for (index, bound) in bounds.iter().enumerate() {
+        let ArgumentValue::Section(section) = &bound.value else { return None };
         let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
         dimensions.push(match &section.upper {
             Some(upper) => explicit_dimension(lower, point.integer(upper))?,

@@ -149,8 +149,12 @@ impl SymbolicUnit<'_> {
     /// Weakens a condition so that it mentions only entry values.
     fn weaken_to_entry_values(&mut self, condition: &Condition) -> Condition {
         match condition {
-            Condition::All(parts) => Condition::all(parts.iter().map(|part| self.weaken_to_entry_values(part))),
-            Condition::Any(parts) => Condition::any(parts.iter().map(|part| self.weaken_to_entry_values(part))),
+            Condition::All(conjuncts) => {
+                Condition::all(conjuncts.iter().map(|conjunct| self.weaken_to_entry_values(conjunct)))
+            }
+            Condition::Any(disjuncts) => {
+                Condition::any(disjuncts.iter().map(|disjunct| self.weaken_to_entry_values(disjunct)))
+            }
             Condition::True | Condition::False => condition.clone(),
             Condition::Compare(..) | Condition::Logical(..) => {
                 let mut is_counter = |variable| self.store.variables.info(variable).origin == VariableOrigin::Counter;
@@ -192,12 +196,12 @@ fn callee_return_condition(point: &mut Point<'_, '_>, procedure: &Reference) -> 
         let Some(callee) = callee else { return ReturnCondition::UNKNOWN };
         is_exact &= callee.returns.is_exact;
         let mut binding = CallSubstitution::new(callee, site);
-        let parts = callee.returns.condition.conjuncts().iter().map(|part| {
-            let bound = binding.translate_condition(point, part);
+        let conjuncts = callee.returns.condition.conjuncts().iter().map(|conjunct| {
+            let bound = binding.translate_condition(point, conjunct);
             is_exact &= bound.is_some();
             bound.unwrap_or(Condition::True)
         });
-        return_conditions.push(Condition::all(parts.collect::<Vec<_>>()));
+        return_conditions.push(Condition::all(conjuncts.collect::<Vec<_>>()));
     }
     if return_conditions.is_empty() {
         return ReturnCondition::UNKNOWN;

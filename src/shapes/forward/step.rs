@@ -44,27 +44,32 @@ impl<'t> SymbolicUnit<'t> {
 
     fn execute_action(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         kind: &'t StatementKind,
     ) {
         let id = execution.statement;
         if let StatementKind::If { condition, action } = kind {
-            let value = self.point(before, execution).condition(condition);
-            let mut evaluated = before.clone();
-            self.havoc_undeclared_arguments(&mut evaluated, execution, &StatementKind::IfThen(condition.clone()));
-            let mut changed = evaluated.clone();
-            self.execute_action(&evaluated, &mut changed, execution, &action.kind);
-            *state = self.history.join(&[(value.not(), evaluated), (value, changed)], execution.region());
+            let value = self.point(old_state, execution).condition(condition);
+            let mut tested_state = old_state.clone();
+            self.havoc_undeclared_arguments(&mut tested_state, execution, &StatementKind::IfThen(condition.clone()));
+            let mut action_state = tested_state.clone();
+            self.execute_action(&tested_state, &mut action_state, execution, &action.kind);
+            *state = self.history.join(&[(value.not(), tested_state), (value, action_state)], execution.region());
             return;
         }
-        let known_scalars = self.apply_modelled_effects(before, state, execution, kind);
+        let known_scalars = self.apply_modelled_effects(old_state, state, execution, kind);
         let renewal = self.history.renewal(execution.enclosing_loops);
         // Callers can also enter here.
         if let StatementKind::Entry { .. } = kind {
             for symbol in self.code.mentioned.symbols() {
-                self.history.renew_all(before, state, self.code.mentioned.parts(&ArrayKey::new(symbol, &[])), renewal);
+                self.history.renew_all(
+                    old_state,
+                    state,
+                    self.code.mentioned.parts(&ArrayKey::new(symbol, &[])),
+                    renewal,
+                );
             }
         }
         for reference in self.code.reshaped_by(id, kind) {
@@ -73,17 +78,17 @@ impl<'t> SymbolicUnit<'t> {
             }
         }
         self.havoc_undeclared_arguments(state, execution, kind);
-        self.havoc_defined(before, state, execution, &known_scalars, renewal);
+        self.havoc_defined(old_state, state, execution, &known_scalars, renewal);
         if let StatementKind::Call { procedure } = kind {
-            self.move_allocation(before, state, id, procedure);
+            self.move_allocation(old_state, state, id, procedure);
         }
-        self.apply_callee_allocations(before, state, execution, kind);
+        self.apply_callee_allocations(old_state, state, execution, kind);
     }
 
     /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.
     fn apply_modelled_effects(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         kind: &'t StatementKind,
@@ -91,11 +96,11 @@ impl<'t> SymbolicUnit<'t> {
         let (id, mut known_scalars) = (execution.statement, BTreeSet::new());
         match kind {
             StatementKind::Assignment { target, value } if !is_statement_function(self.code.resolved, id, target) => {
-                self.assign(before, state, execution, target, value, &mut known_scalars);
+                self.assign(old_state, state, execution, target, value, &mut known_scalars);
             }
             StatementKind::Allocate { objects, options, .. } => {
                 for object in objects {
-                    self.allocate(before, state, execution, object, options);
+                    self.allocate(old_state, state, execution, object, options);
                 }
             }
             StatementKind::Deallocate { objects, .. } | StatementKind::Nullify(objects) => {
@@ -104,10 +109,10 @@ impl<'t> SymbolicUnit<'t> {
                 }
             }
             StatementKind::PointerAssignment { target, value } => {
-                self.assign_pointer(before, state, execution, target, value);
+                self.assign_pointer(old_state, state, execution, target, value);
             }
-            StatementKind::Associate(_) => self.associate(before, state, execution, kind),
-            StatementKind::Block => self.declare_in_block(before, state, id),
+            StatementKind::Associate(_) => self.associate(old_state, state, execution, kind),
+            StatementKind::Block => self.declare_in_block(old_state, state, id),
             // The variables that these define get unknown values.
             StatementKind::End { .. }
             | StatementKind::CrayPointer(_)
@@ -153,7 +158,7 @@ impl<'t> SymbolicUnit<'t> {
 
     fn assign(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         target: &'t Reference,
@@ -169,12 +174,12 @@ impl<'t> SymbolicUnit<'t> {
         let is_integer = type_.is_some_and(|type_| type_.is_integer());
         match class {
             Some(PartClass::Scalar) if is_logical && !self.code.tree.is_fypp_generated(id) => {
-                let truth = self.point(before, execution).logical_term(value);
-                self.history.set_scalar(state, &key, truth);
+                let term = self.point(old_state, execution).logical_term(value);
+                self.history.set_scalar(state, &key, term);
                 known_scalars.insert(key.clone());
             }
             Some(PartClass::Scalar) if is_integer && !self.code.tree.is_fypp_generated(id) => {
-                let mut point = self.point(before, execution);
+                let mut point = self.point(old_state, execution);
                 if point.is_integer(value) {
                     let term = point.integer(value);
                     self.history.set_scalar(state, &key, term);
@@ -182,7 +187,7 @@ impl<'t> SymbolicUnit<'t> {
                 }
             }
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
-                let mut point = self.point(before, execution);
+                let mut point = self.point(old_state, execution);
                 let (old, source_dimensions) = (point.dimensions(target), point.whole_array_dimensions(value));
                 let shape = point.shape(value).filter(|_| !point.context().is_defined_assignment(target, value));
                 let new = match shape {
@@ -204,7 +209,7 @@ impl<'t> SymbolicUnit<'t> {
     /// Assigns fresh values to all variables that the statement may define, except those whose new value is known.
     fn havoc_defined(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         known_scalars: &BTreeSet<ArrayKey>,
@@ -218,26 +223,26 @@ impl<'t> SymbolicUnit<'t> {
             components: effects.variables.components(definition.variable).to_vec(),
         });
         let arrays = code.mentioned.changed_arrays.get(&execution.position).into_iter().flatten().cloned();
-        let mut defined = scalars.chain(arrays).peekable();
-        if defined.peek().is_none() && !calls {
+        let mut defined_keys = scalars.chain(arrays).peekable();
+        if defined_keys.peek().is_none() && !calls {
             return;
         }
         let counters = self.counters_at(execution);
         let StatementCalls { unchanged_arguments, changed_shared, reshaped, passed_objects: objects, .. } =
             code.calls(execution.statement);
-        for key in defined.chain(objects.iter().cloned()).filter(|key| !unchanged_arguments.contains(key)) {
+        for key in defined_keys.chain(objects.iter().cloned()).filter(|key| !unchanged_arguments.contains(key)) {
             for alias in code.associated_with(&key) {
                 self.history.renew_value(state, &alias, renewal);
             }
             // An assignment to a component counts as a definition of the structure, but changes no other component.
-            let is_assigned = known_scalars.iter().any(|assigned| {
-                *assigned == key
-                    || !calls && assigned.symbol == key.symbol && assigned.components.starts_with(&key.components)
+            let is_assigned = known_scalars.iter().any(|scalar| {
+                *scalar == key
+                    || !calls && scalar.symbol == key.symbol && scalar.components.starts_with(&key.components)
             });
             if !is_assigned && !self.is_constant(key.symbol, &counters) {
                 self.history.renew_value(state, &key, renewal);
                 if calls {
-                    self.record_call_dependence(before, state, execution, &key);
+                    self.record_call_dependence(old_state, state, execution, &key);
                 }
             }
         }
@@ -246,12 +251,12 @@ impl<'t> SymbolicUnit<'t> {
         }
         for variable in changed_shared.ones().map(|index| &code.shared_variables()[index]) {
             if !self.is_constant(variable.symbol, &counters) {
-                self.history.renew_all(before, state, variable.parts, renewal);
+                self.history.renew_all(old_state, state, variable.parts, renewal);
             }
         }
         for &symbol in reshaped {
             self.history.forget_aliases(state, symbol);
-            self.history.renew_shapes(before, state, symbol, renewal);
+            self.history.renew_shapes(old_state, state, symbol, renewal);
         }
     }
 
@@ -274,7 +279,7 @@ impl<'t> SymbolicUnit<'t> {
     /// Records that a logical variable may depend on a call's arguments if that call defines the variable.
     fn record_call_dependence(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &SymbolicState,
         execution: &Execution<'_>,
         key: &ArrayKey,
@@ -286,24 +291,24 @@ impl<'t> SymbolicUnit<'t> {
             return;
         };
         let arguments = self.code.calls(execution.statement).arguments();
-        let mut point = self.point(before, execution);
+        let mut point = self.point(old_state, execution);
         let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.variables_read(argument)).collect();
         self.store.variables.add_reads(variable, reads);
     }
 
     /// Assigns fresh values to everything that the statements may change. They must have the same enclosing loops.
     /// Arrays that are assigned as a whole keep their shapes here, because `havoc_assigned` handles them.
-    pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, statements: &[Execution<'_>]) {
+    pub fn havoc_at(&mut self, old_state: &SymbolicState, state: &mut SymbolicState, statements: &[Execution<'_>]) {
         let Some(first) = statements.first() else { return };
-        let (renewal, mut applied) = (self.history.renewal(first.enclosing_loops), BTreeSet::new());
+        let (renewal, mut applied_effects) = (self.history.renewal(first.enclosing_loops), BTreeSet::new());
         for execution in statements {
-            self.havoc_implicit(state, execution, &mut applied);
+            self.havoc_implicit(state, execution, &mut applied_effects);
             let id = execution.statement;
-            self.havoc_defined(before, state, execution, &BTreeSet::new(), renewal);
+            self.havoc_defined(old_state, state, execution, &BTreeSet::new(), renewal);
             let kind = self.code.tree.statements[id].kind.executed_statement();
             if self.code.assigned_array(id, kind).is_none() {
                 for reference in self.code.reshaped_by(id, kind) {
-                    self.havoc_shape(before, state, execution, reference);
+                    self.havoc_shape(old_state, state, execution, reference);
                 }
             }
         }
@@ -312,7 +317,7 @@ impl<'t> SymbolicUnit<'t> {
     /// Forgets the shape of a referenced array and of its components.
     pub(super) fn havoc_shape(
         &mut self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         reference: &Reference,
@@ -323,7 +328,7 @@ impl<'t> SymbolicUnit<'t> {
         };
         let (symbol, renewal) =
             (canonical_symbol(self.code.resolved, symbol), self.history.renewal(execution.enclosing_loops));
-        self.history.renew_shapes(before, state, symbol, renewal);
+        self.history.renew_shapes(old_state, state, symbol, renewal);
         self.history.forget_aliases(state, symbol);
     }
 

@@ -71,9 +71,9 @@ impl ExportNumbering {
     }
 
     fn condition(&mut self, condition: &Condition) -> Option<Condition> {
-        let (parts, connect): (_, fn(Vec<Condition>) -> Condition) = match condition {
-            Condition::All(parts) => (parts, Condition::all),
-            Condition::Any(parts) => (parts, Condition::any),
+        let (operands, connect): (_, fn(Vec<Condition>) -> Condition) = match condition {
+            Condition::All(conjuncts) => (conjuncts, Condition::all),
+            Condition::Any(disjuncts) => (disjuncts, Condition::any),
             Condition::True | Condition::False | Condition::Compare(..) | Condition::Logical(..) => {
                 return condition
                     .substitute(&|variable| self.numbers.get(&variable).map(|&number| variable_term(number)));
@@ -82,7 +82,7 @@ impl ExportNumbering {
         if let Some(cached_condition) = self.condition_cache.get(condition) {
             return Some(cached_condition.clone());
         }
-        let result = connect(parts.iter().map(|part| self.condition(part)).collect::<Option<_>>()?);
+        let result = connect(operands.iter().map(|operand| self.condition(operand)).collect::<Option<_>>()?);
         self.condition_cache.insert(condition.clone(), result.clone());
         Some(result)
     }
@@ -107,12 +107,12 @@ impl ExportNumbering {
     fn assumptions(
         &mut self,
         unit: &mut SymbolicUnit<'_>,
-        checked: &[CheckedStatement],
+        statements: &[CheckedStatement],
         options: &AssumptionOptions<'_>,
     ) -> Vec<Assumption> {
         let mut assumptions = Vec::new();
         for statement in
-            checked.iter().filter(|statement| matches!(statement.verdict, Verdict::Assumed | Verdict::Undecided(_)))
+            statements.iter().filter(|statement| matches!(statement.verdict, Verdict::Assumed | Verdict::Undecided(_)))
         {
             if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
                 break;
@@ -125,19 +125,19 @@ impl ExportNumbering {
     fn assumption(
         &mut self,
         unit: &mut SymbolicUnit<'_>,
-        checked: &CheckedStatement,
+        statement: &CheckedStatement,
         options: &AssumptionOptions<'_>,
     ) -> Option<Assumption> {
-        let open: Vec<&Obligation> = checked.unproved_obligations().collect();
-        let (first, others) = open.split_first()?;
-        let guard = Condition::all([checked.path_condition.clone(), first.guard.clone()]);
+        let obligations: Vec<&Obligation> = statement.unproved_obligations().collect();
+        let (first, other_obligations) = obligations.split_first()?;
+        let guard = Condition::all([statement.path_condition.clone(), first.guard.clone()]);
         // The obligations of a statement are checked together, so all their instances are exported together.
-        let condition = Condition::all(checked.unproved_conditions.iter().cloned());
+        let condition = Condition::all(statement.unproved_conditions.iter().cloned());
         // An earlier call may end the program under conditions that are not exported.
-        let is_exported = matches!(checked.verdict, Verdict::Assumed)
+        let is_exported = matches!(statement.verdict, Verdict::Assumed)
             && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
-            && !unit.exits.may_end_before(checked.statement)
-            && open.iter().all(|obligation| obligation.tolerance.is_none());
+            && !unit.exits.may_end_before(statement.statement)
+            && obligations.iter().all(|obligation| obligation.tolerance.is_none());
         let is_exact = is_exported && unit.store.depends_only_on_entry(&guard);
         let depends_on_data = is_exported
             && !is_exact
@@ -151,10 +151,13 @@ impl ExportNumbering {
         let tree = unit.code.tree;
         Some(Assumption {
             rule: first.rule,
-            line: tree.source.texts.locate(tree.statements[checked.statement].span).1.line,
+            line: tree.source.texts.locate(tree.statements[statement.statement].span).1.line,
             file: options.file.to_path_buf(),
             text: (options.text)(unit, first),
-            other_obligations: others.iter().map(|other| (other.rule, (options.text)(unit, other))).collect(),
+            other_obligations: other_obligations
+                .iter()
+                .map(|obligation| (obligation.rule, (options.text)(unit, obligation)))
+                .collect(),
             guard,
             condition,
             is_exact,
@@ -172,27 +175,27 @@ impl ExportNumbering {
 pub fn summarise(
     unit: &mut SymbolicUnit<'_>,
     mut summary: ProcedureSummary,
-    checked: &[CheckedStatement],
+    statements: &[CheckedStatement],
     options: &AssumptionOptions<'_>,
 ) -> ProcedureSummary {
     let mut numbering = ExportNumbering::default();
     for dummy in &mut summary.dummies {
         dummy.dimensions = dummy.dimensions.take().and_then(|dimensions| {
-            let numbered = dimensions.into_iter().map(|DimensionBounds { lower, upper, extent }| {
-                let mut option = |term: Option<Term>| match term {
+            let bounds = dimensions.into_iter().map(|DimensionBounds { lower, upper, extent }| {
+                let mut renumber = |term: Option<Term>| match term {
                     Some(term) => numbering.term(unit, &term).map(Some),
                     None => Some(None),
                 };
-                let (upper, extent) = (option(upper)?, option(extent)?);
+                let (upper, extent) = (renumber(upper)?, renumber(extent)?);
                 Some(DimensionBounds { lower: numbering.term(unit, &lower)?, upper, extent })
             });
-            numbered.collect()
+            bounds.collect()
         });
-        let numbered = |LastAccess { position, guard }: &LastAccess| {
+        let renumber_access = |LastAccess { position, guard }: &LastAccess| {
             let position = numbering.term(unit, position)?;
             Some(LastAccess { position, guard: numbering.export_condition(unit, guard)? })
         };
-        dummy.footprint.last_accesses = dummy.footprint.last_accesses.iter().filter_map(numbered).collect();
+        dummy.footprint.last_accesses = dummy.footprint.last_accesses.iter().filter_map(renumber_access).collect();
     }
     summary.result_extents =
         summary.result_extents.and_then(|extents| extents.iter().map(|extent| numbering.term(unit, extent)).collect());
@@ -201,9 +204,9 @@ pub fn summarise(
     let is_exact = returns.is_exact && condition.is_some();
     let returns = ReturnCondition { condition: condition.unwrap_or(Condition::True), is_exact };
 
-    let assumptions = numbering.assumptions(unit, checked, options);
+    let assumptions = numbering.assumptions(unit, statements, options);
     // A proviso that cannot be expressed is not known to hold at any call.
-    let provisos = checked.iter().filter_map(|statement| statement.proviso.as_ref());
+    let provisos = statements.iter().filter_map(|statement| statement.proviso.as_ref());
     let provisos =
         provisos.map(|proviso| numbering.export_condition(unit, proviso).unwrap_or(Condition::False)).collect();
     let allocations =

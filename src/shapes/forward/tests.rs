@@ -76,7 +76,7 @@ struct VerdictNames(Vec<&'static str>);
 impl PointVisitor for VerdictNames {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
         let obligations = PrintedConditions.obligations(point);
-        self.0.extend(check_statement(point, obligations, false).map(|checked| match checked.verdict {
+        self.0.extend(check_statement(point, obligations, false).map(|statement| match statement.verdict {
             Verdict::Holds => "holds",
             Verdict::Fails(..) => "fails",
             Verdict::Contradicts(_) => "contradicts",
@@ -97,14 +97,14 @@ fn verdicts(body: &str) -> String {
     let (tree, resolved) = (view.tree(), view.names());
     let (procedures, unit) = (FileProcedures::new(tree, resolved), tree.executable_units()[0]);
     let flow = unit_flow(tree, resolved, unit, procedures.statements(unit).to_vec(), procedures.effects(unit));
-    let (declared, initial) = (DeclaredArrays::new(tree, resolved), InitialValues::new(tree, resolved));
+    let (declared_arrays, initial_values) = (DeclaredArrays::new(tree, resolved), InitialValues::new(tree, resolved));
     let (changed_by_internal, model) = (BTreeSet::new(), ProgramModel::default());
     let code = UnitCode::new(UnitParts {
         tree,
         resolved,
         flow: &flow,
-        declared_arrays: &declared,
-        initial_values: &initial,
+        declared_arrays: &declared_arrays,
+        initial_values: &initial_values,
         callees: &NoCallees,
         dummies: Vec::new(),
         changed_by_internal: &changed_by_internal,

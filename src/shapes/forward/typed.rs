@@ -46,9 +46,9 @@ impl Point<'_, '_> {
                 operations.rest.iter().all(|(operator, _)| keeps_data(operator))
                     && operations.operands().any(|operand| self.is_data(operand))
             }
-            ExpressionKind::Reference(call) if let Some((_, list)) = self.context().intrinsic(call) => {
+            ExpressionKind::Reference(call) if let Some((_, arguments)) = self.context().intrinsic(call) => {
                 !self.is_integer(expression)
-                    && list.items.iter().filter_map(Argument::expression).any(|argument| self.is_data(argument))
+                    && arguments.items.iter().filter_map(Argument::expression).any(|argument| self.is_data(argument))
             }
             _ => self.category(expression).is_some_and(TypeCategory::is_data),
         }

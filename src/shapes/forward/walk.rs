@@ -113,9 +113,9 @@ impl BlockWalk<'_, '_> {
             let is_header = enclosing_loops
                 .last()
                 .is_some_and(|&region| unit.store.regions[region].first == position && unit.is_counted(region));
-            let outer = &enclosing_loops[..enclosing_loops.len() - usize::from(is_header)];
+            let outer_loops = &enclosing_loops[..enclosing_loops.len() - usize::from(is_header)];
             let execution =
-                Execution { position, statement: id, enclosing_loops: outer, path_condition: &path_condition };
+                Execution { position, statement: id, enclosing_loops: outer_loops, path_condition: &path_condition };
             unit.havoc_implicit(&mut state, &execution, &mut BTreeSet::new());
             if code.is_inert(position) {
                 continue;
@@ -128,12 +128,13 @@ impl BlockWalk<'_, '_> {
             if is_header {
                 return self.leave_header(block, &enclosing_loops, &state, &path_condition);
             }
-            let before = state.clone();
+            let old_state = state.clone();
             unit.step(&mut state, &execution);
-            path_condition = unit.condition_after_calls(&before, position, path_condition, outer);
-            path_condition = unit.condition_after_possible_end(&before, id, path_condition, outer);
+            path_condition = unit.condition_after_calls(&old_state, position, path_condition, outer_loops);
+            path_condition = unit.condition_after_possible_end(&old_state, id, path_condition, outer_loops);
             if limits::exceeds!(path_condition.size(), MAX_PARTS_IN_BLOCK) {
-                path_condition = unit.store.named_if_long(path_condition, outer.last().copied().unwrap_or_default());
+                path_condition =
+                    unit.store.named_if_long(path_condition, outer_loops.last().copied().unwrap_or_default());
             }
         }
         self.unit.record_final_exit(block, &path_condition, &state);
@@ -158,13 +159,13 @@ impl BlockWalk<'_, '_> {
             if self.unit.is_counted(region) || self.is_skipped(region, loop_chain, state) {
                 continue;
             }
-            let before = state.clone();
+            let old_state = state.clone();
             for target in self.unit.store.regions[region].reentries.clone() {
-                let edge = self.backward_jump_edge(&before, path_condition, region, loop_chain);
+                let edge = self.backward_jump_edge(&old_state, path_condition, region, loop_chain);
                 self.pending.entry(target).or_default().push(edge);
             }
             self.unit.begin_region(state, region, loop_chain);
-            self.unit.count_while_loop(loop_chain, &before, state);
+            self.unit.count_while_loop(loop_chain, &old_state, state);
         }
     }
 
@@ -172,12 +173,13 @@ impl BlockWalk<'_, '_> {
     fn is_skipped(&mut self, region: LoopRegionId, enclosing_loops: &[LoopRegionId], state: &SymbolicState) -> bool {
         let (code, loop_region) = (self.unit.code, &self.unit.store.regions[region]);
         let Some(header) = loop_region.do_loop.map(|id| code.flow.loops.loops[id].header) else { return false };
-        let StatementKind::Do { control: DoControl::While(test), .. } = &code.tree.statements[header].kind else {
+        let StatementKind::Do { control: DoControl::While(condition), .. } = &code.tree.statements[header].kind else {
             return false;
         };
         loop_region.reentries.is_empty()
             && code.calls(header).all.is_empty()
-            && self.unit.point_at(state, header, enclosing_loops, &Condition::True).condition(test) == Condition::False
+            && self.unit.point_at(state, header, enclosing_loops, &Condition::True).condition(condition)
+                == Condition::False
     }
 
     /// Propagates the state from the header of a counted loop into its body and past its end.
@@ -214,9 +216,9 @@ impl BlockWalk<'_, '_> {
             if regions[innermost].first == first { regions[innermost].parent.unwrap_or_default() } else { innermost };
         let path_condition = self.path_condition(block, &edges);
         let path_condition = self.unit.store.named_if_long(path_condition, joined_in);
-        let pairs: Vec<(Condition, SymbolicState)> =
+        let paths: Vec<(Condition, SymbolicState)> =
             edges.into_iter().map(|edge| (edge.condition, edge.state)).collect();
-        let state = self.unit.history.join(&pairs, joined_in);
+        let state = self.unit.history.join(&paths, joined_in);
         (path_condition, state)
     }
 
@@ -227,7 +229,7 @@ impl BlockWalk<'_, '_> {
         let mut conditions: Vec<Option<Condition>> = edges.iter().map(|edge| Some(edge.condition.clone())).collect();
         let mut entry_conditions = Vec::new();
         for region in self.unit.store.regions.iter().skip(1) {
-            let Some(entered) = &region.entry_condition else { continue };
+            let Some(entry_condition) = &region.entry_condition else { continue };
             let is_inside =
                 |edge: &IncomingEdge| edge.source.is_some_and(|source| region.contains(blocks[source].first));
             let leads_here_only = !region.exits.leaves_unit && region.exits.targets.iter().all(|&exit| exit == block);
@@ -242,7 +244,7 @@ impl BlockWalk<'_, '_> {
                     }
                 }
                 if has_replaced {
-                    entry_conditions.push(entered.clone());
+                    entry_conditions.push(entry_condition.clone());
                 }
             }
         }
@@ -261,20 +263,20 @@ impl BlockWalk<'_, '_> {
     /// unknown.
     fn backward_jump_edge(
         &mut self,
-        before: &SymbolicState,
-        entered: &Condition,
+        old_state: &SymbolicState,
+        entry_condition: &Condition,
         region: LoopRegionId,
         enclosing_loops: &[LoopRegionId],
     ) -> IncomingEdge {
-        let mut state = before.clone();
-        self.unit.havoc_changed(before, &mut state, region, enclosing_loops);
+        let mut state = old_state.clone();
+        self.unit.havoc_changed(old_state, &mut state, region, enclosing_loops);
         // The condition may depend on any variable.
         let mut reads = Vec::new();
         for key in &self.unit.code.mentioned.keys {
             self.unit.value(&state, key).iter().for_each(|value| collect_variables(value, &mut reads));
         }
-        let jumps = self.unit.store.variables.fresh("a jump back", region, VariableOrigin::Opaque(reads.into()));
-        let condition = Condition::all([entered.clone(), Condition::Logical(jumps, true)]);
+        let is_taken = self.unit.store.variables.fresh("a jump back", region, VariableOrigin::Opaque(reads.into()));
+        let condition = Condition::all([entry_condition.clone(), Condition::Logical(is_taken, true)]);
         IncomingEdge { source: None, condition, state }
     }
 
@@ -311,10 +313,10 @@ impl BlockWalk<'_, '_> {
 
     /// Records that a loop's normal completion depends on the condition of an early exit.
     fn record_early_exit(&mut self, enclosing_loops: &[LoopRegionId], target: BlockId, condition: &Condition) {
-        let to = self.unit.code.flow.control.blocks[target].first;
+        let position = self.unit.code.flow.control.blocks[target].first;
         for &region in enclosing_loops {
             let loop_region = &self.unit.store.regions[region];
-            if !loop_region.contains(to)
+            if !loop_region.contains(position)
                 && let Some(variable) = loop_region.ends_normally
             {
                 self.unit.store.variables.add_dependence(variable, condition);
@@ -327,16 +329,19 @@ impl BlockWalk<'_, '_> {
 ///
 /// A loop without other exits is assumed to end. An unmodelled loop condition is then omitted from the exit edge,
 /// because it would only make the later statements look conditional.
-fn while_edges(point: &mut Point<'_, '_>, test: &Expression) -> Vec<Condition> {
+fn while_edges(point: &mut Point<'_, '_>, condition: &Expression) -> Vec<Condition> {
     // The values of variables are created when they are read, and must not count as new.
-    point.variables_read(test);
+    point.variables_read(condition);
     let first_new = point.unit.store.variables.next_variable();
-    let loop_condition = point.condition(test);
-    let (store, ends) = (&point.unit.store, loop_condition.not());
+    let loop_condition = point.condition(condition);
+    let (store, exit_condition) = (&point.unit.store, loop_condition.not());
     let is_left_early = store.regions[point.region()].exits.is_left_early();
-    let is_informative = |part: &&Condition| {
-        is_left_early || !boolean_variables(part).into_iter().any(|truth| truth >= first_new && store.is_opaque(truth))
+    let is_informative = |conjunct: &&Condition| {
+        is_left_early
+            || !boolean_variables(conjunct)
+                .into_iter()
+                .any(|variable| variable >= first_new && store.is_opaque(variable))
     };
-    let ends = Condition::all(ends.conjuncts().iter().filter(is_informative).cloned());
-    vec![loop_condition, ends]
+    let exit_condition = Condition::all(exit_condition.conjuncts().iter().filter(is_informative).cloned());
+    vec![loop_condition, exit_condition]
 }

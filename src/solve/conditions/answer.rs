@@ -27,7 +27,7 @@ pub(super) fn checked_model(problem: &Problem, condition: &Condition, values: &[
     let value = |symbolic_variable: SymbolicVariable| {
         problem.variable_of(symbolic_variable).map_or(0, |variable| values[variable as usize])
     };
-    let is_satisfied = condition.conjuncts().iter().all(|part| part.evaluate(&value) == Some(true));
+    let is_satisfied = condition.conjuncts().iter().all(|conjunct| conjunct.evaluate(&value) == Some(true));
     is_satisfied.then(|| {
         problem
             .symbolic_variables()

@@ -18,14 +18,14 @@ impl VariableBounds {
     pub(super) fn new(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
         let mut bounds = VariableBounds { by_variable: vec![(-MAX_BOUND, MAX_BOUND); variable_count], is_empty: false };
         for _ in 0..4 {
-            let mut changed = false;
+            let mut has_changed = false;
             for row in &conjunction.inequalities {
-                changed |= bounds.tighten(row, 1);
+                has_changed |= bounds.tighten(row, 1);
             }
             for row in &conjunction.equalities {
-                changed |= bounds.tighten(row, 1) | bounds.tighten(row, -1);
+                has_changed |= bounds.tighten(row, 1) | bounds.tighten(row, -1);
             }
-            if !changed || bounds.is_empty {
+            if !has_changed || bounds.is_empty {
                 break;
             }
         }
@@ -46,26 +46,26 @@ impl VariableBounds {
 
     /// Tightens the bounds of the variables in the linear expression `row`, using the constraint `sign * row >= 0`.
     fn tighten(&mut self, row: &Row, sign: i64) -> bool {
-        let mut finite = Some(0_i64);
-        let mut unbounded = 0;
+        let mut finite_sum = Some(0_i64);
+        let mut unbounded_count = 0;
         for (&variable, factor) in row.terms() {
             match self.max_of_term(variable, factor * sign) {
-                Some(value) => finite = finite.and_then(|sum| sum.checked_add(value)),
-                None => unbounded += 1,
+                Some(value) => finite_sum = finite_sum.and_then(|sum| sum.checked_add(value)),
+                None => unbounded_count += 1,
             }
         }
-        let Some(total) = finite.and_then(|sum| sum.checked_add(row.constant_term().checked_mul(sign)?)) else {
+        let Some(total) = finite_sum.and_then(|sum| sum.checked_add(row.constant_term().checked_mul(sign)?)) else {
             return false;
         };
-        if unbounded == 0 && total < 0 {
+        if unbounded_count == 0 && total < 0 {
             self.is_empty = true;
             return false;
         }
-        let mut changed = false;
+        let mut has_changed = false;
         for (&variable, factor) in row.terms() {
             let factor = factor * sign;
             let contribution = self.max_of_term(variable, factor);
-            let rest = match (contribution, unbounded) {
+            let rest = match (contribution, unbounded_count) {
                 (Some(contribution), 0) => total - contribution,
                 (None, 1) => total,
                 _ => continue,
@@ -80,11 +80,11 @@ impl VariableBounds {
             };
             if new != (lower_bound, upper_bound) {
                 self.by_variable[variable as usize] = new;
-                changed = true;
+                has_changed = true;
                 self.is_empty |= new.0 > new.1;
             }
         }
-        changed
+        has_changed
     }
 
     /// Returns the greatest value of the linear expression `sign * row` when every variable is within its bounds.
@@ -96,12 +96,12 @@ impl VariableBounds {
 
     /// Returns whether `sign * row >= 0` whenever every variable is within its bounds.
     fn is_never_negative(&self, row: &Row, sign: i64) -> bool {
-        self.max_of_row(row, -sign).is_some_and(|greatest| greatest <= 0)
+        self.max_of_row(row, -sign).is_some_and(|maximum| maximum <= 0)
     }
 
     /// Returns whether `sign * row < 0` whenever every variable is within its bounds.
     fn is_always_negative(&self, row: &Row, sign: i64) -> bool {
-        self.max_of_row(row, sign).is_some_and(|greatest| greatest < 0)
+        self.max_of_row(row, sign).is_some_and(|maximum| maximum < 0)
     }
 
     /// Returns whether a formula is true or false, or `None` if the bounds of its variables do not determine that.
@@ -118,20 +118,20 @@ impl VariableBounds {
                 let is_zero = self.is_never_negative(row, 1) && self.is_never_negative(row, -1);
                 if is_non_zero { Some(false) } else { is_zero.then_some(true) }
             }
-            LinearFormula::All(parts) => {
+            LinearFormula::All(conjuncts) => {
                 let mut all_hold = true;
-                for part in parts {
-                    match self.decide(part) {
+                for conjunct in conjuncts {
+                    match self.decide(conjunct) {
                         Some(false) => return Some(false),
                         decision => all_hold &= decision == Some(true),
                     }
                 }
                 all_hold.then_some(true)
             }
-            LinearFormula::Any(parts) => {
+            LinearFormula::Any(alternatives) => {
                 let mut none_holds = true;
-                for part in parts {
-                    match self.decide(part) {
+                for alternative in alternatives {
+                    match self.decide(alternative) {
                         Some(true) => return Some(true),
                         decision => none_holds &= decision == Some(false),
                     }

@@ -22,12 +22,12 @@ impl<'p> Conjunction<'p> {
     /// Adds a formula to the conjunction. Returns `false` if the conjunction is then evidently unsatisfiable.
     pub(super) fn assume(&mut self, formula: &'p LinearFormula) -> bool {
         match formula {
-            LinearFormula::All(parts) => parts.iter().all(|part| self.assume(part)),
-            LinearFormula::Any(parts) => match parts.as_slice() {
+            LinearFormula::All(conjuncts) => conjuncts.iter().all(|conjunct| self.assume(conjunct)),
+            LinearFormula::Any(alternatives) => match alternatives.as_slice() {
                 [] => false,
-                [single] => self.assume(single),
+                [alternative] => self.assume(alternative),
                 _ => {
-                    self.disjunctions.push(parts.iter().collect());
+                    self.disjunctions.push(alternatives.iter().collect());
                     true
                 }
             },
@@ -55,15 +55,15 @@ impl<'p> Conjunction<'p> {
             let first = row.atoms().next().copied();
             row.atoms().for_each(|&variable| sets.unite(first, variable));
         }
-        for choice in &self.disjunctions {
+        for disjunction in &self.disjunctions {
             let mut first = None;
-            choice.iter().for_each(|formula| unite_variables(&mut sets, formula, &mut first));
+            disjunction.iter().for_each(|formula| unite_variables(&mut sets, formula, &mut first));
         }
         let mut parts: Vec<Self> = Vec::new();
         // Constraints without variables go to the first part.
-        let mut numbers = vec![usize::MAX; variable_count.max(1)];
+        let mut part_numbers = vec![usize::MAX; variable_count.max(1)];
         let mut number_of = |variable: Option<Variable>, parts: &mut Vec<Self>| {
-            let number = &mut numbers[variable.map_or(0, |variable| sets.find(variable) as usize)];
+            let number = &mut part_numbers[variable.map_or(0, |variable| sets.find(variable) as usize)];
             if *number == usize::MAX {
                 *number = parts.len();
                 parts.push(Conjunction::default());
@@ -78,9 +78,9 @@ impl<'p> Conjunction<'p> {
             let number = number_of(row.atoms().next().copied(), &mut parts);
             parts[number].inequalities.push(row);
         }
-        for choice in self.disjunctions {
-            let number = number_of(choice.iter().find_map(|formula| formula.first_variable()), &mut parts);
-            parts[number].disjunctions.push(choice);
+        for disjunction in self.disjunctions {
+            let number = number_of(disjunction.iter().find_map(|formula| formula.first_variable()), &mut parts);
+            parts[number].disjunctions.push(disjunction);
         }
         parts
     }
@@ -110,8 +110,8 @@ impl UnionFind {
 /// Merges all variables of a formula into one union-find set, the set of the variable `first`.
 fn unite_variables(sets: &mut UnionFind, formula: &LinearFormula, first: &mut Option<Variable>) {
     match formula {
-        LinearFormula::All(parts) | LinearFormula::Any(parts) => {
-            parts.iter().for_each(|part| unite_variables(sets, part, first))
+        LinearFormula::All(operands) | LinearFormula::Any(operands) => {
+            operands.iter().for_each(|part| unite_variables(sets, part, first))
         }
         LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => {
             for &variable in row.atoms() {

@@ -38,19 +38,19 @@ pub(super) fn eliminate(
     values: &mut [i64],
     preference: Preference,
 ) -> EliminationOutcome {
-    let mut zero: Vec<Row> = conjunction.equalities.iter().map(|&row| row.clone()).collect();
+    let mut equalities: Vec<Row> = conjunction.equalities.iter().map(|&row| row.clone()).collect();
     let mut sums = Inequalities::new(values.len());
     for &row in &conjunction.inequalities {
         if sums.add(row.clone()).is_none() {
             return EliminationOutcome::Impossible;
         }
     }
-    for &variable in zero.iter().chain(sums.iter()).flat_map(Row::atoms) {
+    for &variable in equalities.iter().chain(sums.iter()).flat_map(Row::atoms) {
         values[variable as usize] = preferred_value(variable, preference);
     }
     let mut steps = Vec::new();
-    while let Some(sum) = take_equality(&mut zero) {
-        match eliminate_equality(sum, &mut zero, &mut sums, &mut steps) {
+    while let Some(sum) = take_equality(&mut equalities) {
+        match eliminate_equality(sum, &mut equalities, &mut sums, &mut steps) {
             Some(true) => {}
             Some(false) => return EliminationOutcome::Impossible,
             None => return EliminationOutcome::Inconclusive,
@@ -58,10 +58,12 @@ pub(super) fn eliminate(
     }
     while let Some(variable) = sums.cheapest_variable() {
         let inequalities = sums.take_containing(variable);
-        for below in inequalities.iter().filter(|sum| sum.coefficient(&variable) > 0) {
-            for above in inequalities.iter().filter(|sum| sum.coefficient(&variable) < 0) {
-                let Some(combined) = combine(below, above, variable) else { return EliminationOutcome::Inconclusive };
-                if sums.add(combined).is_none() {
+        for lower_bound in inequalities.iter().filter(|sum| sum.coefficient(&variable) > 0) {
+            for upper_bound in inequalities.iter().filter(|sum| sum.coefficient(&variable) < 0) {
+                let Some(combination) = combine(lower_bound, upper_bound, variable) else {
+                    return EliminationOutcome::Inconclusive;
+                };
+                if sums.add(combination).is_none() {
                     return EliminationOutcome::Impossible;
                 }
             }
@@ -79,18 +81,18 @@ pub(super) fn eliminate(
 }
 
 /// Removes and returns the next equality to eliminate, preferring an equality with a coefficient of 1 or -1.
-fn take_equality(zero: &mut Vec<Row>) -> Option<Row> {
+fn take_equality(equalities: &mut Vec<Row>) -> Option<Row> {
     let has_unit = |sum: &Row| sum.terms().any(|(_, factor)| factor.abs() == 1);
-    let index = zero.iter().position(has_unit).or(if zero.is_empty() { None } else { Some(0) })?;
-    Some(zero.swap_remove(index))
+    let index = equalities.iter().position(has_unit).or(if equalities.is_empty() { None } else { Some(0) })?;
+    Some(equalities.swap_remove(index))
 }
 
 /// Eliminates a variable using an equality. Returns `Some(false)` if the equality is unsatisfiable, and `None` on
 /// overflow.
 fn eliminate_equality(
     sum: Row,
-    zero: &mut [Row],
-    sums: &mut Inequalities,
+    equalities: &mut [Row],
+    inequalities: &mut Inequalities,
     steps: &mut Vec<EliminationStep>,
 ) -> Option<bool> {
     if let Some(number) = sum.as_constant() {
@@ -102,17 +104,17 @@ fn eliminate_equality(
     }
     let sum = sum.divided_by(divisor);
     let Some((&variable, factor)) = sum.terms().find(|(_, factor)| factor.abs() == 1) else {
-        let opposite = sum.clone().checked_mul(-1)?;
-        return Some(sums.add(sum).is_some() && sums.add(opposite).is_some());
+        let negation = sum.clone().checked_mul(-1)?;
+        return Some(inequalities.add(sum).is_some() && inequalities.add(negation).is_some());
     };
     // If the coefficient is 1 or -1, adding a multiple of the equality eliminates the variable from another sum.
     let eliminate_from =
         |row: &Row| row.clone().checked_add_multiple(&sum, row.coefficient(&variable).checked_mul(-factor)?);
-    for equality in zero.iter_mut().filter(|row| row.coefficient(&variable) != 0) {
+    for equality in equalities.iter_mut().filter(|row| row.coefficient(&variable) != 0) {
         *equality = eliminate_from(equality)?;
     }
-    for inequality in sums.take_containing(variable) {
-        if sums.add(eliminate_from(&inequality)?).is_none() {
+    for inequality in inequalities.take_containing(variable) {
+        if inequalities.add(eliminate_from(&inequality)?).is_none() {
             return Some(false);
         }
     }
@@ -121,10 +123,11 @@ fn eliminate_equality(
 }
 
 /// Combines two inequalities in which `variable` has opposite signs into one inequality without that variable.
-fn combine(below: &Row, above: &Row, variable: Variable) -> Option<Row> {
-    let (positive, negative) = (below.coefficient(&variable), above.coefficient(&variable).checked_neg()?);
-    let divisor = i64::try_from(gcd(positive.unsigned_abs(), negative.unsigned_abs())).ok()?;
-    below.clone().checked_mul(negative / divisor)?.checked_add_multiple(above, positive / divisor)
+fn combine(lower_bound: &Row, upper_bound: &Row, variable: Variable) -> Option<Row> {
+    let (lower_factor, upper_factor) =
+        (lower_bound.coefficient(&variable), upper_bound.coefficient(&variable).checked_neg()?);
+    let divisor = i64::try_from(gcd(lower_factor.unsigned_abs(), upper_factor.unsigned_abs())).ok()?;
+    lower_bound.clone().checked_mul(upper_factor / divisor)?.checked_add_multiple(upper_bound, lower_factor / divisor)
 }
 
 /// Assigns the variables in reverse order of elimination. Returns `None` if a variable has no integer value within its
@@ -136,13 +139,14 @@ fn back_substitute(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> 
                 let rest = value_without(sum, *variable, values)?;
                 values[*variable as usize] = rest.checked_mul(-sum.coefficient(variable))?;
             }
-            EliminationStep::Bounded(variable, sums) => {
+            EliminationStep::Bounded(variable, inequalities) => {
                 let (mut lower_bound, mut upper_bound) = (i64::MIN, i64::MAX);
-                for sum in sums {
+                for sum in inequalities {
                     let (factor, rest) = (sum.coefficient(variable), value_without(sum, *variable, values)?);
                     if factor > 0 {
-                        let opposite = rest.checked_neg()?;
-                        let rounded_up = opposite.div_euclid(factor) + i64::from(opposite.rem_euclid(factor) != 0);
+                        let negated_rest = rest.checked_neg()?;
+                        let rounded_up =
+                            negated_rest.div_euclid(factor) + i64::from(negated_rest.rem_euclid(factor) != 0);
                         lower_bound = lower_bound.max(rounded_up);
                     } else {
                         upper_bound = upper_bound.min(rest.div_euclid(factor.checked_neg()?));

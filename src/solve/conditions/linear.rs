@@ -30,8 +30,8 @@ impl LinearFormula {
     pub(super) fn first_variable(&self) -> Option<Variable> {
         match self {
             LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => row.atoms().next().copied(),
-            LinearFormula::All(parts) | LinearFormula::Any(parts) => {
-                parts.iter().find_map(LinearFormula::first_variable)
+            LinearFormula::All(operands) | LinearFormula::Any(operands) => {
+                operands.iter().find_map(LinearFormula::first_variable)
             }
         }
     }
@@ -95,15 +95,16 @@ impl Problem {
 
     /// Returns the symbolic variables with their solver variables.
     pub(super) fn symbolic_variables(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
-        let numbers = self.variables.iter().filter_map(|(atom, &variable)| match atom {
+        let integers = self.variables.iter().filter_map(|(atom, &variable)| match atom {
             Atom::SymbolicVariable(symbolic_variable) => Some((*symbolic_variable, variable)),
             Atom::Application(_) => None,
         });
         let is_number = |symbolic_variable: &SymbolicVariable| {
             self.variables.contains_key(&Atom::SymbolicVariable(*symbolic_variable))
         };
-        let truths = self.boolean_variables.iter().filter(move |(symbolic_variable, _)| !is_number(symbolic_variable));
-        numbers.chain(truths.map(|(&symbolic_variable, &variable)| (symbolic_variable, variable)))
+        let booleans =
+            self.boolean_variables.iter().filter(move |(symbolic_variable, _)| !is_number(symbolic_variable));
+        integers.chain(booleans.map(|(&symbolic_variable, &variable)| (symbolic_variable, variable)))
     }
 
     /// Returns a special case of the problem in which every operation is linear. Each divisor is fixed at its entry in
@@ -121,16 +122,17 @@ impl Problem {
             ..*self
         };
         for InexactOperation { operation, result, operands } in &self.inexact_operations {
-            let free = if first || *operation != Operation::Product { 0 } else { operands.len().checked_sub(1)? };
+            let free_index =
+                if first || *operation != Operation::Product { 0 } else { operands.len().checked_sub(1)? };
             let mut number = 1_i64;
-            for (_, row) in operands.iter().enumerate().filter(|(index, _)| *index != free) {
+            for (_, row) in operands.iter().enumerate().filter(|(index, _)| *index != free_index) {
                 let value = value_of(row, values)?;
                 special_case
                     .formulas
                     .push(LinearFormula::Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
                 number = number.checked_mul(value)?;
             }
-            let (operand, divisor) = (operands.get(free)?, Row::constant(number));
+            let (operand, divisor) = (operands.get(free_index)?, Row::constant(number));
             let constraints = match operation {
                 Operation::Product => vec![LinearFormula::Zero(minus(result, &operand.clone().checked_mul(number)?)?)],
                 Operation::Quotient if number != 0 => quotient_constraints(result, operand, &divisor)?,
@@ -151,11 +153,11 @@ impl Problem {
     /// For each variable that is used both as a Boolean and as an integer, adds the constraint that the Boolean is true
     /// exactly if the integer is not 0.
     fn link_booleans(&mut self) -> Option<()> {
-        for (&variable, &truth) in &self.boolean_variables {
+        for (&variable, &boolean) in &self.boolean_variables {
             let Some(&number) = self.variables.get(&Atom::SymbolicVariable(variable)) else { continue };
-            let (truth, number) = (Row::atom(truth), Row::atom(number));
-            let true_case = LinearFormula::All(vec![at_least(&truth, 1)?, not_zero(&number)?]);
-            let false_case = LinearFormula::All(vec![at_most(&truth, 0)?, LinearFormula::Zero(number)]);
+            let (boolean, number) = (Row::atom(boolean), Row::atom(number));
+            let true_case = LinearFormula::All(vec![at_least(&boolean, 1)?, not_zero(&number)?]);
+            let false_case = LinearFormula::All(vec![at_most(&boolean, 0)?, LinearFormula::Zero(number)]);
             self.formulas.push(LinearFormula::Any(vec![true_case, false_case]));
         }
         Some(())
@@ -174,16 +176,16 @@ impl Problem {
                 }
             }
             Condition::Logical(variable, value) => {
-                let truth = self.boolean_row(*variable)?;
-                if *value { at_least(&truth, 1)? } else { at_most(&truth, 0)? }
+                let boolean = self.boolean_row(*variable)?;
+                if *value { at_least(&boolean, 1)? } else { at_most(&boolean, 0)? }
             }
-            Condition::All(parts) => LinearFormula::All(self.formulas_of(parts)?),
-            Condition::Any(parts) => LinearFormula::Any(self.formulas_of(parts)?),
+            Condition::All(conjuncts) => LinearFormula::All(self.formulas_of(conjuncts)?),
+            Condition::Any(alternatives) => LinearFormula::Any(self.formulas_of(alternatives)?),
         })
     }
 
-    fn formulas_of(&mut self, parts: &[Condition]) -> Option<Vec<LinearFormula>> {
-        parts.iter().map(|part| self.formula(part)).collect()
+    fn formulas_of(&mut self, conditions: &[Condition]) -> Option<Vec<LinearFormula>> {
+        conditions.iter().map(|condition| self.formula(condition)).collect()
     }
 
     fn row(&mut self, term: &Term) -> Option<Row> {
@@ -239,8 +241,8 @@ impl Problem {
             (Operation::Maximum, arguments) => extremum_constraints(&result, arguments, 1)?,
             (Operation::Minimum, arguments) => extremum_constraints(&result, arguments, -1)?,
             (Operation::Absolute, [operand]) => {
-                let negative = operand.clone().checked_mul(-1)?;
-                extremum_constraints(&result, &[operand.clone(), negative], 1)?
+                let negation = operand.clone().checked_mul(-1)?;
+                extremum_constraints(&result, &[operand.clone(), negation], 1)?
             }
             (Operation::Quotient, [left, right]) => quotient_constraints(&result, left, right)?,
             (Operation::Remainder, [left, right]) => self.remainder_constraints(&result, left, right)?,
@@ -268,33 +270,40 @@ impl Problem {
     /// quotient.
     fn remainder_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
-            let positive = at_least(right, 1)?;
-            let below = not_negative(minus(right, result)?.checked_add_constant(-1)?);
+            let positive_divisor = at_least(right, 1)?;
+            let below_divisor = not_negative(minus(right, result)?.checked_add_constant(-1)?);
             let case = |sign: i64| -> Option<LinearFormula> {
                 let (left, result) = (left.clone().checked_mul(sign)?, result.clone().checked_mul(sign)?);
                 let upper = not_negative(minus(right, &result)?.checked_add_constant(-1)?);
                 let within_dividend = not_negative(minus(&left, &result)?);
                 Some(LinearFormula::All(vec![not_negative(left), not_negative(result), upper, within_dividend]))
             };
-            let constraints = LinearFormula::All(vec![positive, below, LinearFormula::Any(vec![case(1)?, case(-1)?])]);
+            let constraints = LinearFormula::All(vec![
+                positive_divisor,
+                below_divisor,
+                LinearFormula::Any(vec![case(1)?, case(-1)?]),
+            ]);
             return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
         };
         let quotient_variable = Row::atom(self.fresh_variable());
         let multiple = quotient_variable.checked_mul(divisor)?;
         let balance = minus(&minus(left, &multiple)?, result)?;
         let max_remainder = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
-        let positive = vec![not_negative(left.clone()), not_negative(result.clone()), at_most(result, max_remainder)?];
-        let negative = vec![at_most(left, 0)?, at_most(result, 0)?, at_least(result, max_remainder.checked_neg()?)?];
+        let positive_case =
+            vec![not_negative(left.clone()), not_negative(result.clone()), at_most(result, max_remainder)?];
+        let negative_case =
+            vec![at_most(left, 0)?, at_most(result, 0)?, at_least(result, max_remainder.checked_neg()?)?];
         Some(vec![
             LinearFormula::Zero(balance),
-            LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)]),
+            LinearFormula::Any(vec![LinearFormula::All(positive_case), LinearFormula::All(negative_case)]),
         ])
     }
 
     fn modulo_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
-            let below = not_negative(minus(right, result)?.checked_add_constant(-1)?);
-            let constraints = LinearFormula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below]);
+            let below_divisor = not_negative(minus(right, result)?.checked_add_constant(-1)?);
+            let constraints =
+                LinearFormula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below_divisor]);
             return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
         };
         let quotient_variable = Row::atom(self.fresh_variable());
@@ -364,20 +373,20 @@ fn quotient_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<Lin
     };
     let rest = minus(left, &result.clone().checked_mul(divisor)?)?;
     let max_remainder = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
-    let positive = vec![not_negative(left.clone()), not_negative(rest.clone()), at_most(&rest, max_remainder)?];
-    let negative = vec![at_most(left, 0)?, at_most(&rest, 0)?, at_least(&rest, max_remainder.checked_neg()?)?];
-    Some(vec![LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)])])
+    let positive_case = vec![not_negative(left.clone()), not_negative(rest.clone()), at_most(&rest, max_remainder)?];
+    let negative_case = vec![at_most(left, 0)?, at_most(&rest, 0)?, at_least(&rest, max_remainder.checked_neg()?)?];
+    Some(vec![LinearFormula::Any(vec![LinearFormula::All(positive_case), LinearFormula::All(negative_case)])])
 }
 
 /// Returns linear constraints that approximate `result = left * right`. The product is 0 if a factor is 0, and
 /// `(left - 1) * (right - 1)` is not negative if both factors are positive.
 fn product_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
-    let grows = not_negative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
-    let grows = LinearFormula::Any(vec![at_most(left, 0)?, at_most(right, 0)?, grows]);
-    let vanishes = |factor: &Row| -> Option<LinearFormula> {
+    let growth = not_negative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
+    let growth = LinearFormula::Any(vec![at_most(left, 0)?, at_most(right, 0)?, growth]);
+    let zero_rule = |factor: &Row| -> Option<LinearFormula> {
         let both_zero =
             LinearFormula::All(vec![LinearFormula::Zero(factor.clone()), LinearFormula::Zero(result.clone())]);
         Some(LinearFormula::Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both_zero]))
     };
-    Some(vec![grows, vanishes(left)?, vanishes(right)?])
+    Some(vec![growth, zero_rule(left)?, zero_rule(right)?])
 }

@@ -72,10 +72,10 @@ const MAX_VARIABLES_FOR_Z3: usize = 16;
 
 impl ConditionSolver {
     /// Creates a solver with its own empty cache, and access to the shared answers.
-    pub fn new(procedure: DecisionProcedure, shared: Arc<SharedAnswers>) -> Self {
+    pub fn new(procedure: DecisionProcedure, shared_answers: Arc<SharedAnswers>) -> Self {
         ConditionSolver {
             procedure,
-            shared_answers: shared,
+            shared_answers,
             cached_answers: FxHashMap::default(),
             cached_verdicts: FxHashMap::default(),
             counterexample: Valuation::default(),
@@ -120,8 +120,8 @@ impl ConditionSolver {
     }
 
     fn query_conjunction(&mut self, conditions: &[Condition], effort: Effort) -> Option<bool> {
-        let parts: SmallVec<[&Condition; 64]> = conditions.iter().flat_map(Condition::conjuncts).collect();
-        if self.last_model(effort).repair(&parts) {
+        let conjuncts: SmallVec<[&Condition; 64]> = conditions.iter().flat_map(Condition::conjuncts).collect();
+        if self.last_model(effort).repair(&conjuncts) {
             return Some(true);
         }
         let condition = Condition::all(conditions.iter().cloned());
@@ -156,12 +156,12 @@ impl ConditionSolver {
         if self.is_exhausted() {
             return Satisfiable::Unknown;
         }
-        let question = AnswerKey::new(condition, effort, self.procedure);
-        let cached_answer = question.as_ref().and_then(|question| self.shared_answers.get(question));
+        let key = AnswerKey::new(condition, effort, self.procedure);
+        let cached_answer = key.as_ref().and_then(|key| self.shared_answers.get(key));
         let (answer, work) = cached_answer.unwrap_or_else(|| {
             let (answer, work) = run_procedure(condition, effort, self.procedure);
-            if let Some(question) = question {
-                self.shared_answers.insert(&question, &answer, work);
+            if let Some(key) = key {
+                self.shared_answers.insert(&key, &answer, work);
             }
             (answer, work)
         });
@@ -176,14 +176,15 @@ impl ConditionSolver {
 /// Runs a decision procedure, and returns its answer and the work that it took.
 fn run_procedure(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> (Satisfiable, u32) {
     let Some(problem) = Problem::new(condition) else { return (Satisfiable::Unknown, 0) };
-    let NativeDecision { answer: native, is_relaxation_satisfiable: is_relaxed, work } =
+    let NativeDecision { answer: native_answer, is_relaxation_satisfiable: is_relaxed, work } =
         native::decide(&problem, condition, effort);
-    let is_open = native == Satisfiable::Unknown && !is_relaxed && problem.variable_count() <= MAX_VARIABLES_FOR_Z3;
+    let is_open =
+        native_answer == Satisfiable::Unknown && !is_relaxed && problem.variable_count() <= MAX_VARIABLES_FOR_Z3;
     match procedure {
         DecisionProcedure::Z3 if is_open => (z3::decide(&problem, condition), work + Z3_QUERY_COST),
-        DecisionProcedure::Native | DecisionProcedure::Z3 => (native, work),
+        DecisionProcedure::Native | DecisionProcedure::Z3 => (native_answer, work),
         DecisionProcedure::Both => {
-            let agreed_answer = match (native, z3::decide(&problem, condition)) {
+            let agreed_answer = match (native_answer, z3::decide(&problem, condition)) {
                 (Satisfiable::No, Satisfiable::No) => Satisfiable::No,
                 (model @ Satisfiable::Model(_), Satisfiable::Model(_)) => model,
                 _ => Satisfiable::Unknown,

@@ -75,24 +75,24 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
         if bounds.is_empty {
             return false;
         }
-        let mut forced = Vec::new();
+        let mut forced_formulas = Vec::new();
         let mut open_choices = Vec::new();
-        for mut choice in std::mem::take(&mut conjunction.disjunctions) {
-            if choice.iter().any(|part| bounds.decide(part) == Some(true)) {
+        for mut disjunction in std::mem::take(&mut conjunction.disjunctions) {
+            if disjunction.iter().any(|alternative| bounds.decide(alternative) == Some(true)) {
                 continue;
             }
-            choice.retain(|part| bounds.decide(part) != Some(false));
-            match choice.len() {
+            disjunction.retain(|alternative| bounds.decide(alternative) != Some(false));
+            match disjunction.len() {
                 0 => return false,
-                1 => forced.extend(choice.pop()),
-                _ => open_choices.push(choice),
+                1 => forced_formulas.extend(disjunction.pop()),
+                _ => open_choices.push(disjunction),
             }
         }
         conjunction.disjunctions = open_choices;
-        if forced.is_empty() {
+        if forced_formulas.is_empty() {
             return true;
         }
-        if !forced.iter().all(|part| conjunction.assume(part)) {
+        if !forced_formulas.iter().all(|formula| conjunction.assume(formula)) {
             return false;
         }
     }
@@ -153,20 +153,21 @@ impl<'p> ModelSearch<'p> {
         if !prune(&mut conjunction, self.values.len()) {
             return CaseOutcome::Impossible;
         }
-        let mut open = Vec::new();
+        let mut unsolved_parts = Vec::new();
         for part in conjunction.independent_parts(self.values.len()) {
-            let eliminated = eliminate(&part, &mut self.values, self.preference);
-            if eliminated == EliminationOutcome::Impossible {
+            let elimination = eliminate(&part, &mut self.values, self.preference);
+            if elimination == EliminationOutcome::Impossible {
                 return CaseOutcome::Impossible;
             }
-            let has_values = eliminated == EliminationOutcome::Solved;
-            let is_broken =
-                |choice: &Alternatives<'_>| !choice.iter().any(|alternative| holds(alternative, &self.values));
+            let has_values = elimination == EliminationOutcome::Solved;
+            let is_broken = |disjunction: &Alternatives<'_>| {
+                !disjunction.iter().any(|alternative| holds(alternative, &self.values))
+            };
             if !has_values || part.disjunctions.iter().any(is_broken) {
-                open.push((part, has_values));
+                unsolved_parts.push((part, has_values));
             }
         }
-        if open.is_empty() {
+        if unsolved_parts.is_empty() {
             return CaseOutcome::Solved;
         }
         // These values may violate the approximation of an operation and still satisfy the real condition.
@@ -174,11 +175,11 @@ impl<'p> ModelSearch<'p> {
             return CaseOutcome::Model(model);
         }
         let mut outcome = CaseOutcome::Solved;
-        for (part, has_values) in open {
+        for (part, has_values) in unsolved_parts {
             match self.split_cases(part, has_values) {
                 CaseOutcome::Solved => {}
                 CaseOutcome::GaveUp => outcome = CaseOutcome::GaveUp,
-                decided @ (CaseOutcome::Model(_) | CaseOutcome::Impossible) => return decided,
+                verdict @ (CaseOutcome::Model(_) | CaseOutcome::Impossible) => return verdict,
             }
         }
         outcome
@@ -189,11 +190,11 @@ impl<'p> ModelSearch<'p> {
     fn split_cases(&mut self, mut conjunction: Conjunction<'p>, has_values: bool) -> CaseOutcome {
         let values = has_values.then_some(self.values.as_slice());
         let Some(next) = next_disjunction(&conjunction.disjunctions, values) else { return CaseOutcome::GaveUp };
-        let choice = conjunction.disjunctions.swap_remove(next);
+        let disjunction = conjunction.disjunctions.swap_remove(next);
         let mut outcome = CaseOutcome::Impossible;
-        for part in choice {
+        for alternative in disjunction {
             let mut case = conjunction.clone();
-            if !case.assume(part) {
+            if !case.assume(alternative) {
                 continue;
             }
             match self.solve(case) {
@@ -211,17 +212,18 @@ impl<'p> ModelSearch<'p> {
 
 /// Returns the index of the next disjunction to split into cases. This is the shortest disjunction that `values`
 /// violate, or the shortest of all if `values` is `None`.
-fn next_disjunction(choices: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
-    let is_broken =
-        |choice: &[&LinearFormula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));
-    (0..choices.len()).min_by_key(|&index| (!is_broken(&choices[index]), choices[index].len()))
+fn next_disjunction(disjunctions: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
+    let is_broken = |disjunction: &[&LinearFormula]| {
+        values.is_some_and(|values| !disjunction.iter().any(|alternative| holds(alternative, values)))
+    };
+    (0..disjunctions.len()).min_by_key(|&index| (!is_broken(&disjunctions[index]), disjunctions[index].len()))
 }
 
 /// Whether a formula holds for these values of its variables.
 fn holds(formula: &LinearFormula, values: &[i64]) -> bool {
     match formula {
-        LinearFormula::All(parts) => parts.iter().all(|part| holds(part, values)),
-        LinearFormula::Any(parts) => parts.iter().any(|part| holds(part, values)),
+        LinearFormula::All(conjuncts) => conjuncts.iter().all(|conjunct| holds(conjunct, values)),
+        LinearFormula::Any(alternatives) => alternatives.iter().any(|alternative| holds(alternative, values)),
         LinearFormula::NotNegative(row) => value_of(row, values).is_some_and(|value| value >= 0),
         LinearFormula::Zero(row) => value_of(row, values) == Some(0),
     }

@@ -39,54 +39,57 @@ impl Valuation {
     }
 
     /// Tries to change a few values so that all the conditions hold. Leaves the values unchanged on failure.
-    pub(super) fn repair(&mut self, parts: &[&Condition]) -> bool {
-        let mut before = Vec::new();
-        let is_repaired = self.search(parts, &mut before).is_some();
+    pub(super) fn repair(&mut self, conditions: &[&Condition]) -> bool {
+        let mut old_values = Vec::new();
+        let is_repaired = self.search(conditions, &mut old_values).is_some();
         if !is_repaired {
-            for (variable, value) in before.into_iter().rev() {
+            for (variable, value) in old_values.into_iter().rev() {
                 self.replace(variable, value);
             }
         }
         is_repaired
     }
 
-    /// Changes values to satisfy the conditions in `parts` one after another, and records the previous value of each
-    /// changed variable in `before`.
-    fn search(&mut self, parts: &[&Condition], before: &mut Vec<(SymbolicVariable, i64)>) -> Option<()> {
-        let mut broken: Vec<&Condition> = parts.iter().copied().filter(|part| !self.holds(part)).collect();
-        let (mut changes, mut trial_violations, mut fewest) = (Vec::new(), Vec::new(), Vec::new());
-        let most_steps = MAX_STEPS + broken.len();
-        while !broken.is_empty() {
-            if before.len() >= most_steps {
+    /// Changes values to satisfy the conditions in `conditions` one after another, and records the previous value of
+    /// each changed variable in `old_values`.
+    fn search(&mut self, conditions: &[&Condition], old_values: &mut Vec<(SymbolicVariable, i64)>) -> Option<()> {
+        let mut violations: Vec<&Condition> =
+            conditions.iter().copied().filter(|condition| !self.holds(condition)).collect();
+        let (mut changes, mut trial_violations, mut best_violations) = (Vec::new(), Vec::new(), Vec::new());
+        let most_steps = MAX_STEPS + violations.len();
+        while !violations.is_empty() {
+            if old_values.len() >= most_steps {
                 return None;
             }
             changes.clear();
-            self.collect_changes(broken[0], &mut changes);
-            changes
-                .retain(|(variable, _)| before.iter().rev().take(TABU_STEPS).all(|(changed, _)| changed != variable));
+            self.collect_changes(violations[0], &mut changes);
+            changes.retain(|(variable, _)| {
+                old_values.iter().rev().take(TABU_STEPS).all(|(changed_variable, _)| changed_variable != variable)
+            });
             // Prefer the newest variables, because the fewest others depend on them.
             changes.sort_unstable_by(|left, right| right.cmp(left));
             changes.dedup();
-            let mut best = None;
+            let mut best_change = None;
             for &(variable, value) in changes.iter().take(MAX_CHANGES) {
                 let old = self.replace(variable, value);
-                let limit = if best.is_some() { fewest.len() } else { usize::MAX };
-                let unaffected_violations = broken.iter().filter(|part| !part.mentions(variable));
-                let new_violations = parts.iter().filter(|part| part.mentions(variable) && !self.holds(part));
+                let limit = if best_change.is_some() { best_violations.len() } else { usize::MAX };
+                let unaffected_violations = violations.iter().filter(|condition| !condition.mentions(variable));
+                let new_violations =
+                    conditions.iter().filter(|condition| condition.mentions(variable) && !self.holds(condition));
                 trial_violations.clear();
                 trial_violations.extend(unaffected_violations.chain(new_violations).take(limit));
                 self.replace(variable, old);
                 if trial_violations.len() < limit {
-                    best = Some((variable, value));
-                    std::mem::swap(&mut fewest, &mut trial_violations);
-                    if fewest.len() < broken.len() {
+                    best_change = Some((variable, value));
+                    std::mem::swap(&mut best_violations, &mut trial_violations);
+                    if best_violations.len() < violations.len() {
                         break;
                     }
                 }
             }
-            let (variable, value) = best?;
-            before.push((variable, self.replace(variable, value)));
-            std::mem::swap(&mut broken, &mut fewest);
+            let (variable, value) = best_change?;
+            old_values.push((variable, self.replace(variable, value)));
+            std::mem::swap(&mut violations, &mut best_violations);
         }
         Some(())
     }
@@ -101,10 +104,15 @@ impl Valuation {
                     self.collect_term_changes(*relation, term, value, candidates);
                 }
             }
-            Condition::All(parts) => {
-                parts.iter().filter(|part| !self.holds(part)).for_each(|part| self.collect_changes(part, candidates));
+            Condition::All(conjuncts) => {
+                conjuncts
+                    .iter()
+                    .filter(|conjunct| !self.holds(conjunct))
+                    .for_each(|conjunct| self.collect_changes(conjunct, candidates));
             }
-            Condition::Any(parts) => parts.iter().for_each(|part| self.collect_changes(part, candidates)),
+            Condition::Any(alternatives) => {
+                alternatives.iter().for_each(|alternative| self.collect_changes(alternative, candidates))
+            }
         }
     }
 

@@ -67,12 +67,12 @@ impl AnswerKey {
 
 impl SharedAnswers {
     /// Returns the cached answer to a query, and the work that it took.
-    pub fn get(&self, question: &AnswerKey) -> Option<(Satisfiable, u32)> {
+    pub fn get(&self, key: &AnswerKey) -> Option<(Satisfiable, u32)> {
         let cache = self.lock();
-        let CacheEntry { answer, work } = cache.get(&question.hash)?;
+        let CacheEntry { answer, work } = cache.get(&key.hash)?;
         let answer = match answer {
             CachedAnswer::Model(values) => {
-                let values = question.variables.iter().copied().zip(values.iter().copied());
+                let values = key.variables.iter().copied().zip(values.iter().copied());
                 Satisfiable::Model(values.collect())
             }
             CachedAnswer::No => Satisfiable::No,
@@ -81,10 +81,10 @@ impl SharedAnswers {
         Some((answer, *work))
     }
 
-    pub fn insert(&self, question: &AnswerKey, answer: &Satisfiable, work: u32) {
+    pub fn insert(&self, key: &AnswerKey, answer: &Satisfiable, work: u32) {
         let answer = match answer {
             Satisfiable::Model(model) => {
-                let values = question.variables.iter().map(|variable| model.get(variable).copied().unwrap_or_default());
+                let values = key.variables.iter().map(|variable| model.get(variable).copied().unwrap_or_default());
                 CachedAnswer::Model(values.collect())
             }
             Satisfiable::No => CachedAnswer::No,
@@ -92,7 +92,7 @@ impl SharedAnswers {
         };
         let mut cache = self.lock();
         if cache.len() < MAX_SHARED_ANSWERS {
-            cache.insert(question.hash, CacheEntry { answer, work });
+            cache.insert(key.hash, CacheEntry { answer, work });
         }
     }
 
@@ -119,9 +119,9 @@ fn write_condition(condition: &Condition, variables: &[SymbolicVariable], bytes:
             bytes.extend([3, u8::from(*value)]);
             write_variable(*variable, variables, bytes);
         }
-        Condition::All(parts) | Condition::Any(parts) => {
+        Condition::All(operands) | Condition::Any(operands) => {
             bytes.extend([4, u8::from(matches!(condition, Condition::All(_)))]);
-            parts.iter().for_each(|part| write_condition(part, variables, bytes));
+            operands.iter().for_each(|operand| write_condition(operand, variables, bytes));
             bytes.push(END_OF_LIST);
         }
     }

@@ -44,10 +44,10 @@ fn conditions() -> impl Strategy<Value = Condition> {
         4 => (relation, terms()).prop_map(|(relation, term)| Condition::compare(relation, term)),
         1 => (VARIABLE_COUNT..VARIABLE_COUNT + 2, any::<bool>()).prop_map(|(variable, value)| Condition::Logical(SymbolicVariable(variable), value)),
     ];
-    leaf.prop_recursive(3, 16, 4, |inner| {
+    leaf.prop_recursive(3, 16, 4, |operand| {
         prop_oneof![
-            prop::collection::vec(inner.clone(), 1..5).prop_map(Condition::all),
-            prop::collection::vec(inner, 1..4).prop_map(Condition::any),
+            prop::collection::vec(operand.clone(), 1..5).prop_map(Condition::all),
+            prop::collection::vec(operand, 1..4).prop_map(Condition::any),
         ]
     })
 }
@@ -55,12 +55,12 @@ fn conditions() -> impl Strategy<Value = Condition> {
 /// Returns whether a condition holds for some small values. Values that cause a division by 0 do not count.
 fn holds_somewhere(condition: &Condition) -> bool {
     let values = || VALUES.clone();
-    let truths = || 0..2_i64;
+    let booleans = || 0..2_i64;
     values().any(|a| {
         values().any(|b| {
             values().any(|c| {
-                truths().any(|p| {
-                    truths().any(|q| {
+                booleans().any(|p| {
+                    booleans().any(|q| {
                         let assignment = [a, b, c, p, q];
                         condition.evaluate(&|variable| assignment[variable.0 as usize]) == Some(true)
                     })
@@ -76,12 +76,12 @@ proptest! {
     #[test]
     fn answers_are_right_and_the_procedures_agree(condition in conditions()) {
         let expected = holds_somewhere(&condition);
-        let native = ConditionSolver::new(DecisionProcedure::Native, Arc::default()).satisfiable(&condition);
+        let native_answer = ConditionSolver::new(DecisionProcedure::Native, Arc::default()).satisfiable(&condition);
         let z3 = match Problem::new(&condition) {
             Some(problem) => z3::decide(&problem, &condition),
             None => Satisfiable::Unknown,
         };
-        for answer in [&native, &z3] {
+        for answer in [&native_answer, &z3] {
             match answer {
                 Satisfiable::No => prop_assert!(!expected, "it holds somewhere"),
                 Satisfiable::Model(model) => {
@@ -91,7 +91,7 @@ proptest! {
                 Satisfiable::Unknown => {}
             }
         }
-        prop_assert!(!matches!((&native, &z3), (Satisfiable::No, Satisfiable::Model(_)) | (Satisfiable::Model(_), Satisfiable::No)));
+        prop_assert!(!matches!((&native_answer, &z3), (Satisfiable::No, Satisfiable::Model(_)) | (Satisfiable::Model(_), Satisfiable::No)));
     }
 }
 
@@ -102,16 +102,16 @@ fn renumbered(condition: &Condition, offset: u32) -> Condition {
 
 proptest! {
     #[test]
-    fn answers_are_shared_between_queries_that_differ_in_variable_numbers(parts in prop::collection::vec(conditions(), 8)) {
-        let condition = Condition::all(parts.into_iter().map(|part| Condition::any([part, Condition::Logical(SymbolicVariable(9), true)])));
-        let shared = Arc::<SharedAnswers>::default();
-        let solve = |shared: &Arc<SharedAnswers>, condition: &Condition| {
-            ConditionSolver::new(DecisionProcedure::Native, shared.clone()).satisfiable(condition)
+    fn answers_are_shared_between_queries_that_differ_in_variable_numbers(clauses in prop::collection::vec(conditions(), 8)) {
+        let condition = Condition::all(clauses.into_iter().map(|clause| Condition::any([clause, Condition::Logical(SymbolicVariable(9), true)])));
+        let shared_answers = Arc::<SharedAnswers>::default();
+        let solve = |shared_answers: &Arc<SharedAnswers>, condition: &Condition| {
+            ConditionSolver::new(DecisionProcedure::Native, shared_answers.clone()).satisfiable(condition)
         };
-        let first = solve(&shared, &condition);
+        let first = solve(&shared_answers, &condition);
         for offset in 0..3 {
             let renumbered_condition = renumbered(&condition, offset);
-            let answer = solve(&shared, &renumbered_condition);
+            let answer = solve(&shared_answers, &renumbered_condition);
             prop_assert_eq!(&answer, &solve(&Arc::default(), &renumbered_condition), "as if nothing was known");
             match (&first, &answer) {
                 (Satisfiable::Model(_), Satisfiable::Model(model)) => {
@@ -148,8 +148,8 @@ fn bounds_queries_are_decided_natively() {
     let exceeds_bound = Condition::less(&m, &i).expect("small");
     assert_eq!(solver.satisfiable(&Condition::all([range.clone(), exceeds_bound])), Satisfiable::No);
     // The maximum of 0 and n - 1 is n only for 0.
-    let before = n.clone().checked_add_constant(-1).expect("small");
-    let extent = maximum(vec![constant(0), before]).expect("defined");
+    let predecessor = n.clone().checked_add_constant(-1).expect("small");
+    let extent = maximum(vec![constant(0), predecessor]).expect("defined");
     let equality = Condition::equal(&extent, &n).expect("small");
     let positive = at_most(&constant(1), &n);
     assert_eq!(solver.satisfiable(&Condition::all([equality, positive])), Satisfiable::No);

@@ -57,11 +57,12 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
 }
 
 fn encode_formula(formula: &LinearFormula, variables: &[Int]) -> Bool {
-    let encode_all =
-        |parts: &[LinearFormula]| parts.iter().map(|part| encode_formula(part, variables)).collect::<Vec<Bool>>();
+    let encode_all = |operands: &[LinearFormula]| {
+        operands.iter().map(|operand| encode_formula(operand, variables)).collect::<Vec<Bool>>()
+    };
     match formula {
-        LinearFormula::All(parts) => Bool::and(&encode_all(parts)),
-        LinearFormula::Any(parts) => Bool::or(&encode_all(parts)),
+        LinearFormula::All(conjuncts) => Bool::and(&encode_all(conjuncts)),
+        LinearFormula::Any(alternatives) => Bool::or(&encode_all(alternatives)),
         LinearFormula::NotNegative(row) => encode_row(row, variables).ge(Int::from_i64(0)),
         LinearFormula::Zero(row) => encode_row(row, variables).eq(Int::from_i64(0)),
     }
@@ -72,7 +73,7 @@ fn encode_row(row: &Row, variables: &[Int]) -> Int {
         let variable = variables[variable as usize].clone();
         if factor == 1 { variable } else { Int::mul(&[Int::from_i64(factor), variable]) }
     });
-    let mut parts: Vec<Int> = products.collect();
-    parts.push(Int::from_i64(row.constant_term()));
-    Int::add(&parts)
+    let mut summands: Vec<Int> = products.collect();
+    summands.push(Int::from_i64(row.constant_term()));
+    Int::add(&summands)
 }

@@ -17,11 +17,11 @@ impl Prescanner<'_> {
         if !frame.in_c_comment {
             return Some(Cow::Borrowed(line));
         }
-        let after = memmem::find(line, b"*/")? + 2;
+        let comment_end = memmem::find(line, b"*/")? + 2;
         frame.in_c_comment = false;
-        first_nonblank(&line[after..])?;
+        first_nonblank(&line[comment_end..])?;
         let mut rest = line.to_vec();
-        rest[..after].fill(b' ');
+        rest[..comment_end].fill(b' ');
         Some(Cow::Owned(rest))
     }
 
@@ -54,8 +54,8 @@ impl Prescanner<'_> {
                 (None, b'!') => break,
                 // Nothing in Fortran looks like this, except `/*(…)` at the end of a FORMAT.
                 (None, b'/') if line[position..].starts_with(b"/*") && line.get(position + 2) != Some(&b'(') => {
-                    let closed = memmem::find(&line[position + 2..], b"*/").map(|length| position + length + 4);
-                    let Some(end) = closed.or_else(|| frame.begin_c_comment(bytes).then_some(line.len())) else {
+                    let comment_end = memmem::find(&line[position + 2..], b"*/").map(|length| position + length + 4);
+                    let Some(end) = comment_end.or_else(|| frame.begin_c_comment(bytes).then_some(line.len())) else {
                         break;
                     };
                     line.to_mut()[position..end].fill(b' ');
@@ -92,7 +92,7 @@ impl Prescanner<'_> {
     /// continues this line directly, whatever its columns.
     pub(crate) fn strip_splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
         match text.strip_suffix(b"\\") {
-            Some(head) if self.preprocessor.is_preprocessed => (head, true),
+            Some(code) if self.preprocessor.is_preprocessed => (code, true),
             _ => (text, false),
         }
     }

@@ -60,9 +60,9 @@ impl Prescanner<'_> {
             b"elif" | b"else" => self.next_branch(name, rest, span),
             b"endif" => {
                 if self.has_open_conditional()
-                    && let Some(closed) = self.preprocessor.conditionals.pop()
+                    && let Some(conditional) = self.preprocessor.conditionals.pop()
                 {
-                    self.preprocessor.closed_conditionals.push(Span::new(closed.span.start, span.end));
+                    self.preprocessor.closed_conditionals.push(Span::new(conditional.span.start, span.end));
                 } else {
                     self.report_unbalanced(span, "#endif without #if");
                 }
@@ -182,8 +182,8 @@ impl Prescanner<'_> {
                 0
             }) != 0;
         }
-        let defined = self.preprocessor.macros.is_defined(split_word(rest).0);
-        defined == (name == b"ifdef")
+        let is_defined = self.preprocessor.macros.is_defined(split_word(rest).0);
+        is_defined == (name == b"ifdef")
     }
 
     fn close_inactive(&mut self, end: u32) {

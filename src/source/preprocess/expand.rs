@@ -54,11 +54,11 @@ impl ArgumentScan {
     pub(super) fn read(&mut self, text: &[u8]) -> ListEnd {
         let mut position = 0;
         if self.depth == 0 {
-            let Some(skip) = first_nonblank(text) else { return ListEnd::Later };
-            if text[skip] != b'(' {
+            let Some(start) = first_nonblank(text) else { return ListEnd::Later };
+            if text[start] != b'(' {
                 return ListEnd::Missing;
             }
-            position = skip;
+            position = start;
         }
         while position < text.len() {
             match text[position] {
@@ -117,21 +117,21 @@ pub(super) fn token_at(text: &[u8], position: usize) -> (TokenKind, usize) {
 
 /// Returns the length of the Hollerith constant at the start of `text`.
 pub(super) fn hollerith_extent(text: &[u8]) -> Option<usize> {
-    let digits = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
-    let count: usize = std::str::from_utf8(text.get(..digits)?).ok()?.parse().ok()?;
-    let extent = (digits + 1).checked_add(count)?;
-    (count > 0 && matches!(text.get(digits), Some(b'h' | b'H')) && extent <= text.len()).then_some(extent)
+    let digit_count = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    let count: usize = std::str::from_utf8(text.get(..digit_count)?).ok()?.parse().ok()?;
+    let extent = (digit_count + 1).checked_add(count)?;
+    (count > 0 && matches!(text.get(digit_count), Some(b'h' | b'H')) && extent <= text.len()).then_some(extent)
 }
 
 /// Returns the file name in the operand of an `#include`, without its quotes or angle brackets.
 pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
-    let (open, rest) = trim(text).split_first()?;
-    let close = match open {
-        b'"' | b'\'' => *open,
+    let (opener, rest) = trim(text).split_first()?;
+    let closer = match opener {
+        b'"' | b'\'' => *opener,
         b'<' => b'>',
         _ => return None,
     };
-    memchr::memchr(close, rest).map(|length| &rest[..length])
+    memchr::memchr(closer, rest).map(|length| &rest[..length])
 }
 
 impl MacroTable {
@@ -143,10 +143,10 @@ impl MacroTable {
             remaining_bytes: MAX_EXPANSION_BYTES.min(self.fuel),
         };
         let limit = expansion.remaining_bytes;
-        let expanded = expansion.expand(text);
+        let result = expansion.expand(text);
         let spent_fuel = limit - expansion.remaining_bytes;
         self.fuel = self.fuel.saturating_sub(spent_fuel);
-        expanded.map(|expanded| without_markers(expanded.text))
+        result.map(|expanded| without_markers(expanded.text))
     }
 
     /// Expands the macro whose name ends at `name_end`, and returns the result with the index after its arguments. If
@@ -165,19 +165,20 @@ impl MacroTable {
             remaining_bytes: MAX_EXPANSION_BYTES.min(self.fuel),
         };
         let limit = expansion.remaining_bytes;
-        let expanded = expansion.expand_use(definition, text, name_end);
+        let result = expansion.expand_use(definition, text, name_end);
         let spent_fuel = limit - expansion.remaining_bytes;
         self.fuel = self.fuel.saturating_sub(spent_fuel);
-        let ExpandedUse { expanded: ExpandedText { text: expanded, unclosed_call: open }, arguments_end: after } =
-            expanded?;
-        if let Some(name) = open.filter(|_| may_go_on) {
-            let mut list = ArgumentScan::default();
-            let list_start = name + word_length(&expanded[name..]);
-            if list.read(&expanded[list_start..]) == ListEnd::Later && list.read(&text[after..]) == ListEnd::Later {
-                return Err(ExpansionError::Incomplete(list));
+        let ExpandedUse { expanded: ExpandedText { text: expanded_text, unclosed_call }, arguments_end } = result?;
+        if let Some(name) = unclosed_call.filter(|_| may_go_on) {
+            let mut scan = ArgumentScan::default();
+            let list_start = name + word_length(&expanded_text[name..]);
+            if scan.read(&expanded_text[list_start..]) == ListEnd::Later
+                && scan.read(&text[arguments_end..]) == ListEnd::Later
+            {
+                return Err(ExpansionError::Incomplete(scan));
             }
         }
-        Ok((without_markers(expanded), after))
+        Ok((without_markers(expanded_text), arguments_end))
     }
 }
 
@@ -204,7 +205,7 @@ impl MacroExpansion<'_> {
     }
 
     fn is_in_progress(&self, definition: &Macro) -> bool {
-        self.in_progress.iter().any(|hidden| hidden.name == definition.name)
+        self.in_progress.iter().any(|active_macro| active_macro.name == definition.name)
     }
 
     fn expand(&mut self, text: &[u8]) -> Result<ExpandedText, ExpansionError> {
@@ -213,40 +214,40 @@ impl MacroExpansion<'_> {
             return Err(ExpansionError::TooLarge);
         }
         self.depth += 1;
-        let mut out = Vec::with_capacity(text.len());
-        let mut open = None;
+        let mut output = Vec::with_capacity(text.len());
+        let mut unclosed_call = None;
         let mut position = 0;
         while position < text.len() {
             let (kind, end) = token_at(text, position);
-            let word = &text[position..end];
+            let token = &text[position..end];
             position = end;
-            let definition = if kind == TokenKind::Name { self.table.get(word) } else { None };
+            let definition = if kind == TokenKind::Name { self.table.get(token) } else { None };
             let Some(definition) = definition else {
-                out.extend_from_slice(word);
+                output.extend_from_slice(token);
                 continue;
             };
             if self.is_in_progress(&definition) {
-                out.push(NO_EXPAND_MARKER);
-                out.extend_from_slice(word);
+                output.push(NO_EXPAND_MARKER);
+                output.extend_from_slice(token);
                 continue;
             }
             match self.expand_use(&definition, text, end) {
                 Ok(macro_use) => {
-                    open = open.or(macro_use.expanded.unclosed_call.map(|name| out.len() + name));
-                    out.extend_from_slice(&macro_use.expanded.text);
+                    unclosed_call = unclosed_call.or(macro_use.expanded.unclosed_call.map(|name| output.len() + name));
+                    output.extend_from_slice(&macro_use.expanded.text);
                     position = macro_use.arguments_end;
                 }
                 Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
                 Err(failure) => {
                     if let ExpansionError::Incomplete(_) = failure {
-                        open = open.or(Some(out.len()));
+                        unclosed_call = unclosed_call.or(Some(output.len()));
                     }
-                    out.extend_from_slice(word);
+                    output.extend_from_slice(token);
                 }
             }
         }
         self.depth -= 1;
-        Ok(ExpandedText { text: out, unclosed_call: open })
+        Ok(ExpandedText { text: output, unclosed_call })
     }
 
     /// Like [`MacroTable::expand_use`]. If the expansion ends inside the argument list of another macro, that macro
@@ -257,33 +258,30 @@ impl MacroExpansion<'_> {
         text: &[u8],
         name_end: usize,
     ) -> Result<ExpandedUse, ExpansionError> {
-        let (mut replaced, mut after) = self.substitute_arguments(definition, text, name_end)?;
+        let (mut replacement, mut arguments_end) = self.substitute_arguments(definition, text, name_end)?;
         let mut definition = Rc::clone(definition);
-        let mut out = Vec::new();
+        let mut output = Vec::new();
         loop {
             self.in_progress.push(definition);
-            let expanded = self.expand(&replaced);
+            let rescan = self.expand(&replacement);
             self.in_progress.pop();
-            let ExpandedText { text: mut expanded, unclosed_call: open } = expanded?;
-            let Some(name) = open else {
-                out.append(&mut expanded);
-                return Ok(ExpandedUse {
-                    expanded: ExpandedText { text: out, unclosed_call: None },
-                    arguments_end: after,
-                });
+            let ExpandedText { text: mut expansion, unclosed_call } = rescan?;
+            let Some(name) = unclosed_call else {
+                output.append(&mut expansion);
+                return Ok(ExpandedUse { expanded: ExpandedText { text: output, unclosed_call: None }, arguments_end });
             };
-            let name_end = name + word_length(&expanded[name..]);
-            let mut list = ArgumentScan::default();
-            let end = match list.read(&expanded[name_end..]) {
-                ListEnd::Later => list.read(&text[after..]),
+            let name_end = name + word_length(&expansion[name..]);
+            let mut scan = ArgumentScan::default();
+            let end = match scan.read(&expansion[name_end..]) {
+                ListEnd::Later => scan.read(&text[arguments_end..]),
                 // The expansion after the name has changed where constants end.
                 ListEnd::Before(_) | ListEnd::Missing => ListEnd::Missing,
             };
-            let function = self.table.get(&expanded[name..name_end]);
+            let function = self.table.get(&expansion[name..name_end]);
             let next = match (end, function) {
                 (ListEnd::Before(length), Some(function)) => {
                     self.spend(length)?;
-                    let call = [&expanded[name..], &text[after..after + length]].concat();
+                    let call = [&expansion[name..], &text[arguments_end..arguments_end + length]].concat();
                     match self.substitute_arguments(&function, &call, name_end - name) {
                         Ok((next, _)) => Some((next, function, length)),
                         Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
@@ -294,17 +292,14 @@ impl MacroExpansion<'_> {
                 _ => None,
             };
             let Some((next, function, length)) = next else {
-                let open = (end == ListEnd::Later).then_some(out.len() + name);
-                out.append(&mut expanded);
-                return Ok(ExpandedUse {
-                    expanded: ExpandedText { text: out, unclosed_call: open },
-                    arguments_end: after,
-                });
+                let unclosed_call = (end == ListEnd::Later).then_some(output.len() + name);
+                output.append(&mut expansion);
+                return Ok(ExpandedUse { expanded: ExpandedText { text: output, unclosed_call }, arguments_end });
             };
-            expanded.truncate(name);
-            out.append(&mut expanded);
-            (replaced, definition) = (next, function);
-            after += length;
+            expansion.truncate(name);
+            output.append(&mut expansion);
+            (replacement, definition) = (next, function);
+            arguments_end += length;
         }
     }
 
@@ -316,14 +311,14 @@ impl MacroExpansion<'_> {
         text: &[u8],
         name_end: usize,
     ) -> Result<(Vec<u8>, usize), ExpansionError> {
-        let Some(parameters) = definition.parameter_count else {
-            let mut out = Vec::new();
-            for part in &definition.body {
-                if let BodyPiece::Text(text) = part {
-                    out.extend_from_slice(text);
+        let Some(parameter_count) = definition.parameter_count else {
+            let mut output = Vec::new();
+            for piece in &definition.body {
+                if let BodyPiece::Text(text) = piece {
+                    output.extend_from_slice(text);
                 }
             }
-            return Ok((out, name_end));
+            return Ok((output, name_end));
         };
         let window = &text[..text.len().min(name_end + self.remaining_bytes)];
         let argument_list = split_arguments(window, name_end);
@@ -337,53 +332,53 @@ impl MacroExpansion<'_> {
             _ => self.spend(read)?,
         }
         let (mut arguments, end) = argument_list?;
-        if parameters == 0 && arguments == [b""] {
+        if parameter_count == 0 && arguments == [b""] {
             arguments.clear();
         }
-        let joined;
-        if definition.variadic && arguments.len() >= parameters && parameters > 0 {
-            joined = arguments[parameters - 1..].join(&b", "[..]);
-            arguments.truncate(parameters - 1);
-            arguments.push(&joined);
-        } else if definition.variadic && arguments.len() + 1 == parameters {
+        let variadic_argument;
+        if definition.variadic && arguments.len() >= parameter_count && parameter_count > 0 {
+            variadic_argument = arguments[parameter_count - 1..].join(&b", "[..]);
+            arguments.truncate(parameter_count - 1);
+            arguments.push(&variadic_argument);
+        } else if definition.variadic && arguments.len() + 1 == parameter_count {
             arguments.push(b"");
         }
-        if arguments.len() != parameters {
+        if arguments.len() != parameter_count {
             return Err(ExpansionError::ArgumentCount);
         }
-        let mut expanded: Vec<Option<Vec<u8>>> = vec![None; parameters];
-        let mut out = Vec::new();
-        for part in &definition.body {
-            let before = out.len();
-            match part {
-                BodyPiece::Text(text) => out.extend_from_slice(text),
-                BodyPiece::Verbatim(index) => out.extend_from_slice(arguments[*index]),
-                BodyPiece::Quoted(index) => out.extend(quote_argument(arguments[*index])),
+        let mut expansions: Vec<Option<Vec<u8>>> = vec![None; parameter_count];
+        let mut output = Vec::new();
+        for piece in &definition.body {
+            let old_length = output.len();
+            match piece {
+                BodyPiece::Text(text) => output.extend_from_slice(text),
+                BodyPiece::Verbatim(index) => output.extend_from_slice(arguments[*index]),
+                BodyPiece::Quoted(index) => output.extend(quote_argument(arguments[*index])),
                 BodyPiece::Argument(index) => {
-                    let argument = match &mut expanded[*index] {
+                    let argument = match &mut expansions[*index] {
                         Some(argument) => argument,
-                        unknown => unknown.insert(self.expand(arguments[*index])?.text),
+                        slot => slot.insert(self.expand(arguments[*index])?.text),
                     };
-                    out.extend_from_slice(argument);
+                    output.extend_from_slice(argument);
                 }
             }
-            self.spend(out.len() - before)?;
+            self.spend(output.len() - old_length)?;
         }
-        Ok((out, end))
+        Ok((output, end))
     }
 }
 
 /// Converts an argument to a Fortran character constant.
 fn quote_argument(argument: &[u8]) -> Vec<u8> {
-    let mut out = vec![b'"'];
+    let mut output = vec![b'"'];
     for &byte in argument.iter().filter(|&&byte| byte != NO_EXPAND_MARKER) {
         if byte == b'"' {
-            out.push(byte);
+            output.push(byte);
         }
-        out.push(byte);
+        output.push(byte);
     }
-    out.push(b'"');
-    out
+    output.push(b'"');
+    output
 }
 
 /// Returns the length of the name at the start of `text`.
@@ -394,10 +389,10 @@ fn word_length(text: &[u8]) -> usize {
 /// Returns the parenthesised arguments after a name, and the index after the closing parenthesis.
 fn split_arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), ExpansionError> {
     let text_of_list = &text[name_end..];
-    let mut list = ArgumentScan::default();
-    let end = match list.read(text_of_list) {
+    let mut scan = ArgumentScan::default();
+    let end = match scan.read(text_of_list) {
         ListEnd::Before(end) => end,
-        ListEnd::Later => return Err(ExpansionError::Incomplete(list)),
+        ListEnd::Later => return Err(ExpansionError::Incomplete(scan)),
         ListEnd::Missing => return Err(ExpansionError::NotACall),
     };
     let mut arguments = Vec::new();

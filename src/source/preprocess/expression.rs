@@ -10,38 +10,38 @@ const MAX_DEPTH: u32 = 100;
 /// Evaluates the condition of an `#if` or `#elif`, in which undefined names are 0. The error is a message for the user.
 pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, String> {
     let substituted_text = replace_defined(text, macros);
-    let expanded =
+    let expansion =
         macros.expand_text(&substituted_text).map_err(|_| "Expansion of the condition is too large".to_owned())?;
-    let mut parser = ConditionParser { text: &expanded, macros, position: 0, depth: 0 };
+    let mut parser = ConditionParser { text: &expansion, macros, position: 0, depth: 0 };
     parser.conditional()
 }
 
 /// Replaces `defined NAME` and `defined(NAME)` by 1 or 0.
 fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
-    let mut out = Vec::with_capacity(text.len());
+    let mut output = Vec::with_capacity(text.len());
     let mut position = 0;
     while position < text.len() {
         if !is_word_byte(text[position]) {
-            out.push(text[position]);
+            output.push(text[position]);
             position += 1;
             continue;
         }
         let (word, rest) = split_word(&text[position..]);
         position = text.len() - rest.len();
         if word != b"defined" {
-            out.extend_from_slice(word);
+            output.extend_from_slice(word);
             continue;
         }
-        let skip = first_nonblank(rest).unwrap_or(0);
-        let in_brackets = rest.get(skip) == Some(&b'(');
-        let (name, after) = split_word(&rest[skip + usize::from(in_brackets)..]);
-        out.extend_from_slice(if macros.is_defined(name) { b" 1 " } else { b" 0 " });
-        position = text.len() - after.len();
-        if in_brackets && let Some(skip) = first_nonblank(after).filter(|&skip| after[skip] == b')') {
-            position += skip + 1;
+        let blanks = first_nonblank(rest).unwrap_or(0);
+        let in_brackets = rest.get(blanks) == Some(&b'(');
+        let (name, tail) = split_word(&rest[blanks + usize::from(in_brackets)..]);
+        output.extend_from_slice(if macros.is_defined(name) { b" 1 " } else { b" 0 " });
+        position = text.len() - tail.len();
+        if in_brackets && let Some(blanks) = first_nonblank(tail).filter(|&index| tail[index] == b')') {
+            position += blanks + 1;
         }
     }
-    out
+    output
 }
 
 struct ConditionParser<'t> {
@@ -159,13 +159,13 @@ impl ConditionParser<'_> {
             // Some sources compare strings. As in C, a string has no value.
             return Err("Condition contains a character constant".to_owned());
         }
-        let (word, after) = split_word(rest);
-        let length = rest.len() - after.len();
+        let (word, tail) = split_word(rest);
+        let length = rest.len() - tail.len();
         if word.is_empty() {
             return Err("Condition lacks an operand".to_owned());
         }
         let value = if word[0].is_ascii_digit() { parse_integer(word)? } else { macros.example(word).unwrap_or(0) };
-        let is_call = !word[0].is_ascii_digit() && after.first() == Some(&b'(');
+        let is_call = !word[0].is_ascii_digit() && tail.first() == Some(&b'(');
         self.position += length;
         if is_call {
             self.skip_arguments();
@@ -190,8 +190,8 @@ impl ConditionParser<'_> {
     }
 }
 
-pub(super) fn parse_integer(word: &[u8]) -> Result<i64, String> {
-    let text = String::from_utf8_lossy(word).to_ascii_lowercase();
+pub(super) fn parse_integer(literal: &[u8]) -> Result<i64, String> {
+    let text = String::from_utf8_lossy(literal).to_ascii_lowercase();
     let digits = text.trim_end_matches(['l', 'u']);
     let value = match digits.strip_prefix("0x") {
         Some(hexadecimal) => i64::from_str_radix(hexadecimal, 16),

@@ -29,11 +29,11 @@ impl Prescanner<'_> {
         frame: &mut ScanFrame,
     ) -> bool {
         let Some(first) = first_nonblank(line) else { return false };
-        let (fypp, pfunit) = (self.preprocessor.is_fypp, self.preprocessor.is_pfunit);
+        let (is_fypp, is_pfunit) = (self.preprocessor.is_fypp, self.preprocessor.is_pfunit);
         let makes_statements = match &line[first..] {
-            [b'#', b':' | b'!', ..] if fypp => false,
-            [b'$' | b'@', b':', ..] if fypp => true,
-            [b'@', next, ..] if pfunit && next.is_ascii_alphabetic() => false,
+            [b'#', b':' | b'!', ..] if is_fypp => false,
+            [b'$' | b'@', b':', ..] if is_fypp => true,
+            [b'@', next, ..] if is_pfunit && next.is_ascii_alphabetic() => false,
             _ => return false,
         };
         let is_comment = line[first..].starts_with(b"#!");
@@ -59,11 +59,11 @@ impl Prescanner<'_> {
     /// read.
     fn track_fypp_conditional(&mut self, directive: &[u8]) {
         let is_inside = self.continuation != Continuation::None;
-        let open = &mut self.preprocessor.fypp_conditionals;
+        let conditionals = &mut self.preprocessor.fypp_conditionals;
         match directive.split(|byte| !byte.is_ascii_alphabetic()).next() {
-            Some(b"if") => open.push(is_inside),
-            Some(b"endif") => drop(open.pop()),
-            Some(b"elif" | b"else") if open.last() == Some(&true) && !is_inside => {
+            Some(b"if") => conditionals.push(is_inside),
+            Some(b"endif") => drop(conditionals.pop()),
+            Some(b"elif" | b"else") if conditionals.last() == Some(&true) && !is_inside => {
                 self.continuation = Continuation::Certain;
                 self.comments_seen = self.cooker.comments.len();
                 self.cooker.is_fragment = true;
@@ -79,14 +79,14 @@ impl Prescanner<'_> {
             return line;
         }
         let mut line = line;
-        let mut from = 0;
-        while let Some((start, end)) = find_inline_expression(&line, from) {
+        let mut search_start = 0;
+        while let Some((start, end)) = find_inline_expression(&line, search_start) {
             // The macro call `@{name}@` may be a statement of its own, too.
             for byte in &mut line.to_mut()[start..end] {
                 *byte = if byte.is_ascii_alphanumeric() { byte.to_ascii_lowercase() } else { b'_' };
             }
             self.cooker.is_line_fypp_generated = true;
-            from = end;
+            search_start = end;
         }
         self.cooker.is_fypp_generated |= self.cooker.is_line_fypp_generated;
         line
@@ -95,12 +95,13 @@ impl Prescanner<'_> {
 
 /// Returns the range of the next inline fypp expression, including its delimiters. An inline conditional extends to the
 /// last delimiter of the line.
-fn find_inline_expression(line: &[u8], from: usize) -> Option<(usize, usize)> {
-    let rest = &line[from..];
-    let candidates =
-        INLINE_DELIMITERS.iter().filter_map(|(open, close)| memmem::find(rest, open).map(|index| (index, *close)));
-    let (start, close) = candidates.min_by_key(|(index, _)| *index)?;
+fn find_inline_expression(line: &[u8], search_start: usize) -> Option<(usize, usize)> {
+    let rest = &line[search_start..];
+    let candidates = INLINE_DELIMITERS
+        .iter()
+        .filter_map(|(opener, closer)| memmem::find(rest, opener).map(|index| (index, *closer)));
+    let (start, closer) = candidates.min_by_key(|(index, _)| *index)?;
     let body = &rest[start + 2..];
-    let length = if close == b"}#" { memmem::rfind(body, close) } else { memmem::find(body, close) }?;
-    Some((from + start, from + start + 2 + length + 2))
+    let length = if closer == b"}#" { memmem::rfind(body, closer) } else { memmem::find(body, closer) }?;
+    Some((search_start + start, search_start + start + 2 + length + 2))
 }

@@ -32,17 +32,17 @@ impl Prescanner<'_> {
 
     /// Processes `#include "file"`, `#include <file>`, or a macro that expands to either form.
     pub(super) fn process_include_directive(&mut self, rest: &[u8], span: Span) {
-        let expanded;
+        let expansion;
         let mut name = unquoted_name(rest);
         if name.is_none() {
-            expanded = self.preprocessor.macros.expand_text(rest).unwrap_or_default();
-            name = unquoted_name(&expanded);
+            expansion = self.preprocessor.macros.expand_text(rest).unwrap_or_default();
+            name = unquoted_name(&expansion);
         }
         match name.map(<[u8]>::to_vec) {
             Some(name) => self.included_by_directive.push((name, span)),
             None => match split_word(rest) {
                 // The build would define this macro as the name of a file.
-                (name @ [_, ..], after) if after.trim_ascii().is_empty() => {
+                (name @ [_, ..], tail) if tail.trim_ascii().is_empty() => {
                     self.report_not_included(
                         String::from_utf8_lossy(name).into_owned(),
                         span,
@@ -56,10 +56,10 @@ impl Prescanner<'_> {
 
     fn include(&mut self, name: &[u8], span: Span, by_include_line: bool) {
         let name = String::from_utf8_lossy(name).trim().to_owned();
-        let including = self.frames.last().and_then(|frame| self.texts.get(frame.text_index));
-        let including = including.map_or(Path::new(""), |text| &text.path);
-        let IncludedText { path, bytes, alternatives: rivals } =
-            match find_included(including, &name, self.options, &mut self.include_cache) {
+        let includer = self.frames.last().and_then(|frame| self.texts.get(frame.text_index));
+        let includer = includer.map_or(Path::new(""), |text| &text.path);
+        let IncludedText { path, bytes, alternatives } =
+            match find_included(includer, &name, self.options, &mut self.include_cache) {
                 Ok(included_text) => included_text,
                 Err(obstacle) => return self.report_not_included(name, span, obstacle),
             };
@@ -81,9 +81,9 @@ impl Prescanner<'_> {
         }
         let is_template = path.file_name() != Path::new(&name).file_name();
         self.open_shared(path, bytes, by_include_line);
-        if (is_template || !rivals.is_empty()) && self.preprocessor.reported_files.insert(name.clone()) {
+        if (is_template || !alternatives.is_empty()) && self.preprocessor.reported_files.insert(name.clone()) {
             let start = self.texts.last().map_or(0, |text| text.base);
-            self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, alternatives: rivals });
+            self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, alternatives });
         }
     }
 
@@ -111,7 +111,7 @@ pub(super) struct IncludedText {
 
 /// Finds and reads the file that an include line names: on the search path, or else in the project.
 pub(super) fn find_included(
-    including: &Path,
+    includer: &Path,
     name: &str,
     options: &PrescanOptions,
     known_texts: &mut IncludeCache,
@@ -120,13 +120,13 @@ pub(super) fn find_included(
     if name.is_empty() {
         return Err(obstacle);
     }
-    let on_path = include_candidates(including, name, &options.include_directories);
+    let on_path = include_candidates(includer, name, &options.include_directories);
     // A build with other macros may also replace the header that is beside the including file.
     let in_further = (!options.configuration.is_primary()).then(|| (options.find_header)(name)).flatten();
     let on_path = on_path.map(|path| {
         let is_confirmed =
             || options.include_directories.iter().any(|directory| normalise_path(&directory.join(name)) == path);
-        let is_beside = path.parent() == normalise_path(including).parent();
+        let is_beside = path.parent() == normalise_path(includer).parent();
         let matching_choice =
             in_further.as_ref().filter(|choice| is_beside && path.ends_with(&choice.path) && !is_confirmed());
         HeaderChoice {
@@ -135,14 +135,14 @@ pub(super) fn find_included(
         }
     });
     let in_project = std::iter::once(name).filter_map(&*options.find_header);
-    for HeaderChoice { path, alternatives: rivals } in on_path.chain(in_project) {
+    for HeaderChoice { path, alternatives } in on_path.chain(in_project) {
         let read = || match (options.read_file)(&path) {
             Ok(bytes) if (options.may_include)(&path) => Ok(Rc::new(bytes)),
             Ok(_) => Err(IncludeObstacle::Forbidden),
             Err(_) => Err(IncludeObstacle::NotFound),
         };
         match known_texts.entry(path.clone()).or_insert_with(read) {
-            Ok(bytes) => return Ok(IncludedText { path, bytes: Rc::clone(bytes), alternatives: rivals }),
+            Ok(bytes) => return Ok(IncludedText { path, bytes: Rc::clone(bytes), alternatives }),
             Err(IncludeObstacle::NotFound) => {}
             Err(error) => obstacle = *error,
         }
@@ -153,11 +153,11 @@ pub(super) fn find_included(
 /// Returns the candidate paths of an included file: first in the directory of the including file, then in the include
 /// directories.
 pub fn include_candidates<'a>(
-    including: &'a Path,
+    includer: &'a Path,
     name: &'a str,
     directories: &'a [PathBuf],
 ) -> impl Iterator<Item = PathBuf> + use<'a> {
-    let including_directory = including.parent().unwrap_or(Path::new(""));
+    let including_directory = includer.parent().unwrap_or(Path::new(""));
     std::iter::once(including_directory)
         .chain(directories.iter().map(PathBuf::as_path))
         .map(move |directory| normalise_path(&directory.join(name)))
@@ -165,15 +165,15 @@ pub fn include_candidates<'a>(
 
 /// Removes `.` and, where possible, `..` from a path, so that each file has one name.
 fn normalise_path(path: &Path) -> PathBuf {
-    let mut out = PathBuf::new();
+    let mut normal_path = PathBuf::new();
     for component in path.components() {
         match component {
             Component::CurDir => {}
-            Component::ParentDir if matches!(out.components().next_back(), Some(Component::Normal(_))) => {
-                out.pop();
+            Component::ParentDir if matches!(normal_path.components().next_back(), Some(Component::Normal(_))) => {
+                normal_path.pop();
             }
-            component => out.push(component),
+            component => normal_path.push(component),
         }
     }
-    out
+    normal_path
 }

@@ -31,8 +31,8 @@ fn has_extension(path: &Path, expected: &str) -> bool {
 
 /// Returns whether only blanks precede the byte at index `position` on its line.
 fn begins_line(bytes: &[u8], position: usize) -> bool {
-    let before = bytes[..position].iter().rev().find(|byte| !matches!(byte, b' ' | b'\t'));
-    matches!(before, None | Some(b'\n' | b'\r'))
+    let previous_byte = bytes[..position].iter().rev().find(|byte| !matches!(byte, b' ' | b'\t'));
+    matches!(previous_byte, None | Some(b'\n' | b'\r'))
 }
 
 /// Returns whether a file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.

@@ -42,26 +42,26 @@ impl Macro {
         if name.first().is_none_or(u8::is_ascii_digit) {
             return Err("#define without a name");
         }
-        let Some(list) = rest.strip_prefix(b"(") else {
+        let Some(parameter_text) = rest.strip_prefix(b"(") else {
             return Ok(Macro::object_like(name, rest));
         };
-        let close = memchr::memchr(b')', list).ok_or("#define has an unclosed parameter list")?;
-        let mut names: Vec<&[u8]> = list[..close].split(|&byte| byte == b',').map(trim).collect();
+        let list_end = memchr::memchr(b')', parameter_text).ok_or("#define has an unclosed parameter list")?;
+        let mut names: Vec<&[u8]> = parameter_text[..list_end].split(|&byte| byte == b',').map(trim).collect();
         if names == [b""] {
             names.clear();
         }
-        let mut variadic = false;
+        let mut is_variadic = false;
         if let Some(last) = names.last_mut()
             && let Some(prefix) = last.strip_suffix(b"...")
         {
-            variadic = true;
+            is_variadic = true;
             *last = if prefix.is_empty() { b"__VA_ARGS__" } else { trim(prefix) };
         }
         if !names.iter().all(|name| !name.is_empty() && name.iter().all(|&byte| is_word_byte(byte))) {
             return Err("#define has parameters that are not names");
         }
-        let body = parse_body(&list[close + 1..], &names);
-        Ok(Macro { name: name.to_vec(), parameter_count: Some(names.len()), variadic, body })
+        let body = parse_body(&parameter_text[list_end + 1..], &names);
+        Ok(Macro { name: name.to_vec(), parameter_count: Some(names.len()), variadic: is_variadic, body })
     }
 }
 
@@ -73,32 +73,32 @@ pub(super) fn trim(text: &[u8]) -> &[u8] {
 /// Splits a macro's body at its parameters and pasting operators.
 fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
     let text = trim(text);
-    let mut parts = Vec::new();
+    let mut pieces = Vec::new();
     let mut literal_text = Vec::new();
-    let mut pasting = false;
+    let mut is_pasting = false;
     let mut position = 0;
     while position < text.len() {
         let rest = &text[position..];
-        let paste = if rest.starts_with(b"##") {
+        let paste_length = if rest.starts_with(b"##") {
             2
         } else if rest.starts_with(b"/**/") {
             4
         } else {
             0
         };
-        if paste > 0 {
-            position += paste;
+        if paste_length > 0 {
+            position += paste_length;
             while literal_text.last().is_some_and(|&byte| byte == b' ' || byte == b'\t') {
                 literal_text.pop();
             }
             if literal_text.is_empty()
-                && let Some(last) = parts.last_mut()
+                && let Some(last) = pieces.last_mut()
                 && let BodyPiece::Argument(index) = *last
             {
                 *last = BodyPiece::Verbatim(index);
             }
             position += first_nonblank(&text[position..]).unwrap_or(0);
-            pasting = true;
+            is_pasting = true;
             continue;
         }
         let length = match rest[0] {
@@ -118,21 +118,21 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
             None => literal_text.extend_from_slice(token),
             Some(index) => {
                 if !literal_text.is_empty() {
-                    parts.push(BodyPiece::Text(std::mem::take(&mut literal_text)));
+                    pieces.push(BodyPiece::Text(std::mem::take(&mut literal_text)));
                 }
-                parts.push(match token[0] {
+                pieces.push(match token[0] {
                     b'#' => BodyPiece::Quoted(index),
-                    _ if pasting => BodyPiece::Verbatim(index),
+                    _ if is_pasting => BodyPiece::Verbatim(index),
                     _ => BodyPiece::Argument(index),
                 });
             }
         }
-        pasting = false;
+        is_pasting = false;
     }
     if !literal_text.is_empty() {
-        parts.push(BodyPiece::Text(literal_text));
+        pieces.push(BodyPiece::Text(literal_text));
     }
-    parts
+    pieces
 }
 
 /// The macros that are defined.
@@ -221,8 +221,8 @@ impl MacroTable {
         }
         // An explicit definition takes precedence, so that an edited text can be compared regardless of its line
         // numbers.
-        if let Some(defined) = self.macros.get(name) {
-            return Some(defined.clone());
+        if let Some(definition) = self.macros.get(name) {
+            return Some(definition.clone());
         }
         match name {
             b"__LINE__" => Some(Rc::new(Macro::object_like(name, self.line.to_string().as_bytes()))),
@@ -248,8 +248,8 @@ impl MacroTable {
         match self.distinct_first_bytes[..] {
             [] => false,
             [first] => memchr::memchr_iter(first, text).any(is_macro_at),
-            [first, two] => memchr::memchr2_iter(first, two, text).any(is_macro_at),
-            [first, two, three] => memchr::memchr3_iter(first, two, three, text).any(is_macro_at),
+            [first, second] => memchr::memchr2_iter(first, second, text).any(is_macro_at),
+            [first, second, third] => memchr::memchr3_iter(first, second, third, text).any(is_macro_at),
             _ => (0..text.len()).any(|position| self.first_bytes[text[position] as usize] && is_macro_at(position)),
         }
     }

@@ -122,7 +122,7 @@ impl Preprocessor {
         if !self.uses_macro(text) {
             return None;
         }
-        self.macros.expand_text(text).ok().filter(|expanded| expanded != text)
+        self.macros.expand_text(text).ok().filter(|expansion| expansion != text)
     }
 }
 
@@ -148,9 +148,9 @@ impl Prescanner<'_> {
     /// Returns whether the `#define` or `#undef` at an offset of the current file must be skipped, because the
     /// configuration overrides that macro.
     fn is_overridden_option(&self, offset: u32, frame: &ScanFrame) -> bool {
-        let mut skipped =
+        let mut skipped_options =
             self.options.configuration.overrides.iter().flat_map(|macro_override| &macro_override.skipped_options);
-        skipped.any(|(path, start)| *start == offset && *path == self.texts[frame.text_index].path)
+        skipped_options.any(|(path, start)| *start == offset && *path == self.texts[frame.text_index].path)
     }
 
     fn process_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
@@ -159,8 +159,8 @@ impl Prescanner<'_> {
         let without_sign = first_nonblank(&text).map_or(&b""[..], |sign| &text[sign + 1..]);
         let (name, rest) = split_word(without_sign);
         let is_definition = name == b"define";
-        let (rest, unclosed) = without_c_comments(rest, is_definition);
-        if unclosed {
+        let (rest, is_unclosed) = without_c_comments(rest, is_definition);
+        if is_unclosed {
             frame.begin_c_comment(bytes);
         }
         let rest = trim_end(&rest);
@@ -227,19 +227,19 @@ const DIRECTIVES: [&[u8]; 13] = [
 /// Joins a directive line with the lines that trailing backslashes add to it.
 fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow<'b, [u8]> {
     let Some(head) = trim_end(line).strip_suffix(b"\\") else { return Cow::Borrowed(line) };
-    let mut joined = head.to_vec();
+    let mut joined_text = head.to_vec();
     while frame.position < bytes.len() {
         let (next, _) = frame.next_line(bytes);
         // The lines are joined directly, so a name may continue on the next line.
         match trim_end(next).strip_suffix(b"\\") {
-            Some(part) => joined.extend_from_slice(part),
+            Some(segment) => joined_text.extend_from_slice(segment),
             None => {
-                joined.extend_from_slice(next);
+                joined_text.extend_from_slice(next);
                 break;
             }
         }
     }
-    Cow::Owned(joined)
+    Cow::Owned(joined_text)
 }
 
 /// Removes C comments from `text`, and returns whether the last comment is unclosed. With `keep_empty`, the empty
@@ -248,26 +248,26 @@ fn without_c_comments(text: &[u8], keep_empty: bool) -> (Cow<'_, [u8]>, bool) {
     if memmem::find(text, b"/*").is_none() {
         return (Cow::Borrowed(text), false);
     }
-    let mut out = Vec::with_capacity(text.len());
+    let mut output = Vec::with_capacity(text.len());
     let mut position = 0;
     while position < text.len() {
         let rest = &text[position..];
         match rest[0] {
             quote @ (b'\'' | b'"') => {
                 let length = memchr::memchr(quote, &rest[1..]).map_or(1, |length| length + 2);
-                out.extend_from_slice(&rest[..length]);
+                output.extend_from_slice(&rest[..length]);
                 position += length;
             }
             b'/' if rest.starts_with(b"/*") => {
-                let Some(length) = memmem::find(&rest[2..], b"*/") else { return (Cow::Owned(out), true) };
-                out.extend_from_slice(if length == 0 && keep_empty { b"/**/" } else { b" " });
+                let Some(length) = memmem::find(&rest[2..], b"*/") else { return (Cow::Owned(output), true) };
+                output.extend_from_slice(if length == 0 && keep_empty { b"/**/" } else { b" " });
                 position += length + 4;
             }
             byte => {
-                out.push(byte);
+                output.push(byte);
                 position += 1;
             }
         }
     }
-    (Cow::Owned(out), false)
+    (Cow::Owned(output), false)
 }

@@ -31,13 +31,15 @@ impl Prescanner<'_> {
             _ => None,
         };
         let start = match self.cooker.context {
-            LexicalContext::Hollerith(missing) if !self.cooker.awaits_arguments => text.len().min(missing as usize),
+            LexicalContext::Hollerith(remaining_length) if !self.cooker.awaits_arguments => {
+                text.len().min(remaining_length as usize)
+            }
             _ => 0,
         };
-        let (end, stop, quote) = code_extent(text, start, quote, self.form);
+        let (end, ending, quote) = code_extent(text, start, quote, self.form);
         let code = &text[..end];
         let pending = std::mem::take(&mut self.preprocessor.pending_use);
-        let ended = if std::mem::take(&mut self.cooker.awaits_arguments) {
+        let expansion_ending = if std::mem::take(&mut self.cooker.awaits_arguments) {
             let PendingUse { text: mut joined_text, mut origins, .. } = pending;
             joined_text.extend_from_slice(code);
             origins.extend((0..code.len()).map(|index| offset + index as u32));
@@ -47,13 +49,13 @@ impl Prescanner<'_> {
             self.expand_code(code, TextOrigin::Sequential(offset), true)
         };
         self.preprocessor.pending_use.quote = quote;
-        match (ended, stop) {
+        match (expansion_ending, ending) {
             // The expansion of the last macro ends in the ampersand.
             (CookingEnd::Ampersand(_), CookingEnd::End) => CookingEnd::Ampersand(text.len()),
             (CookingEnd::Ampersand(_), CookingEnd::Comment(sign)) => CookingEnd::Ampersand(sign - 1),
             // The macro expands to a comment, which swallows the ampersand after it.
             (CookingEnd::Comment(_), CookingEnd::Ampersand(_)) => CookingEnd::End,
-            _ => stop,
+            _ => ending,
         }
     }
 
@@ -68,7 +70,7 @@ impl Prescanner<'_> {
         let Some(text) = self.texts.iter().rfind(|text| text.base < offset) else { return false };
         let rest = text.bytes.get((offset - text.base) as usize..).unwrap_or_default();
         let rest = &rest[..rest.len().min(MAX_PENDING_BYTES)];
-        let (mut list, mut quote) = (pending.argument_scan, None);
+        let (mut scan, mut quote) = (pending.argument_scan, None);
         let mut read = 0;
         let mut end = ListEnd::Later;
         let line_end = line_end(&text.bytes);
@@ -82,7 +84,7 @@ impl Prescanner<'_> {
             }
             let code;
             (code, _, quote) = code_extent(line, 0, quote, self.form);
-            end = list.read(trim_end(&line[..code]));
+            end = scan.read(trim_end(&line[..code]));
         }
         // Failed lookahead consumes fuel, so that its total cost is bounded.
         self.preprocessor.macros.fuel = self.preprocessor.macros.fuel.saturating_sub(read);
@@ -117,20 +119,20 @@ impl Prescanner<'_> {
             };
             let name_span = Span::new(origin.source_offset(position), origin.source_offset(end - 1) + 1);
             match self.preprocessor.macros.expand_use(&definition, code, end, may_hold) {
-                Ok((expanded, after)) => {
+                Ok((expansion, arguments_end)) => {
                     self.cooker.cook(&code[cooked_to..position], origin.starting_at(cooked_to));
-                    let use_span = Span::new(name_span.start, origin.source_offset(after - 1) + 1);
-                    match self.cooker.cook_macro(&expanded, use_span) {
+                    let use_span = Span::new(name_span.start, origin.source_offset(arguments_end - 1) + 1);
+                    match self.cooker.cook_macro(&expansion, use_span) {
                         CookingEnd::End => {}
-                        CookingEnd::Ampersand(_) if first_nonblank(&code[after..]).is_some() => {}
-                        ended => return ended,
+                        CookingEnd::Ampersand(_) if first_nonblank(&code[arguments_end..]).is_some() => {}
+                        ending => return ending,
                     }
-                    position = after;
-                    cooked_to = after;
+                    position = arguments_end;
+                    cooked_to = arguments_end;
                 }
-                Err(ExpansionError::Incomplete(list)) if may_hold => {
+                Err(ExpansionError::Incomplete(scan)) if may_hold => {
                     self.cooker.cook(&code[cooked_to..position], origin.starting_at(cooked_to));
-                    self.defer_use(&code[position..], origin.starting_at(position), list);
+                    self.defer_use(&code[position..], origin.starting_at(position), scan);
                     return CookingEnd::End;
                 }
                 // The name of a function-like macro with nothing after it is not a use.
@@ -150,13 +152,13 @@ impl Prescanner<'_> {
         match self.cooker.context {
             LexicalContext::Code => 0,
             LexicalContext::Quoted(quote) => memchr::memchr(quote, code).map_or(code.len(), |index| index + 1),
-            LexicalContext::Hollerith(missing) => code.len().min(missing as usize),
+            LexicalContext::Hollerith(remaining_length) => code.len().min(remaining_length as usize),
         }
     }
 
-    fn defer_use(&mut self, text: &[u8], origin: TextOrigin, list: ArgumentScan) {
+    fn defer_use(&mut self, text: &[u8], origin: TextOrigin, scan: ArgumentScan) {
         self.cooker.awaits_arguments = true;
-        self.preprocessor.pending_use.argument_scan = list;
+        self.preprocessor.pending_use.argument_scan = scan;
         self.preprocessor.pending_use.text.extend_from_slice(text);
         self.preprocessor.pending_use.origins.extend((0..text.len()).map(|index| origin.source_offset(index)));
     }
@@ -178,7 +180,7 @@ impl Prescanner<'_> {
 fn code_extent(text: &[u8], start: usize, quote: Option<u8>, form: SourceForm) -> (usize, CookingEnd, Option<u8>) {
     let mut quote = quote;
     let mut position = start;
-    let mut stop = CookingEnd::End;
+    let mut ending = CookingEnd::End;
     let mut end = text.len();
     while position < text.len() {
         let rest = &text[position..];
@@ -190,7 +192,7 @@ fn code_extent(text: &[u8], start: usize, quote: Option<u8>, form: SourceForm) -
         }
         match rest[0] {
             b'!' => {
-                stop = CookingEnd::Comment(position);
+                ending = CookingEnd::Comment(position);
                 end = position;
                 break;
             }
@@ -208,5 +210,5 @@ fn code_extent(text: &[u8], start: usize, quote: Option<u8>, form: SourceForm) -
             return (code.len() - 1, CookingEnd::Ampersand(code.len() - 1), quote);
         }
     }
-    (end, stop, quote)
+    (end, ending, quote)
 }

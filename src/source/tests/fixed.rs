@@ -68,8 +68,8 @@ fn columns_of_a_tab_line_count_from_seven() {
 
 #[test]
 fn short_line_inside_a_constant_is_padded_when_continued() {
-    let padded = format!("a='x{}y'", " ".repeat(72 - 12));
-    assert_cooked(Fixed, "      A = 'x\n     1y'\n", &[&padded]);
+    let padded_statement = format!("a='x{}y'", " ".repeat(72 - 12));
+    assert_cooked(Fixed, "      A = 'x\n     1y'\n", &[&padded_statement]);
     assert_cooked_with(
         &PrescanOptions { fixed_line_length: None, ..options(Fixed) },
         "      A = 'x\n     1y'\n",

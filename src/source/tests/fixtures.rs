@@ -29,9 +29,9 @@ fn assert_fixture_contains(name: &str, count: usize, expected: &[&str]) {
 
 #[test]
 fn any_column_six() {
-    let long =
+    let expected =
         ["subroutinesixth(a,b,c,d,e,f,g,h)", "a=b+c+d+e+f+g+h", "d=1.0", "c=a+b+e", "print*,c,'last',f", "e=a+b+c"];
-    assert_fixture_contains("any_column_six.f", 8, &long);
+    assert_fixture_contains("any_column_six.f", 8, &expected);
 }
 
 #[test]
@@ -172,9 +172,9 @@ fn spans_hold_their_statements() {
             let column = if statement.position_on_line == 0 { start.column as usize - 1 } else { margin.len() };
             let text = prescanned.texts.text_at(statement.span.start);
             let line = &text.line(start.line)[..column.min(text.line(start.line).len())];
-            let before: Vec<u8> =
+            let prefix: Vec<u8> =
                 if statement.position_on_line == 0 { line.to_vec() } else { margin.as_bytes().to_vec() };
-            let rescanned = prescan(name.as_str(), [&before, statement_text].concat(), &super::options(form));
+            let rescanned = prescan(name.as_str(), [&prefix, statement_text].concat(), &super::options(form));
             assert_eq!(rescanned.statements.len(), 1, "{name}: {}", String::from_utf8_lossy(statement_text));
             assert_eq!(rescanned.text(&rescanned.statements[0]), prescanned.text(statement), "{name}");
             assert_eq!(rescanned.statements[0].label, statement.label, "{name}");

@@ -62,8 +62,8 @@ fn conditionals_may_occur_inside_statements() {
 fn inactive_lines_are_kept_as_spans() {
     let source = "#if 0\n!= one\n#ifdef Y\nx\n#endif\n#elif 0\n!= two\n#else\n! three\n#endif\n";
     let prescanned = prescan("a.F90", source.as_bytes().to_vec(), &options(Free));
-    let inactive: Vec<_> = prescanned.inactive_spans.iter().map(|&span| prescanned.texts.bytes(span)).collect();
-    assert_eq!(inactive, [&b"!= one\n#ifdef Y\nx\n#endif\n"[..], b"!= two\n"]);
+    let inactive_texts: Vec<_> = prescanned.inactive_spans.iter().map(|&span| prescanned.texts.bytes(span)).collect();
+    assert_eq!(inactive_texts, [&b"!= one\n#ifdef Y\nx\n#endif\n"[..], b"!= two\n"]);
     assert_eq!(prescanned.comments.len(), 1);
 }
 
@@ -200,8 +200,8 @@ fn calls_go_over_continuation_lines() {
 
 #[test]
 fn expanded_text_may_pass_column_72() {
-    let long = "x".repeat(90);
-    assert_cooked(Fixed, &format!("#define L {long}\n      A = L + 1\n"), &[&format!("a={long}+1")]);
+    let long_name = "x".repeat(90);
+    assert_cooked(Fixed, &format!("#define L {long_name}\n      A = L + 1\n"), &[&format!("a={long_name}+1")]);
 }
 
 #[test]
@@ -229,8 +229,8 @@ fn growing_expansions_are_bounded() {
     }
     let reason = "Expansion of macro 'A59' is too large".to_owned();
     assert_eq!(notes(&options(Free), &(source + "a = A59\n")), [SourceNote::Preprocessor { reason }]);
-    let nested = format!("#define F(x) x\na = {}1{}\n", "F(".repeat(20_000), ")".repeat(20_000));
-    assert!(notes(&options(Free), &nested).len() <= 21);
+    let nested_source = format!("#define F(x) x\na = {}1{}\n", "F(".repeat(20_000), ")".repeat(20_000));
+    assert!(notes(&options(Free), &nested_source).len() <= 21);
 }
 
 #[test]
@@ -316,17 +316,25 @@ fn missing_and_circular_includes_are_noted_once() {
 
 #[test]
 fn c_comments_are_blanks_in_preprocessed_files() {
-    let free = options(Free);
-    assert_cooked_with(&free, "#define N 9 /* size */\nx = N /* one */ + 1\n", &["x=9+1"]);
-    assert_cooked_with(&free, "#\nx = 1 & ! a\n/* between */\n + 2\n/* over\nlines */ y = 2\n", &["x=1+2", "y=2"]);
-    assert_cooked_with(&free, "#\nx = '/*' // '*/' ! /* here\ny = (/ 1, 2 /)\n", &["x='/*'//'*/'", "y=(/1,2/)"]);
+    let free_options = options(Free);
+    assert_cooked_with(&free_options, "#define N 9 /* size */\nx = N /* one */ + 1\n", &["x=9+1"]);
+    assert_cooked_with(
+        &free_options,
+        "#\nx = 1 & ! a\n/* between */\n + 2\n/* over\nlines */ y = 2\n",
+        &["x=1+2", "y=2"],
+    );
+    assert_cooked_with(
+        &free_options,
+        "#\nx = '/*' // '*/' ! /* here\ny = (/ 1, 2 /)\n",
+        &["x='/*'//'*/'", "y=(/1,2/)"],
+    );
     assert_cooked_with(
         &options(Fixed),
         "#\n   10 FORMAT(1X,/*(I5))\n      X = 1 /* no end\n",
         &["10|format(1x,/*(i5))", "x=1/*noend"],
     );
     // Without a preprocessor, only a C comment at the start of a line is recognised.
-    assert_cooked_with(&free, "/* header */\nx = 1 /* 2 */\n", &["x=1/*2*/"]);
+    assert_cooked_with(&free_options, "/* header */\nx = 1 /* 2 */\n", &["x=1/*2*/"]);
 }
 
 #[test]
@@ -377,19 +385,19 @@ fn messages(form: FormChoice, defines: &[&str], text: &str) -> Vec<String> {
 
 #[test]
 fn a_branch_of_words_stops_the_compiler() {
-    let free = |text: &str| messages(Free, &[], text);
+    let free_messages = |text: &str| messages(Free, &[], text);
     let expected_messages =
         |name: &str| vec![format!("\"Use it\": Compilation fails unless '{name}' is defined (-D {name}): \"Use it\"")];
-    assert_eq!(free("x = 1\n#if !defined(_OPENMP)\n  \"Use it\"\n#endif\n"), expected_messages("_OPENMP"));
-    assert_eq!(free("#if ! defined ( A )\n\"Use it\"\n#endif\n"), expected_messages("A"));
-    assert_eq!(free("#ifndef A\n\"Use it\"\n#endif\n"), expected_messages("A"));
-    assert_eq!(free("#ifdef A\nx = 1\n#else\n\"Use it\"\n#endif\n"), expected_messages("A"));
+    assert_eq!(free_messages("x = 1\n#if !defined(_OPENMP)\n  \"Use it\"\n#endif\n"), expected_messages("_OPENMP"));
+    assert_eq!(free_messages("#if ! defined ( A )\n\"Use it\"\n#endif\n"), expected_messages("A"));
+    assert_eq!(free_messages("#ifndef A\n\"Use it\"\n#endif\n"), expected_messages("A"));
+    assert_eq!(free_messages("#ifdef A\nx = 1\n#else\n\"Use it\"\n#endif\n"), expected_messages("A"));
     assert_eq!(messages(Fixed, &[], "      x = 1\n#ifndef A\n      \"Use it\"\n#endif\n"), expected_messages("A"));
-    assert_eq!(free("#if A < 3\n'No'\n#endif\n"), ["'No': Compilation fails here: 'No'"]);
-    assert_eq!(free("#ifndef A\n#elif 1\n\"Use it\"\n#endif\n").len(), 0, "A is not defined");
+    assert_eq!(free_messages("#if A < 3\n'No'\n#endif\n"), ["'No': Compilation fails here: 'No'"]);
+    assert_eq!(free_messages("#ifndef A\n#elif 1\n\"Use it\"\n#endif\n").len(), 0, "A is not defined");
     assert_eq!(messages(Free, &["A"], "#ifndef A\n\"Use it\"\n#endif\n").len(), 0);
     // A character constant that is part of a statement is not a message.
-    assert_eq!(free("#ifndef A\nprint *, &\n'No'\n#endif\n").len(), 0);
-    let continued = messages(Fixed, &[], "      print *,\n#ifndef A\n     'x'\n#endif\n");
-    assert!(continued.iter().all(|reason| !reason.contains("Compilation fails")), "{continued:?}");
+    assert_eq!(free_messages("#ifndef A\nprint *, &\n'No'\n#endif\n").len(), 0);
+    let reasons = messages(Fixed, &[], "      print *,\n#ifndef A\n     'x'\n#endif\n");
+    assert!(reasons.iter().all(|reason| !reason.contains("Compilation fails")), "{reasons:?}");
 }

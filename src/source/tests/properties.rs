@@ -58,10 +58,10 @@ fn source() -> impl Strategy<Value = Vec<u8>> {
 /// Checks the invariants of a prescanned file.
 fn check_invariants(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
     prop_assert_eq!(prescanned.cooked.len(), prescanned.origins.len());
-    let mut after = 0;
+    let mut previous_end = 0;
     for statement in &prescanned.statements {
-        prop_assert_eq!(statement.start, after);
-        after = statement.end;
+        prop_assert_eq!(statement.start, previous_end);
+        previous_end = statement.end;
         prop_assert!(statement.end > statement.start || statement.label.is_some() && statement.end == statement.start);
         prop_assert!(statement.span.start < statement.span.end);
         prop_assert!(statement.span.end as usize <= size);
@@ -69,7 +69,7 @@ fn check_invariants(prescanned: &Prescanned, size: usize) -> Result<(), TestCase
         prop_assert!(origins.iter().all(|&origin| (origin as usize) < size));
         prop_assert!(statement.from_macro || origins.is_sorted());
     }
-    prop_assert_eq!(after as usize, prescanned.cooked.len());
+    prop_assert_eq!(previous_end as usize, prescanned.cooked.len());
     let count = prescanned.statements.len() as u32;
     prop_assert!(
         prescanned
@@ -96,8 +96,8 @@ fn arguments_that_go_over_an_odd_line_are_prescanned() {
 
 proptest! {
     #[test]
-    fn any_source_is_prescanned(bytes in source(), fixed in any::<bool>()) {
-        let form = if fixed { FormChoice::Fixed } else { FormChoice::Free };
+    fn any_source_is_prescanned(bytes in source(), is_fixed in any::<bool>()) {
+        let form = if is_fixed { FormChoice::Fixed } else { FormChoice::Free };
         let prescanned = prescan("a.f90", bytes.clone(), &options(form));
         check_invariants(&prescanned, bytes.len())?;
     }

@@ -17,8 +17,10 @@ fn assert_comments(form: FormChoice, source: &str, expected: &[(&str, u32, bool)
             (text, comment.statements_before, comment.has_own_line)
         })
         .collect();
-    let expected: Vec<_> =
-        expected.iter().map(|&(text, before, has_own_line)| (text.to_owned(), before, has_own_line)).collect();
+    let expected: Vec<_> = expected
+        .iter()
+        .map(|&(text, statements_before, has_own_line)| (text.to_owned(), statements_before, has_own_line))
+        .collect();
     assert_eq!(actual, expected);
 }
 

@@ -35,15 +35,15 @@ impl CommentLines {
         let (path, start, end) = texts.locate(span);
         let source_text = texts.text_at(span.start);
         let length = span.start.checked_sub(source_text.base + source_text.line_start(start.line))?;
-        let after = (span.end - source_text.base - source_text.line_start(end.line)) as usize;
-        let note = source_text.line(end.line).get(after..).unwrap_or_default().trim_ascii();
+        let end_column = (span.end - source_text.base - source_text.line_start(end.line)) as usize;
+        let trailing_comment = source_text.line(end.line).get(end_column..).unwrap_or_default().trim_ascii();
         Some(CommentLines {
             path: path.to_path_buf(),
             is_in_root: texts.is_in_root(span),
             first_line: start.line,
             line_count: end.line - start.line + 1,
             prefix: source_text.line(start.line).get(..length as usize)?.to_vec(),
-            trailing_comment: note.to_vec(),
+            trailing_comment: trailing_comment.to_vec(),
         })
     }
 

@@ -74,8 +74,8 @@ pub fn find_specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegi
         result.invalid_count += usize::from(is_lost && !is_declaration);
     }
     result.findings.extend(comments.iter().filter(|comment| comment.has_own_line).filter_map(|comment| {
-        let (word, keyword) = misspelt_keyword(comment.text)?;
-        let span = Span::new(comment.start + word.start as u32, comment.start + word.end as u32);
+        let (word_range, keyword) = misspelt_keyword(comment.text)?;
+        let span = Span::new(comment.start + word_range.start as u32, comment.start + word_range.end as u32);
         let message = format!("This comment is not a specification: did you mean '{keyword}'?");
         Some(finding(tree, &rules::MISSPELT_SPECIFICATION, span, message))
     }));
@@ -109,16 +109,16 @@ fn read_comment(
     };
     match line {
         SpecificationLine::Declaration(declaration) => {
-            let declared = DeclaredRegion { declaration, text, unit, order, old_spellings };
+            let declared_region = DeclaredRegion { declaration, text, unit, order, old_spellings };
             let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
-            match scopes.declaration_denotation(&declared) {
-                Ok(meaning) => result.regions.push(declared, meaning),
+            match scopes.declaration_denotation(&declared_region) {
+                Ok(denotation) => result.regions.push(declared_region, denotation),
                 Err(finding) => result.findings.push(*finding),
             }
         }
         SpecificationLine::Specification(specification) => match attachment_target(tree, next) {
             Ok(construct_end) => {
-                let attached = AttachedSpecification {
+                let attachment = AttachedSpecification {
                     specification,
                     text,
                     statement: next,
@@ -127,7 +127,7 @@ fn read_comment(
                     order,
                     old_spellings,
                 };
-                result.attached.push(attached);
+                result.attached.push(attachment);
             }
             Err(message) => {
                 result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));

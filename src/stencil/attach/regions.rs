@@ -126,8 +126,8 @@ impl<'t> RegionScopes<'t> {
     /// # Errors
     ///
     /// A finding, if the declaration is a duplicate, is recursive, or cannot be interpreted.
-    pub fn declaration_denotation(&self, declared: &DeclaredRegion) -> Result<Denotation, Box<Finding>> {
-        let DeclaredRegion { declaration, text, unit, order, .. } = declared;
+    pub fn declaration_denotation(&self, declared_region: &DeclaredRegion) -> Result<Denotation, Box<Finding>> {
+        let DeclaredRegion { declaration, text, unit, order, .. } = declared_region;
         let name = declaration.name.key();
         let mut in_terms_of_itself = false;
         visit_region_variables(&declaration.region, &mut |variable| in_terms_of_itself |= variable.key() == name);
@@ -137,7 +137,7 @@ impl<'t> RegionScopes<'t> {
                 if is_duplicate { "is declared twice in one scope" } else { "is declared in terms of itself" };
             let message = format!("Region variable '{}' {problem}", declaration.name.text);
             let rule = &rules::REGION_VARIABLE_REDEFINED;
-            return Err(Box::new(finding(self.tree, rule, declared.name_span(), message)));
+            return Err(Box::new(finding(self.tree, rule, declared_region.name_span(), message)));
         }
         self.denote(&declaration.region, MAX_RANK, &[], *unit, *order)
             .map_err(|error| Box::new(denote_finding(self.tree, text, &error)))
@@ -152,9 +152,9 @@ impl<'t> RegionScopes<'t> {
     where
         't: 'r,
     {
-        let declared: &'t [(DeclaredRegion, Denotation)] = self.regions.all();
+        let declarations: &'t [(DeclaredRegion, Denotation)] = self.regions.all();
         let declared_regions =
-            declared.iter().map(|(region, _)| (&region.declaration.region, region.unit, region.order));
+            declarations.iter().map(|(region, _)| (&region.declaration.region, region.unit, region.order));
         let mut used_indices = BTreeSet::new();
         for (region, unit, order) in regions.chain(declared_regions) {
             visit_region_variables(region, &mut |name| {
@@ -163,8 +163,8 @@ impl<'t> RegionScopes<'t> {
         }
         let is_exported =
             |region: &DeclaredRegion| region.unit.is_some_and(|unit| self.tree.units[unit].kind == UnitKind::Module);
-        let unused = declared.iter().enumerate().filter(|(index, _)| !used_indices.contains(index));
-        unused.map(|(_, (region, _))| region).filter(|region| !is_exported(region)).collect()
+        let unused_declarations = declarations.iter().enumerate().filter(|(index, _)| !used_indices.contains(index));
+        unused_declarations.map(|(_, (region, _))| region).filter(|region| !is_exported(region)).collect()
     }
 
     /// Finds the innermost declaration of `name` in a unit or its hosts, among the first `order` specification
@@ -188,8 +188,9 @@ impl<'t> RegionScopes<'t> {
             if let Some(index) = self.local_declaration(&name, unit, order) {
                 sources.push((name, RegionSource::ThisFile(&self.regions.declared[index].0)));
             } else if let Some(unit) = unit {
-                let declaring = self.exports().declaring_modules(self.modules_used(unit), &name);
-                sources.extend(declaring.into_iter().map(|module| (name.clone(), RegionSource::Module(module))));
+                let declaring_modules = self.exports().declaring_modules(self.modules_used(unit), &name);
+                sources
+                    .extend(declaring_modules.into_iter().map(|module| (name.clone(), RegionSource::Module(module))));
             }
         }
         sources
@@ -238,9 +239,9 @@ impl<'t> Exports<'t> {
     where
         't: 'm,
     {
-        let declaring = self.declaring_modules(modules, name);
+        let declaring_modules = self.declaring_modules(modules, name);
         let denotations: Vec<Denotation> =
-            declaring.into_iter().filter_map(|module| self.declared_region(module, name, depth)).collect();
+            declaring_modules.into_iter().filter_map(|module| self.declared_region(module, name, depth)).collect();
         let first = denotations.first()?;
         denotations.iter().all(|denotation| denotation.union == first.union).then(|| first.clone())
     }
@@ -250,10 +251,10 @@ impl<'t> Exports<'t> {
     where
         't: 'm,
     {
-        let mut declaring = BTreeSet::new();
+        let mut declaring_modules = BTreeSet::new();
         let mut visited = BTreeSet::new();
-        modules.for_each(|module| self.collect_declaring_modules(module, name, &mut visited, &mut declaring));
-        declaring
+        modules.for_each(|module| self.collect_declaring_modules(module, name, &mut visited, &mut declaring_modules));
+        declaring_modules
     }
 
     /// Finds the modules whose declaration of the region variable `name` is visible to a user of one module. If that
@@ -263,7 +264,7 @@ impl<'t> Exports<'t> {
         module: &'m str,
         name: &str,
         visited: &mut BTreeSet<&'m str>,
-        declaring: &mut BTreeSet<&'m str>,
+        declaring_modules: &mut BTreeSet<&'m str>,
     ) where
         't: 'm,
     {
@@ -271,19 +272,19 @@ impl<'t> Exports<'t> {
             return;
         }
         if self.modules.declaration_text(self.resolved, module, name).is_some() {
-            declaring.insert(module);
+            declaring_modules.insert(module);
             return;
         }
         for used_module in self.resolved.modules_used_by(module) {
-            self.collect_declaring_modules(used_module, name, visited, declaring);
+            self.collect_declaring_modules(used_module, name, visited, declaring_modules);
         }
     }
 
     /// Returns the region that a module's own declaration of `name` denotes.
     fn declared_region(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
-        if let Some(cached) = self.cache.get(&key) {
-            return cached.clone();
+        if let Some(denotation) = self.cache.get(&key) {
+            return denotation.clone();
         }
         // Cyclic declarations have no meaning.
         self.cache.insert(key.clone(), None);
@@ -297,14 +298,14 @@ impl<'t> Exports<'t> {
         let text = self.modules.declaration_text(self.resolved, module, name)?;
         let SpecificationLine::Declaration(declaration) = parse(&text).ok()?.line else { return None };
         // First resolve each variable that the declaration mentions.
-        let mut inner: BTreeMap<String, Option<Denotation>> = BTreeMap::new();
+        let mut variables: BTreeMap<String, Option<Denotation>> = BTreeMap::new();
         visit_region_variables(&declaration.region, &mut |name| {
-            inner.insert(name.key(), None);
+            variables.insert(name.key(), None);
         });
-        for (name, denotation) in &mut inner {
+        for (name, denotation) in &mut variables {
             *denotation = self.exported_region(std::iter::once(module), name, depth + 1);
         }
-        let regions = |name: &str| inner.get(name)?.clone();
+        let regions = |name: &str| variables.get(name)?.clone();
         let constants = |name: &str| self.resolved.constant_in_module(module, name);
         let environment = RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: &[] };
         denote(&declaration.region, MAX_RANK, &environment).ok()
@@ -348,8 +349,8 @@ impl<'p> ModuleRegions<'p> {
         let file = resolved.file_of_module(module)?;
         let read_regions = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
         let regions = self.cache.0.get_or_compute(file, read_regions)?;
-        let declared = regions.iter().find(|region| region.module == module && region.name == name)?;
-        Some(declared.text.clone())
+        let declaration = regions.iter().find(|region| region.module == module && region.name == name)?;
+        Some(declaration.text.clone())
     }
 }
 

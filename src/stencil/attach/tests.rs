@@ -33,12 +33,12 @@ fn attached_in(file: &str, text: &str) -> (Vec<String>, Vec<(&'static str, Strin
         let source = |id: StatementId| {
             String::from_utf8_lossy(scopes.tree.source.texts.bytes(scopes.tree.statements[id].span)).into_owned()
         };
-        let below = |attached: &AttachedSpecification| match attached.construct_end {
-            None => source(attached.statement),
-            Some(last) => format!("{} … {}", source(attached.statement), source(last)),
+        let target_text = |attachment: &AttachedSpecification| match attachment.construct_end {
+            None => source(attachment.statement),
+            Some(last) => format!("{} … {}", source(attachment.statement), source(last)),
         };
         let findings = result.findings.iter().map(|finding| finding_text(scopes, finding));
-        (result.attached.iter().map(below).collect(), findings.collect())
+        (result.attached.iter().map(target_text).collect(), findings.collect())
     })
 }
 
@@ -65,8 +65,8 @@ fn a_specification_belongs_to_the_assignment_that_follows() {
     assert_eq!((statements, findings), (vec!["b(i) = a(i)".to_owned(); 2], vec![]));
     // The action of a one-line IF counts too.
     assert_eq!(attached_before(" if (i > 1) b(i) = a(i)\n").0, ["if (i > 1) b(i) = a(i)"]);
-    let fixed = "      SUBROUTINE S(A, B, I)\n      REAL A(9), B(9)\nC= stencil pointed(dim=1) :: A\n      B(I) = A(I)\n      END\n";
-    assert_eq!(attached_in("s.f", fixed).0, ["B(I) = A(I)"]);
+    let fixed_source = "      SUBROUTINE S(A, B, I)\n      REAL A(9), B(9)\nC= stencil pointed(dim=1) :: A\n      B(I) = A(I)\n      END\n";
+    assert_eq!(attached_in("s.f", fixed_source).0, ["B(I) = A(I)"]);
 }
 
 #[test]
@@ -93,9 +93,9 @@ fn unattached_items_are_reported() {
         attached(&format!("program p\nend program\n{SPECIFICATION}")),
         (vec![], vec![("S006", specification.clone())])
     );
-    let after =
+    let outcome =
         attached(&format!("program p\n real :: a(1), b(1)\n b(1) = a(1) {SPECIFICATION} b(1) = a(1)\nend program\n"));
-    assert_eq!(after, (vec![], vec![("S006", specification)]));
+    assert_eq!(outcome, (vec![], vec![("S006", specification)]));
 }
 
 #[test]
@@ -149,12 +149,12 @@ end module
             .iter()
             .map(|attached| (&attached.specification.region, attached.unit, attached.order))
             .collect();
-        let unused: Vec<&str> = scopes
+        let unused_names: Vec<&str> = scopes
             .unused_variables(regions.into_iter())
             .iter()
             .map(|region| region.declaration.name.text.as_str())
             .collect();
-        assert_eq!(unused, ["outside"]);
+        assert_eq!(unused_names, ["outside"]);
     });
 }
 

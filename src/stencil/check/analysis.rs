@@ -42,11 +42,13 @@ impl SpecificationVerdicts {
     /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every
     /// configuration that contains it.
     pub fn add_configuration(&mut self, view: &FileView<'_>, other: SpecificationVerdicts) {
-        let mut unmatched: FxHashMap<Location, bool> = other.attached.iter().cloned().collect();
+        let mut unmatched_verdicts: FxHashMap<Location, bool> = other.attached.iter().cloned().collect();
         for (location, holds) in &mut self.attached {
-            *holds &= unmatched.remove(location).unwrap_or(true);
+            *holds &= unmatched_verdicts.remove(location).unwrap_or(true);
         }
-        for (location, holds) in other.attached.into_iter().filter(|(location, _)| unmatched.contains_key(location)) {
+        for (location, holds) in
+            other.attached.into_iter().filter(|(location, _)| unmatched_verdicts.contains_key(location))
+        {
             // The primary configuration has already counted the specifications in inactive branches of included files.
             self.specification_count += usize::from(view.texts().find_by_path(&location.path).is_none());
             self.attached.push((location, holds));
@@ -84,9 +86,11 @@ impl Analysis for Check {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
-        let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        other_outcomes.into_iter().for_each(|outcome| merged.verdicts.add_configuration(view, outcome.verdicts));
-        merged
+        let (mut merged_outcome, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        other_outcomes
+            .into_iter()
+            .for_each(|outcome| merged_outcome.verdicts.add_configuration(view, outcome.verdicts));
+        merged_outcome
     }
 }
 

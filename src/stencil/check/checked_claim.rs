@@ -23,17 +23,17 @@ pub struct CheckedClaim<'s> {
 pub fn check_specification_claims<'s>(
     input: CheckInput<'s>,
     number: usize,
-    attached: &'s AttachedSpecification,
+    attachment: &'s AttachedSpecification,
     solver: &mut dyn Solver,
 ) -> Vec<CheckedClaim<'s>> {
     let mut is_satisfied = |claim: Claim<'s>| {
         let Ok(access) = claim.access() else { return false };
-        let Ok(denoted) = claim::denote(input, claim) else { return false };
-        conformance::claim_violation(access.into(), &denoted, solver).is_none()
+        let Ok(denoted_claim) = claim::denote(input, claim) else { return false };
+        conformance::claim_violation(access.into(), &denoted_claim, solver).is_none()
     };
-    let check_variable = |variable| match locate_claim(input, number, attached, variable) {
+    let check_variable = |variable| match locate_claim(input, number, attachment, variable) {
         Ok(claim) => CheckedClaim { read: Some((claim.computation, claim.array.access)), holds: is_satisfied(claim) },
         Err(_) => CheckedClaim { read: None, holds: false },
     };
-    attached.specification.variables.iter().map(check_variable).collect()
+    attachment.specification.variables.iter().map(check_variable).collect()
 }

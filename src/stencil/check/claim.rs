@@ -97,11 +97,11 @@ pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<Deno
 /// If a region variable or a dimension is invalid.
 pub(super) fn evaluate_region(
     input: CheckInput<'_>,
-    attached: &AttachedSpecification,
+    attachment: &AttachedSpecification,
     rank: usize,
     default_dimensions: &[Option<usize>],
 ) -> Result<Denotation, DenoteError> {
-    let AttachedSpecification { specification, unit, order, .. } = attached;
+    let AttachedSpecification { specification, unit, order, .. } = attachment;
     let denotation = input.scopes.denote(&specification.region, rank, default_dimensions, *unit, *order)?;
     Ok(if input.paper { Denotation { union: to_paper_model(&denotation.union), ..denotation } } else { denotation })
 }

@@ -14,11 +14,11 @@ use crate::spec::Approximation;
 /// separately.
 pub(super) fn find_clash(
     input: CheckInput<'_>,
-    earlier: &[DenotedClaim<'_>],
+    earlier_claims: &[DenotedClaim<'_>],
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<(Finding, usize)> {
-    earlier.iter().enumerate().find_map(|(index, earlier_claim)| {
+    earlier_claims.iter().enumerate().find_map(|(index, earlier_claim)| {
         let (rule, message) = match clash_between(earlier_claim, claim, solver)? {
             Clash::Repetition => (&rules::DUPLICATE_SPECIFICATION, "is specified twice, in the same way"),
             Clash::Contradiction(message) => (&rules::CONTRADICTORY_SPECIFICATIONS, message),
@@ -48,7 +48,7 @@ fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &m
         return Some(Clash::Contradiction("is specified with and without 'readOnce'"));
     }
     let (left, right) = (first.denotation.union.to_index(), second.denotation.union.to_index());
-    let (smaller, larger) = match (earlier.approximation, later.approximation) {
+    let (subset, superset) = match (earlier.approximation, later.approximation) {
         (Exact, Exact) | (AtLeast, AtLeast) | (AtMost, AtMost) => {
             return match compare(solver, &left, &right) {
                 Comparison::Same => Some(Clash::Repetition),
@@ -61,6 +61,6 @@ fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &m
         (AtLeast, _) | (Exact, AtMost) => (&left, &right),
         (AtMost, _) | (Exact, AtLeast) => (&right, &left),
     };
-    let is_inside = !matches!(solver.difference(smaller, larger), Answer::Witness(_));
+    let is_inside = !matches!(solver.difference(subset, superset), Answer::Witness(_));
     (!is_inside).then_some(Clash::Contradiction("has an 'atLeast' region that is not contained in its 'atMost' region"))
 }

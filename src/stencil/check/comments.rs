@@ -21,25 +21,32 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
     let tree = input.scopes.tree;
     let mut findings: Vec<AttributedFinding> =
         input.specifications.findings.iter().cloned().map(AttributedFinding::unattached).collect();
-    for (number, attached) in input.specifications.attached.iter().enumerate() {
-        let old_words = obsolete_keyword_findings(tree, &attached.text, &attached.old_spellings);
-        findings.extend(old_words.zip(&attached.old_spellings).map(|(finding, word)| {
-            let edit = CommentEdit { obsolete_keywords: [word.offset].into(), ..CommentEdit::default() };
-            AttributedFinding { finding, anchor: Some(attached.statement), array: None, edits: [(number, edit)].into() }
+    for (number, attachment) in input.specifications.attached.iter().enumerate() {
+        let old_words = obsolete_keyword_findings(tree, &attachment.text, &attachment.old_spellings);
+        findings.extend(old_words.zip(&attachment.old_spellings).map(|(finding, spelling)| {
+            let edit = CommentEdit { obsolete_keywords: [spelling.offset].into(), ..CommentEdit::default() };
+            AttributedFinding {
+                finding,
+                anchor: Some(attachment.statement),
+                array: None,
+                edits: [(number, edit)].into(),
+            }
         }));
     }
-    for (declared, _) in input.specifications.regions.all() {
-        findings.extend(obsolete_keyword_findings(tree, &declared.text, &declared.old_spellings).map(|mut finding| {
-            finding.fix = fix::declaration_fix(tree, declared);
-            AttributedFinding::unattached(finding)
-        }));
+    for (declaration, _) in input.specifications.regions.all() {
+        findings.extend(obsolete_keyword_findings(tree, &declaration.text, &declaration.old_spellings).map(
+            |mut finding| {
+                finding.fix = fix::declaration_fix(tree, declaration);
+                AttributedFinding::unattached(finding)
+            },
+        ));
     }
-    let attached = input.specifications.attached.iter();
-    let regions = attached.map(|attached| (&attached.specification.region, attached.unit, attached.order));
-    for declared in input.scopes.unused_variables(regions) {
-        let message = format!("Region variable '{}' is never used", declared.declaration.name.text);
-        let unused = finding(tree, &rules::UNUSED_REGION_VARIABLE, declared.name_span(), message);
-        findings.push(AttributedFinding::unattached(unused));
+    let attachments = input.specifications.attached.iter();
+    let regions = attachments.map(|attachment| (&attachment.specification.region, attachment.unit, attachment.order));
+    for declaration in input.scopes.unused_variables(regions) {
+        let message = format!("Region variable '{}' is never used", declaration.declaration.name.text);
+        let unused_finding = finding(tree, &rules::UNUSED_REGION_VARIABLE, declaration.name_span(), message);
+        findings.push(AttributedFinding::unattached(unused_finding));
     }
     findings
 }
@@ -54,19 +61,19 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
         *path == texts.root().path || !(request.is_input_file)(path)
     };
     let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
-    let specifications = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
+    let specification_count = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
     let findings = spans.into_iter().map(|span| finding(tree, &rules::INACTIVE_SPECIFICATION, span, message));
-    (findings.map(AttributedFinding::unattached).collect(), specifications)
+    (findings.map(AttributedFinding::unattached).collect(), specification_count)
 }
 
 fn obsolete_keyword_findings<'t>(
     tree: &'t Tree,
     text: &'t SpecificationText,
-    words: &'t [OldSpelling],
+    spellings: &'t [OldSpelling],
 ) -> impl Iterator<Item = Finding> + 't {
-    words.iter().map(|word| {
-        let span = span_of(text, word.offset, word.old.len());
-        finding(tree, &rules::OLD_SPELLING, span, format!("'{}' has been renamed to '{}'", word.old, word.new))
+    spellings.iter().map(|spelling| {
+        let span = span_of(text, spelling.offset, spelling.old.len());
+        finding(tree, &rules::OLD_SPELLING, span, format!("'{}' has been renamed to '{}'", spelling.old, spelling.new))
     })
 }
 
@@ -82,7 +89,7 @@ pub(super) fn overlong_finding(input: CheckInput<'_>, claim: &DenotedClaim<'_>) 
 /// findings so far, so that fixes can avoid the comments that those findings edit.
 pub(super) fn missing_specification_findings(
     input: CheckInput<'_>,
-    covered: &CoveredArrays,
+    covered_arrays: &CoveredArrays,
     require: Require,
     earlier_findings: &[AttributedFinding],
 ) -> Vec<AttributedFinding> {
@@ -95,30 +102,30 @@ pub(super) fn missing_specification_findings(
     };
     let computations = input.inference.computations.iter();
     for computation in computations.filter(|computation| computation.reads_neighbour || require == Require::All) {
-        let covered = covered.get(&computation.statement);
-        let required: Vec<_> = computation.specifications.iter().filter(is_required).collect();
+        let covered_names = covered_arrays.get(&computation.statement);
+        let requirements: Vec<_> = computation.specifications.iter().filter(is_required).collect();
         let texts: Vec<String> =
-            required.iter().filter_map(|specification| without_covered(specification, covered)).collect();
+            requirements.iter().filter_map(|specification| without_covered(specification, covered_names)).collect();
         if texts.is_empty() {
             continue;
         }
-        let is_covered = |name: &str| covered.is_some_and(|covered| covered.contains(&name.to_ascii_lowercase()));
+        let is_covered = |name: &str| covered_names.is_some_and(|names| names.contains(&name.to_ascii_lowercase()));
         let mut names: Vec<String> = Vec::new();
-        for name in required.iter().flat_map(|specification| &specification.variables) {
-            let quoted = format!("'{name}'");
-            if !is_covered(name) && !names.contains(&quoted) {
-                names.push(quoted);
+        for name in requirements.iter().flat_map(|specification| &specification.variables) {
+            let quoted_name = format!("'{name}'");
+            if !is_covered(name) && !names.contains(&quoted_name) {
+                names.push(quoted_name);
             }
         }
         let message = format!("No specification for {}", names.join(", "));
         let mut finding = finding(input.scopes.tree, &rules::MISSING_SPECIFICATION, computation.span, message);
         finding.notes.extend(texts.iter().cloned().map(Note::Inferred));
-        let mut missing = AttributedFinding::for_statement(finding, computation.statement, &[]);
+        let mut attributed_finding = AttributedFinding::for_statement(finding, computation.statement, &[]);
         match last_of_inferred_group(input, computation.insertion_statement, &edited_comments) {
-            Some(number) => missing.edits.entry(number).or_default().added_specifications = texts,
-            None => missing.finding.fix = fix::insertion_fix(input, computation, &texts),
+            Some(number) => attributed_finding.edits.entry(number).or_default().added_specifications = texts,
+            None => attributed_finding.finding.fix = fix::insertion_fix(input, computation, &texts),
         }
-        findings.push(missing);
+        findings.push(attributed_finding);
     }
     findings
 }

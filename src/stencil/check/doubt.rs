@@ -44,8 +44,9 @@ pub(super) fn doubt_about_undescribed(
     // The reference to a procedure encloses the array that is passed to it.
     let is_blamed = |span: Span| blamed_span.encloses(span) || span.encloses(blamed_span);
     let statements = &input.scopes.tree.statements;
-    let mut enclosing = statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed_span));
-    let mut in_blamed_code = || enclosing.find_map(|(id, _)| find_doubt(input, computation, id, is_blamed));
+    let mut enclosing_statements =
+        statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed_span));
+    let mut in_blamed_code = || enclosing_statements.find_map(|(id, _)| find_doubt(input, computation, id, is_blamed));
     let may_be_of_bounds = matches!(undescribed.reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
     let on_left = || reference_doubt(input, computation.statement, left_side(input, computation)?);
     in_blamed_code().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(doubt_text)
@@ -59,26 +60,27 @@ pub(super) fn doubt_about_unread(
     computation: Option<&Computation>,
     variable: &SpelledName,
 ) -> Option<String> {
-    let unknown = computation.into_iter().flat_map(arrays).filter_map(|array| array.access.err());
-    let mut unknown =
-        unknown.filter(|undescribed| matches!(undescribed.reason, Reason::UndeclaredArray | Reason::ProcedureInFlow));
-    let in_flow = unknown.find_map(|undescribed| doubt_about_undescribed(input, computation?, undescribed));
+    let undescribed_arrays = computation.into_iter().flat_map(arrays).filter_map(|array| array.access.err());
+    let mut unknown_arrays = undescribed_arrays
+        .filter(|undescribed| matches!(undescribed.reason, Reason::UndeclaredArray | Reason::ProcedureInFlow));
+    let in_flow = unknown_arrays.find_map(|undescribed| doubt_about_undescribed(input, computation?, undescribed));
     let key = variable.key();
     let names = &input.scopes.tree.names;
     let is_named = |reference: &Reference| {
-        let mut parts = reference.parts.iter().map(|part| names.text(part.name.name));
-        key.split('%').all(|name| parts.any(|part| part == name))
+        let mut part_names = reference.parts.iter().map(|part| names.text(part.name.name));
+        key.split('%').all(|name| part_names.any(|part_name| part_name == name))
     };
     in_flow.or_else(|| {
-        let mut named = references(input, statement).into_iter().filter(|(reference, _)| is_named(reference));
-        named.find_map(|(reference, _)| reference_doubt(input, statement, reference)).map(doubt_text)
+        let mut named_references =
+            references(input, statement).into_iter().filter(|(reference, _)| is_named(reference));
+        named_references.find_map(|(reference, _)| reference_doubt(input, statement, reference)).map(doubt_text)
     })
 }
 
 fn doubt_text(unknown_name: UnknownReason) -> String {
     let UnknownReason { subject, modules } = unknown_name;
-    let quoted: Vec<String> = modules.iter().map(|module| format!("'{module}'")).collect();
-    match quoted.split_last() {
+    let quoted_modules: Vec<String> = modules.iter().map(|module| format!("'{module}'")).collect();
+    match quoted_modules.split_last() {
         None => format!("{subject} is unknown: no declaration was found"),
         Some((module, [])) => format!("{subject} is unknown, because module {module} was not found"),
         Some((last, leading_modules)) => {

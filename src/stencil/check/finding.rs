@@ -42,7 +42,7 @@ pub(super) fn violation_finding(
     index: usize,
     access: &ArrayAccess,
     violation: &Violation,
-    inferred: &[String],
+    inferred_texts: &[String],
 ) -> Finding {
     let claim = &claims[index];
     if !matches!(violation, Violation::Undecided(_))
@@ -54,8 +54,9 @@ pub(super) fn violation_finding(
     let specification = &claim.claim.attached.specification;
     let (rule, message): (&'static Rule, String) = match violation {
         Violation::Kind => {
-            let (actual, specified) = (kind_with_article(access.kind), specification.kind);
-            let message = format!("The computation is {actual}, but the specification of '{name}' says {specified}");
+            let (actual, specified_kind) = (kind_with_article(access.kind), specification.kind);
+            let message =
+                format!("The computation is {actual}, but the specification of '{name}' says {specified_kind}");
             (&rules::KIND_DIFFERS, message)
         }
         Violation::RepeatedRead => {
@@ -97,7 +98,7 @@ pub(super) fn violation_finding(
         }
         Violation::Undecided(_) => mark_specification(input, &mut finding, &claim.claim, "not verified"),
     }
-    finding.notes.extend(inferred.iter().cloned().map(Note::Inferred));
+    finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
     finding
 }
 
@@ -145,10 +146,10 @@ fn explain_region(
 ) {
     let left = &claim.claim.computation.left;
     let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
-    let specified =
+    let specified_names =
         claim.denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
-    let names: ConstantNames = specified.chain(access.constant_names.clone()).collect();
-    let set = notation::union_text(&sets.specified, &names);
+    let names: ConstantNames = specified_names.chain(access.constant_names.clone()).collect();
+    let region_text = notation::union_text(&sets.specified, &names);
     let verb = match claim.approximation() {
         Approximation::AtLeast => "requires",
         Approximation::Exact if not_allowed.is_none() => "requires",
@@ -165,13 +166,13 @@ fn explain_region(
         let record = WitnessRecord { offset: indices(witness), is_read: true, reference: reference(witness) };
         finding.add_record(DataRecord::WITNESS, &record);
     }
-    let specified = notation::with_noun(&format!("offset{}", plural_suffix(&sets.specified)), &set);
-    mark_specification(input, finding, &claim.claim, &format!("{verb} {specified}"));
+    let region_phrase = notation::with_noun(&format!("offset{}", plural_suffix(&sets.specified)), &region_text);
+    mark_specification(input, finding, &claim.claim, &format!("{verb} {region_phrase}"));
     if let Some(witness) = not_read {
         let reference = reference(witness);
         let in_source = if reference.is_empty() { String::new() } else { format!(", that is '{reference}'") };
-        let unread = notation::read_text(&names, &witness.iter().copied().map(Some).collect::<Offsets>());
-        finding.add_remark(format!("Specified but never read: {unread}{in_source}"));
+        let unread_text = notation::read_text(&names, &witness.iter().copied().map(Some).collect::<Offsets>());
+        finding.add_remark(format!("Specified but never read: {unread_text}{in_source}"));
         finding.add_record(DataRecord::WITNESS, &WitnessRecord { offset: indices(witness), is_read: false, reference });
     }
 }
@@ -196,22 +197,22 @@ fn explain_direction(
     dimension: usize,
 ) {
     let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
-    let specified = sets::directions(&sets.specified, dimension);
+    let specified_directions = sets::directions(&sets.specified, dimension);
     let left = &claim.claim.computation.left;
     let words_for = |direction: Direction| direction_text(input, left, access, dimension, direction);
     let direction_of = |read: &RelativeRead| DecodedIndex::decode(read.offsets[dimension]?).direction();
     let directed_reads = access.reads.iter().filter_map(|read| Some((read, direction_of(read)?)));
-    let mut offending: Vec<_> =
-        directed_reads.clone().filter(|(_, direction)| !specified.contains(direction)).collect();
-    if offending.is_empty() {
-        offending.extend(directed_reads);
+    let mut offending_reads: Vec<_> =
+        directed_reads.clone().filter(|(_, direction)| !specified_directions.contains(direction)).collect();
+    if offending_reads.is_empty() {
+        offending_reads.extend(directed_reads);
     }
     let number = dimension + 1;
-    for (read, direction) in offending.iter().take(MAX_MARKED_REFERENCES) {
+    for (read, direction) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
         let label = format!("dimension {number} runs over {}", words_for(*direction));
         mark(input, finding, subscript_span(access, read, dimension), &label, true);
     }
-    let phrases: Vec<String> = specified.into_iter().map(words_for).collect();
+    let phrases: Vec<String> = specified_directions.into_iter().map(words_for).collect();
     let specification_label = format!("says that dimension {number} runs over {}", phrases.join(" and over "));
     mark_specification(input, finding, &claim.claim, &specification_label);
 }
@@ -249,14 +250,14 @@ fn subscript_span(access: &ArrayAccess, read: &RelativeRead, dimension: usize) -
 
 fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &DenotedClaim<'_>, access: &ArrayAccess) {
     let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
-    let offending: Vec<(&RelativeRead, &Offsets)> =
+    let offending_reads: Vec<(&RelativeRead, &Offsets)> =
         sets.reads_outside().into_iter().map(|index| (&access.reads[index], &sets.reads[index])).collect();
-    for (read, offsets) in offending.iter().take(MAX_MARKED_REFERENCES) {
+    for (read, offsets) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
         let text = notation::read_text(&access.constant_names, offsets);
         mark(input, finding, read.span, &format!("reads {text}, which the specification does not allow"), true);
     }
-    if offending.len() > MAX_MARKED_REFERENCES {
-        let count = offending.len() - MAX_MARKED_REFERENCES;
+    if offending_reads.len() > MAX_MARKED_REFERENCES {
+        let count = offending_reads.len() - MAX_MARKED_REFERENCES;
         finding.add_remark(format!("{count} more reads also violate the specification"));
     }
     // A dimension without an induction variable allows every offset, which is more than a constant in it does.
@@ -266,7 +267,7 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
             pairs.any(|(component, offset)| offset.is_none() && !component.is_unconstrained())
         })
     };
-    if offending.iter().any(|(_, offsets)| constrains(offsets)) {
+    if offending_reads.iter().any(|(_, offsets)| constrains(offsets)) {
         finding.add_remark("A subscript without a loop variable is treated as if it could have any offset");
     }
 }
@@ -313,21 +314,21 @@ pub(super) fn not_specifiable_finding(
 /// (S018).
 pub(super) fn not_read_finding(
     input: CheckInput<'_>,
-    attached: &AttachedSpecification,
+    attachment: &AttachedSpecification,
     variable: &SpelledName,
     computation: Option<&Computation>,
 ) -> Finding {
     let tree = input.scopes.tree;
-    let explanation = doubt::doubt_about_unread(input, attached.statement, computation, variable);
+    let explanation = doubt::doubt_about_unread(input, attachment.statement, computation, variable);
     let (rule, message) = match &explanation {
         None => (&rules::ARRAY_NOT_READ, format!("'{}' is not read by this computation", variable.text)),
         Some(explanation) => {
             (&rules::NOT_CHECKED, format!("The specification of '{}' is not checked: {explanation}", variable.text))
         }
     };
-    let mut finding = finding(tree, rule, input.statement_span(attached.statement), message);
+    let mut finding = finding(tree, rule, input.statement_span(attachment.statement), message);
     let label = if explanation.is_some() { "cannot be verified" } else { "not read by the next statement" };
-    mark(input, &mut finding, name_span(&attached.text, variable), label, false);
+    mark(input, &mut finding, name_span(&attachment.text, variable), label, false);
     if let Some(computation) = computation {
         let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
         finding.add_remark(match read.as_slice() {

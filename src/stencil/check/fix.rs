@@ -31,10 +31,10 @@ pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
 pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFinding]) {
     let full_rewrite = rewrite_groups(input, &merged_edits(findings, |_| true));
-    let safe = rewrite_groups(input, &merged_edits(findings, |rule| rule.is_fix_safe));
-    let attached = &input.specifications.attached;
+    let safe_rewrite = rewrite_groups(input, &merged_edits(findings, |rule| rule.is_fix_safe));
+    let attachments = &input.specifications.attached;
     for AttributedFinding { finding, anchor, edits, .. } in findings {
-        let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attached[number].statement));
+        let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attachments[number].statement));
         // A comment above a macro or an included line describes code that is written elsewhere, so it is not edited.
         if anchors.any(|statement| is_included_or_expanded(input.scopes.tree, statement)) {
             finding.fix = None;
@@ -43,7 +43,7 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFind
         let changes = |groups: &RewrittenGroups| -> Vec<LineChange> {
             let mut changes: BTreeSet<&LineChange> = BTreeSet::new();
             for number in edits.keys() {
-                let Some(group) = groups.get(&attached[*number].statement) else { continue };
+                let Some(group) = groups.get(&attachments[*number].statement) else { continue };
                 if group.is_joined {
                     changes.extend(group.changes.values());
                 } else {
@@ -54,7 +54,7 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFind
         };
         let Some(description) = finding.rule.fix else { continue };
         if edits.values().any(|edit| !edit.is_empty()) {
-            let safe_changes = finding.rule.is_fix_safe.then(|| changes(&safe));
+            let safe_changes = finding.rule.is_fix_safe.then(|| changes(&safe_rewrite));
             let changes = changes(&full_rewrite);
             finding.fix = (!changes.is_empty()).then_some(Fix { description, changes, safe_changes });
         }
@@ -63,12 +63,12 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFind
 
 /// Merges the comment edits of all findings whose rule `is_wanted` accepts, giving one edit per comment.
 fn merged_edits(findings: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
-    let mut joined = CommentEdits::new();
+    let mut merged_edits = CommentEdits::new();
     let selected_findings = findings.iter().filter(|entry| is_wanted(entry.finding.rule));
     for (number, edit) in selected_findings.flat_map(|entry| &entry.edits) {
-        joined.entry(*number).or_default().merge(edit);
+        merged_edits.entry(*number).or_default().merge(edit);
     }
-    joined
+    merged_edits
 }
 
 /// Returns a fix that is safe to apply without any other fix.
@@ -77,9 +77,9 @@ fn safe_fix(description: &'static str, change: LineChange) -> Fix {
 }
 
 /// Returns the fix for an old spelling (S017) in the declaration of a region variable.
-pub(super) fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
-    let text = with_current_keywords(&declared.text, declared.old_spellings.iter(), declared.text.text.len());
-    let change = comment_replacement(tree, &declared.text, &[text.trim_end().to_owned()])?;
+pub(super) fn declaration_fix(tree: &Tree, declaration: &DeclaredRegion) -> Option<Fix> {
+    let text = with_current_keywords(&declaration.text, declaration.old_spellings.iter(), declaration.text.text.len());
+    let change = comment_replacement(tree, &declaration.text, &[text.trim_end().to_owned()])?;
     Some(safe_fix(rules::OLD_SPELLING.fix?, change))
 }
 

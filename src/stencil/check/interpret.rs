@@ -17,21 +17,22 @@ pub(crate) type Descriptions = BTreeMap<(StatementId, usize), Result<ArrayAccess
 /// Describes each specified array that has several interpretations by the one that its specifications use.
 pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
     let mut groups: BTreeMap<(StatementId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
-    for (number, attached) in input.specifications.attached.iter().enumerate() {
-        for name in &attached.specification.variables {
-            let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attached, name) else { continue };
+    for (number, attachment) in input.specifications.attached.iter().enumerate() {
+        for name in &attachment.specification.variables {
+            let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attachment, name) else { continue };
             let index = arrays(computation).position(|candidate| candidate.key() == array.key());
             if let Some(index) = index.filter(|index| computation.interpretations.contains_key(index)) {
-                groups.entry((computation.statement, index)).or_insert((computation, Vec::new())).1.push(attached);
+                groups.entry((computation.statement, index)).or_insert((computation, Vec::new())).1.push(attachment);
             }
         }
     }
     let mut descriptions = Descriptions::new();
     for ((statement, array_index), (computation, claims)) in groups {
-        let possible = &computation.interpretations[&array_index];
-        let mut description = possible.describe(&computation.left, &interpretations(input, &claims, possible.rank()));
-        if let (Ok(access), Ok(inferred)) = (&mut description, &computation.arrays[array_index]) {
-            access.inferred = (access.reads != inferred.reads).then(|| Box::new(inferred.clone()));
+        let candidates = &computation.interpretations[&array_index];
+        let mut description =
+            candidates.describe(&computation.left, &interpretations(input, &claims, candidates.rank()));
+        if let (Ok(access), Ok(inferred_access)) = (&mut description, &computation.arrays[array_index]) {
+            access.inferred = (access.reads != inferred_access.reads).then(|| Box::new(inferred_access.clone()));
         }
         descriptions.insert((statement, array_index), description);
     }
@@ -44,15 +45,15 @@ pub(super) fn interpretations(
     claims: &[&AttachedSpecification],
     rank: usize,
 ) -> Vec<Interpretation> {
-    let mut chosen = vec![Interpretation::default(); rank];
-    for region in claims.iter().flat_map(|attached| evaluate_region(input, attached, rank, &[])) {
+    let mut choices = vec![Interpretation::default(); rank];
+    for region in claims.iter().flat_map(|attachment| evaluate_region(input, attachment, rank, &[])) {
         let components = region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate());
         for (dimension, component) in components {
             if let Component::Within(interval) = component {
-                chosen[dimension].uses_offsets |= interval.direction().is_some();
-                chosen[dimension].uses_names |= matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));
+                choices[dimension].uses_offsets |= interval.direction().is_some();
+                choices[dimension].uses_names |= matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));
             }
         }
     }
-    chosen
+    choices
 }

@@ -21,31 +21,37 @@ use crate::spec::SpelledName;
 pub(super) fn locate_claim<'s>(
     input: CheckInput<'s>,
     number: usize,
-    attached: &'s AttachedSpecification,
+    attachment: &'s AttachedSpecification,
     variable: &'s SpelledName,
 ) -> Result<Claim<'s>, Box<Finding>> {
-    let result = match attached.construct_end {
-        None => locate_in_assignment(input, attached, variable),
-        Some(last) => locate_in_construct(input, attached, last, variable),
+    let result = match attachment.construct_end {
+        None => locate_in_assignment(input, attachment, variable),
+        Some(last) => locate_in_construct(input, attachment, last, variable),
     };
-    result.map(|(computation, array)| Claim { specification_index: number, attached, variable, computation, array })
+    result.map(|(computation, array)| Claim {
+        specification_index: number,
+        attached: attachment,
+        variable,
+        computation,
+        array,
+    })
 }
 
 fn locate_in_assignment<'s>(
     input: CheckInput<'s>,
-    attached: &'s AttachedSpecification,
+    attachment: &'s AttachedSpecification,
     variable: &SpelledName,
 ) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
-    let computation = computation_of(input, attached.statement);
-    let candidates =
-        computation.map(|computation| (computation, matching_arrays(input, computation, attached.statement, variable)));
+    let computation = computation_of(input, attachment.statement);
+    let candidates = computation
+        .map(|computation| (computation, matching_arrays(input, computation, attachment.statement, variable)));
     match candidates.as_ref().map(|(computation, arrays)| (*computation, arrays.as_slice())) {
         Some((computation, [array])) => Ok((computation, *array)),
-        None | Some((_, [])) => Err(Box::new(not_read_finding(input, attached, variable, computation))),
+        None | Some((_, [])) => Err(Box::new(not_read_finding(input, attachment, variable, computation))),
         Some((_, ambiguous_arrays)) => {
             let names: Vec<String> = ambiguous_arrays.iter().map(|array| format!("'{}'", array.spelling())).collect();
             let message = format!("'{}' is ambiguous between {}: write the full name", variable.text, names.join(", "));
-            Err(unattached_finding(input, attached, variable, message))
+            Err(unattached_finding(input, attachment, variable, message))
         }
     }
 }
@@ -61,20 +67,20 @@ pub(super) fn computation_of(input: CheckInput<'_>, statement: StatementId) -> O
 /// one computation in the construct must read the array.
 fn locate_in_construct<'s>(
     input: CheckInput<'s>,
-    attached: &AttachedSpecification,
+    attachment: &AttachedSpecification,
     last: StatementId,
     variable: &SpelledName,
 ) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
     let name = &variable.text;
     let computations = input.computations;
-    let first = computations.partition_point(|computation| computation.statement < attached.statement);
+    let first = computations.partition_point(|computation| computation.statement < attachment.statement);
     let mut candidates: Vec<_> = computations[first..]
         .iter()
         .take_while(|computation| computation.statement <= last)
         .filter(|computation| computation.is_root)
         .flat_map(|computation| {
-            let matching = matching_arrays(input, computation, attached.statement, variable);
-            matching.into_iter().map(move |array| (computation, array))
+            let arrays = matching_arrays(input, computation, attachment.statement, variable);
+            arrays.into_iter().map(move |array| (computation, array))
         })
         .collect();
     // A specification above a loop describes the computation that varies with the loop, if there is one.
@@ -94,17 +100,22 @@ fn locate_in_construct<'s>(
             format!("'{name}' is ambiguous in this construct: {}", descriptions.join(", "))
         }
     };
-    Err(unattached_finding(input, attached, variable, message))
+    Err(unattached_finding(input, attachment, variable, message))
 }
 
 /// Returns an S006 finding at a name in a specification.
 fn unattached_finding(
     input: CheckInput<'_>,
-    attached: &AttachedSpecification,
+    attachment: &AttachedSpecification,
     variable: &SpelledName,
     message: String,
 ) -> Box<Finding> {
-    Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, name_span(&attached.text, variable), message))
+    Box::new(finding(
+        input.scopes.tree,
+        &rules::UNATTACHED_SPECIFICATION,
+        name_span(&attachment.text, variable),
+        message,
+    ))
 }
 
 /// Returns the arrays that a name in a specification can refer to. An array with exactly this designator, such as
@@ -113,7 +124,7 @@ fn unattached_finding(
 fn matching_arrays<'s>(
     input: CheckInput<'s>,
     computation: &'s Computation,
-    above: StatementId,
+    statement: StatementId,
     variable: &SpelledName,
 ) -> Vec<ComputationArray<'s>> {
     let name = variable.key();
@@ -121,14 +132,14 @@ fn matching_arrays<'s>(
     let is_in_scope = |array: &&ComputationArray<'s>| {
         let symbol = array.key().symbol;
         let resolved = input.scopes.resolved;
-        resolved.symbol_at(above, resolved.symbol(symbol).name) == Some(symbol)
+        resolved.symbol_at(statement, resolved.symbol(symbol).name) == Some(symbol)
     };
     match exact_matches.as_slice() {
         [] => {
-            let declared = resolve_name(input, above, &name);
+            let declared_symbol = resolve_name(input, statement, &name);
             let is_partial_match = |array: &ComputationArray<'s>| {
                 array.name().split('%').any(|part| part == name)
-                    && declared.is_none_or(|symbol| array.key().symbol == symbol)
+                    && declared_symbol.is_none_or(|symbol| array.key().symbol == symbol)
             };
             arrays(computation).filter(is_partial_match).collect()
         }
@@ -139,9 +150,9 @@ fn matching_arrays<'s>(
 
 /// Resolves a name at the position of a specification. A declared name takes precedence over a component with the same
 /// name.
-fn resolve_name(input: CheckInput<'_>, above: StatementId, name: &str) -> Option<SymbolId> {
+fn resolve_name(input: CheckInput<'_>, statement: StatementId, name: &str) -> Option<SymbolId> {
     let resolved = input.scopes.resolved;
-    let symbol = resolved.symbol_at(above, input.scopes.tree.names.get(name)?)?;
+    let symbol = resolved.symbol_at(statement, input.scopes.tree.names.get(name)?)?;
     let is_declared = resolved.symbol(symbol).declaration_span.is_some() || resolved.symbol(symbol).use_associated;
     is_declared.then(|| canonical_symbol(resolved, symbol))
 }

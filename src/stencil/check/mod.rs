@@ -72,24 +72,24 @@ pub fn check(
     };
     let mut failed_specifications: BTreeSet<usize> = BTreeSet::new();
     let mut groups: BTreeMap<(StatementId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
-    for (number, attached) in input.specifications.attached.iter().enumerate() {
-        for variable in &attached.specification.variables {
-            match locate::locate_claim(input, number, attached, variable) {
+    for (number, attachment) in input.specifications.attached.iter().enumerate() {
+        for variable in &attachment.specification.variables {
+            match locate::locate_claim(input, number, attachment, variable) {
                 Ok(claim) => {
                     groups.entry((claim.computation.statement, claim.array.key().clone())).or_default().push(claim);
                 }
                 Err(finding) => {
                     failed_specifications.insert(number);
-                    checker.record_missing(attached, variable, &finding);
-                    checker.findings.push(AttributedFinding::for_statement(*finding, attached.statement, &[number]));
+                    checker.record_missing(attachment, variable, &finding);
+                    checker.findings.push(AttributedFinding::for_statement(*finding, attachment.statement, &[number]));
                 }
             }
         }
     }
-    let mut covered = CoveredArrays::new();
+    let mut covered_arrays = CoveredArrays::new();
     for ((statement, _), claims) in groups {
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
-        covered.entry(statement).or_default().extend(claims.first().map(|claim| claim.array.name()));
+        covered_arrays.entry(statement).or_default().extend(claims.first().map(|claim| claim.array.name()));
         if !checker.check_claims(claims) {
             failed_specifications.extend(numbers);
         }
@@ -98,21 +98,21 @@ pub fn check(
     add_hints(input, checker.checked_statements.values(), &mut findings);
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
     findings.extend(comments::comment_findings(input));
-    let (inactive, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
-    findings.extend(inactive);
-    findings.extend(comments::missing_specification_findings(input, &covered, request.require, &findings));
+    let (inactive_findings, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
+    findings.extend(inactive_findings);
+    findings.extend(comments::missing_specification_findings(input, &covered_arrays, request.require, &findings));
     let findings = apply_suppressions(input, findings, request);
-    let attached = input.specifications.attached.len();
-    let verdicts = input.specifications.attached.iter().enumerate().map(|(number, attached)| {
-        let location = Location::from_span(&input.scopes.tree.source.texts, whole_span(&attached.text));
+    let attached_count = input.specifications.attached.len();
+    let verdicts = input.specifications.attached.iter().enumerate().map(|(number, attachment)| {
+        let location = Location::from_span(&input.scopes.tree.source.texts, whole_span(&attachment.text));
         (location, !failed_specifications.contains(&number))
     });
     CheckedFile {
         violated_rules: violated_rules(input, &findings),
         findings: findings_to_report(input, findings, request),
-        covered,
-        specification_count: attached + input.specifications.invalid_count + in_inactive_branches,
-        holding_count: attached - failed_specifications.len(),
+        covered: covered_arrays,
+        specification_count: attached_count + input.specifications.invalid_count + in_inactive_branches,
+        holding_count: attached_count - failed_specifications.len(),
         verdicts: verdicts.collect(),
     }
 }
@@ -121,17 +121,17 @@ pub fn check(
 /// statement.
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
-    checked: impl Iterator<Item = &'j CheckedStatement<'s>> + Clone,
+    statements: impl Iterator<Item = &'j CheckedStatement<'s>> + Clone,
     findings: &mut [AttributedFinding],
 ) where
     's: 'j,
 {
-    let has_findings = |checked: &&CheckedStatement<'_>| checked.groups.iter().any(|group| group.finding.is_some());
+    let has_findings = |statement: &&CheckedStatement<'_>| statement.groups.iter().any(|group| group.finding.is_some());
     let conventions = LazyCell::new(|| Conventions::new(input));
-    let confirmed =
-        LazyCell::new(|| ConfirmedReads::new(input, checked.clone().filter(|checked| !has_findings(checked))));
-    let repairs = |checked| Repairs::new(input, checked, &conventions, &confirmed);
-    let statement_repairs: Vec<Repairs<'_, '_>> = checked.clone().filter(has_findings).map(repairs).collect();
+    let confirmed_reads =
+        LazyCell::new(|| ConfirmedReads::new(input, statements.clone().filter(|statement| !has_findings(statement))));
+    let repairs = |statement| Repairs::new(input, statement, &conventions, &confirmed_reads);
+    let statement_repairs: Vec<Repairs<'_, '_>> = statements.clone().filter(has_findings).map(repairs).collect();
     let repair_counts = repair::repair_counts(&statement_repairs);
     for repairs in &statement_repairs {
         let hints = repairs.likeliest(&repair_counts);
@@ -156,8 +156,8 @@ fn apply_suppressions(
     });
     // Another run may require the missing specification.
     let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require == Require::All;
-    let unused = allowances.unused_findings(|rule| rule.is_reported_by("check") && is_enabled(rule));
-    findings.extend(unused.map(AttributedFinding::unattached));
+    let unused_findings = allowances.unused_findings(|rule| rule.is_reported_by("check") && is_enabled(rule));
+    findings.extend(unused_findings.map(AttributedFinding::unattached));
     findings.extend(allowances.malformed_comments.into_iter().map(AttributedFinding::unattached));
     findings
 }
@@ -228,12 +228,12 @@ impl<'s> ClaimGroup<'s> {
 impl<'s> Checker<'s, '_> {
     /// Records that a specified array is not read, so that a repair hint can be searched for later. The caller must
     /// append `finding` to the findings immediately afterwards.
-    fn record_missing(&mut self, attached: &'s AttachedSpecification, variable: &'s SpelledName, finding: &Finding) {
+    fn record_missing(&mut self, attachment: &'s AttachedSpecification, variable: &'s SpelledName, finding: &Finding) {
         if finding.rule == &rules::ARRAY_NOT_READ
-            && let Some(computation) = locate::computation_of(self.input, attached.statement)
+            && let Some(computation) = locate::computation_of(self.input, attachment.statement)
         {
             let finding = Some(self.findings.len());
-            let group = CheckedGroup { array: None, name: &variable.text, claims: vec![attached], finding };
+            let group = CheckedGroup { array: None, name: &variable.text, claims: vec![attachment], finding };
             self.record_group(computation, group);
         }
     }
@@ -252,8 +252,8 @@ impl<'s> Checker<'s, '_> {
     }
 
     fn record_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
-        let fresh = CheckedStatement { computation, groups: Vec::new() };
-        self.checked_statements.entry(computation.statement).or_insert(fresh).groups.push(group);
+        let empty_record = CheckedStatement { computation, groups: Vec::new() };
+        self.checked_statements.entry(computation.statement).or_insert(empty_record).groups.push(group);
     }
 
     fn report(&mut self, finding: Finding, claim: &Claim<'_>, edits: CommentEdits) {
@@ -275,24 +275,31 @@ impl<'s> Checker<'s, '_> {
             }
         };
         let mut group = self.group_claims(claims, access.into());
-        let remaining_claims: Vec<Claim<'s>> = group.consistent.iter().map(|denoted| denoted.claim).collect();
+        let remaining_claims: Vec<Claim<'s>> =
+            group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
         let worst_violation = conformance::first_violation(access.into(), &group.consistent, self.solver);
         self.report_unevaluable(&mut group, access, worst_violation.is_none());
         let Some(first) = group.consistent.first() else { return false };
         match worst_violation {
             None => {
-                group.consistent.iter().for_each(|denoted| self.report_overlong(denoted));
+                group.consistent.iter().for_each(|denoted_claim| self.report_overlong(denoted_claim));
                 self.report_loose_bound(&group, access);
                 self.record_checked(&remaining_claims, false);
                 group.is_consistent
             }
             Some((violation, index)) => {
-                let inferred = specifications_of(access, self.language(&group));
-                let finding =
-                    finding::violation_finding(self.input, &group.consistent, index, access, &violation, &inferred);
+                let inferred_texts = specifications_of(access, self.language(&group));
+                let finding = finding::violation_finding(
+                    self.input,
+                    &group.consistent,
+                    index,
+                    access,
+                    &violation,
+                    &inferred_texts,
+                );
                 let is_decided = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
                 let edits = if is_decided {
-                    self.inferred_edits(&group, access.into(), &inferred)
+                    self.inferred_edits(&group, access.into(), &inferred_texts)
                 } else {
                     CommentEdits::new()
                 };
@@ -306,16 +313,16 @@ impl<'s> Checker<'s, '_> {
     /// Reports the claims whose region cannot be evaluated. For a claim with an invalid dimension, the fix substitutes
     /// the inferred specification, or removes the claim if another exact claim already holds.
     fn report_unevaluable(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
-        let is_exact = |denoted: &DenotedClaim<'_>| denoted.approximation() == Approximation::Exact;
-        let inferred = specifications_of(access, self.language(group));
+        let is_exact = |claim: &DenotedClaim<'_>| claim.approximation() == Approximation::Exact;
+        let inferred_texts = specifications_of(access, self.language(group));
         let edits = if others_hold && group.consistent.iter().any(is_exact) {
             fix::removal_edits(group.claims_beyond_rank())
         } else {
-            self.inferred_edits(group, access.into(), &inferred)
+            self.inferred_edits(group, access.into(), &inferred_texts)
         };
         for (claim, mut finding) in std::mem::take(&mut group.unevaluable) {
             let edits = if finding.rule == &rules::INVALID_DIMENSION {
-                finding.notes.extend(inferred.iter().cloned().map(Note::Inferred));
+                finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
                 edits.clone()
             } else {
                 CommentEdits::from([(claim.specification_index, CommentEdit::default())])
@@ -330,25 +337,28 @@ impl<'s> Checker<'s, '_> {
         let mut group =
             ClaimGroup { consistent: Vec::new(), clashing: Vec::new(), unevaluable: Vec::new(), is_consistent: true };
         for claim in claims {
-            let denoted = match claim::denote(self.input, claim) {
-                Ok(denoted) => denoted,
+            let denoted_claim = match claim::denote(self.input, claim) {
+                Ok(denoted_claim) => denoted_claim,
                 Err(finding) => {
                     group.is_consistent = false;
                     group.unevaluable.push((claim, *finding));
                     continue;
                 }
             };
-            match clash::find_clash(self.input, &group.consistent, &denoted, self.solver) {
-                None => group.consistent.push(denoted),
-                Some((finding, earlier)) => {
+            match clash::find_clash(self.input, &group.consistent, &denoted_claim, self.solver) {
+                None => group.consistent.push(denoted_claim),
+                Some((finding, earlier_index)) => {
                     let is_repetition = finding.rule == &rules::DUPLICATE_SPECIFICATION;
-                    let earlier = &group.consistent[earlier];
-                    let dropped =
-                        if is_repetition { Some(&denoted) } else { self.claim_to_blame(earlier, &denoted, reads) };
-                    let edits = fix::removal_edits(dropped.map(|denoted| denoted.claim));
+                    let earlier_claim = &group.consistent[earlier_index];
+                    let dropped_claim = if is_repetition {
+                        Some(&denoted_claim)
+                    } else {
+                        self.claim_to_blame(earlier_claim, &denoted_claim, reads)
+                    };
+                    let edits = fix::removal_edits(dropped_claim.map(|denoted| denoted.claim));
                     self.report(finding, &claim, edits);
                     group.is_consistent &= is_repetition;
-                    group.clashing.push(denoted);
+                    group.clashing.push(denoted_claim);
                 }
             }
         }
@@ -360,30 +370,35 @@ impl<'s> Checker<'s, '_> {
     fn claim_to_blame<'d>(
         &mut self,
         earlier: &'d DenotedClaim<'s>,
-        later: &'d DenotedClaim<'s>,
+        later_claim: &'d DenotedClaim<'s>,
         reads: ArrayReads<'_>,
     ) -> Option<&'d DenotedClaim<'s>> {
-        match conformance::claim_violation(reads, later, self.solver) {
+        match conformance::claim_violation(reads, later_claim, self.solver) {
             None => Some(earlier),
             Some(Violation::Undecided(_)) => None,
-            Some(_) => Some(later),
+            Some(_) => Some(later_claim),
         }
     }
 
     /// Returns the edits that replace the claims on one array with the inferred specifications. If a duplicate or
     /// contradictory claim agrees with the code, that claim is retained instead.
-    fn inferred_edits(&mut self, group: &ClaimGroup<'s>, reads: ArrayReads<'_>, inferred: &[String]) -> CommentEdits {
-        if inferred.is_empty() {
+    fn inferred_edits(
+        &mut self,
+        group: &ClaimGroup<'s>,
+        reads: ArrayReads<'_>,
+        inferred_texts: &[String],
+    ) -> CommentEdits {
+        if inferred_texts.is_empty() {
             return CommentEdits::new();
         }
         let is_satisfied =
             |claim: &&DenotedClaim<'s>| conformance::claim_violation(reads, claim, self.solver).is_none();
-        let (satisfied, violated): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
-        let dropped = group.consistent.iter().chain(violated).map(|denoted| denoted.claim);
-        let mut dropped = dropped.chain(group.claims_beyond_rank());
-        let mut edits = fix::removal_edits(dropped.clone());
-        if let Some(first) = dropped.next().filter(|_| satisfied.is_empty()) {
-            edits.entry(first.specification_index).or_default().added_specifications.extend_from_slice(inferred);
+        let (satisfied_claims, violated_claims): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
+        let dropped_claims = group.consistent.iter().chain(violated_claims).map(|denoted| denoted.claim);
+        let mut dropped_claims = dropped_claims.chain(group.claims_beyond_rank());
+        let mut edits = fix::removal_edits(dropped_claims.clone());
+        if let Some(first) = dropped_claims.next().filter(|_| satisfied_claims.is_empty()) {
+            edits.entry(first.specification_index).or_default().added_specifications.extend_from_slice(inferred_texts);
         }
         edits
     }
@@ -393,21 +408,22 @@ impl<'s> Checker<'s, '_> {
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
         let schemes = group.consistent.iter().flat_map(|denoted| denoted.denotation.union.schemes());
         let mut components = schemes.flat_map(|scheme| &scheme.components);
-        let fixed = components
+        let uses_fixed = components
             .any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()));
-        Language { paper: self.input.paper, fixed }
+        Language { paper: self.input.paper, fixed: uses_fixed }
     }
 
     /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
     /// one array.
     fn report_loose_bound(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
-        let is_bound = |denoted: &&DenotedClaim<'s>| denoted.approximation() != Approximation::Exact;
+        let is_bound = |denoted_claim: &&DenotedClaim<'s>| denoted_claim.approximation() != Approximation::Exact;
         let may_report = group.is_consistent && !self.input.paper;
         let Some(first) = group.consistent.iter().find(is_bound).filter(|_| may_report) else { return };
         let language = self.language(group);
         let regions = regions_of(access, language);
         let is_exact = matches!(regions.as_slice(), [(Approximation::Exact, _)]);
-        let are_loose = group.consistent.iter().filter(is_bound).any(|denoted| self.is_loose(denoted, &regions));
+        let are_loose =
+            group.consistent.iter().filter(is_bound).any(|denoted_claim| self.is_loose(denoted_claim, &regions));
         if !(is_exact || are_loose) {
             return;
         }
@@ -415,37 +431,41 @@ impl<'s> Checker<'s, '_> {
         let message = format!("The reads of '{}' can be specified {manner}", first.claim.variable.text);
         let span = whole_span(&first.claim.attached.text);
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
-        let inferred = specifications_of(access, language);
-        finding.notes.extend(inferred.iter().cloned().map(Note::Inferred));
-        let edits = self.inferred_edits(group, access.into(), &inferred);
+        let inferred_texts = specifications_of(access, language);
+        finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
+        let edits = self.inferred_edits(group, access.into(), &inferred_texts);
         self.report(finding, &first.claim, edits);
     }
 
     /// Returns whether the inferred `regions` include a tighter bound than the bound that the claim states.
-    fn is_loose(&mut self, denoted: &DenotedClaim<'s>, regions: &[(Approximation, UnionNormalForm<Interval>)]) -> bool {
-        let approximation = denoted.approximation();
-        let claimed = denoted.denotation.union.to_index();
+    fn is_loose(
+        &mut self,
+        denoted_claim: &DenotedClaim<'s>,
+        regions: &[(Approximation, UnionNormalForm<Interval>)],
+    ) -> bool {
+        let approximation = denoted_claim.approximation();
+        let claimed_set = denoted_claim.denotation.union.to_index();
         regions.iter().filter(|(bound, _)| *bound == approximation).any(|(bound, region)| {
-            let tight = region.to_index();
-            let (larger, smaller) = match bound {
-                Approximation::AtLeast => (&tight, &claimed),
-                Approximation::Exact | Approximation::AtMost => (&claimed, &tight),
+            let tight_set = region.to_index();
+            let (superset, subset) = match bound {
+                Approximation::AtLeast => (&tight_set, &claimed_set),
+                Approximation::Exact | Approximation::AtMost => (&claimed_set, &tight_set),
             };
-            let has_difference = matches!(self.solver.difference(larger, smaller), Answer::Witness(_));
-            has_difference && self.solver.difference(smaller, larger) == Answer::Empty
+            let has_difference = matches!(self.solver.difference(superset, subset), Answer::Witness(_));
+            has_difference && self.solver.difference(subset, superset) == Answer::Empty
         })
     }
 
     /// Reports an overlong specification (S021), once for each comment.
-    fn report_overlong(&mut self, denoted: &DenotedClaim<'s>) {
-        let number = denoted.claim.specification_index;
+    fn report_overlong(&mut self, denoted_claim: &DenotedClaim<'s>) {
+        let number = denoted_claim.claim.specification_index;
         if self.reported_overlong.contains(&number) {
             return;
         }
-        if let Some((finding, region)) = comments::overlong_finding(self.input, denoted) {
+        if let Some((finding, region)) = comments::overlong_finding(self.input, denoted_claim) {
             self.reported_overlong.insert(number);
             let edit = CommentEdit { region: Some(region), ..CommentEdit::default() };
-            self.report(finding, &denoted.claim, CommentEdits::from([(number, edit)]));
+            self.report(finding, &denoted_claim.claim, CommentEdits::from([(number, edit)]));
         }
     }
 }

@@ -168,8 +168,8 @@ pub(super) fn reference_text_at(
                 axes_in(dimension).map(|(axis, _)| axis).find(|axis| !left.axes.contains_key(axis))
             }
             DecodedIndex::Offset(Direction::Usual, _) => {
-                let default = access.default_dimensions[dimension].and_then(|number| left.axis(number));
-                default.or_else(|| axes_in(dimension).next().map(|(axis, _)| axis))
+                let default_axis = access.default_dimensions[dimension].and_then(|number| left.axis(number));
+                default_axis.or_else(|| axes_in(dimension).next().map(|(axis, _)| axis))
             }
             DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed => None,
         };
@@ -231,15 +231,15 @@ pub(super) fn reference_with_subscripts(
     subscripts: &[String],
 ) -> Option<String> {
     let mut text = String::new();
-    let mut from = reference.start;
+    let mut position = reference.start;
     for (WrittenSubscript { span, .. }, subscript) in written_subscripts.iter().zip(subscripts) {
-        if span.start < from || span.start == reference.start || span.end > reference.end {
+        if span.start < position || span.start == reference.start || span.end > reference.end {
             return None;
         }
-        text += &compact_text(tree, Span::new(from, span.start))?;
+        text += &compact_text(tree, Span::new(position, span.start))?;
         text += subscript;
-        from = span.end;
+        position = span.end;
     }
-    text += &compact_text(tree, Span::new(from, reference.end))?;
+    text += &compact_text(tree, Span::new(position, reference.end))?;
     Some(text)
 }

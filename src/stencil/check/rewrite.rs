@@ -30,22 +30,24 @@ pub(super) type RewrittenGroups = BTreeMap<StatementId, RewrittenGroup>;
 pub(super) fn rewrite_groups(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups {
     let tree = input.scopes.tree;
     let mut groups: BTreeMap<StatementId, Vec<usize>> = BTreeMap::new();
-    for (number, attached) in input.specifications.attached.iter().enumerate() {
-        groups.entry(attached.statement).or_default().push(number);
+    for (number, attachment) in input.specifications.attached.iter().enumerate() {
+        groups.entry(attachment.statement).or_default().push(number);
     }
     groups.retain(|_, numbers| numbers.iter().any(|number| edits.get(number).is_some_and(|edit| !edit.is_empty())));
-    let rewritten = groups.into_iter().map(|(statement, numbers)| {
+    let rewritten_groups = groups.into_iter().map(|(statement, numbers)| {
         let comments = numbers.into_iter().map(|number| GroupComment::new(input, number, edits.get(&number)));
         let comments: Vec<GroupComment<'_>> = comments.collect();
-        let joined = regenerate_group(tree, &comments);
-        let is_joined = joined.is_some();
-        let changes = joined.unwrap_or_else(|| {
-            let edited = comments.iter().filter(|comment| comment.is_edited);
-            edited.filter_map(|comment| Some((comment.index, comment.replacement(tree, &comment.texts)?))).collect()
+        let joined_changes = regenerate_group(tree, &comments);
+        let is_joined = joined_changes.is_some();
+        let changes = joined_changes.unwrap_or_else(|| {
+            let edited_comments = comments.iter().filter(|comment| comment.is_edited);
+            edited_comments
+                .filter_map(|comment| Some((comment.index, comment.replacement(tree, &comment.texts)?)))
+                .collect()
         });
         (statement, RewrittenGroup { changes, is_joined })
     });
-    rewritten.collect()
+    rewritten_groups.collect()
 }
 
 /// Returns the index of the last specification comment above a statement, if new specifications can safely be merged
@@ -56,15 +58,15 @@ pub(super) fn last_of_inferred_group(
     statement: StatementId,
     edited_comments: &BTreeSet<usize>,
 ) -> Option<usize> {
-    let attached = &input.specifications.attached;
-    let numbers = attached.partition_point(|comment| comment.statement < statement)
-        ..attached.partition_point(|comment| comment.statement <= statement);
+    let attachments = &input.specifications.attached;
+    let numbers = attachments.partition_point(|comment| comment.statement < statement)
+        ..attachments.partition_point(|comment| comment.statement <= statement);
     if edited_comments.range(numbers.clone()).next().is_some() {
         return None;
     }
     let comments: Vec<_> = numbers.map(|number| GroupComment::new(input, number, None)).collect();
-    let between = lines_between_inferred(input.scopes.tree, &comments)?;
-    comments.last().filter(|_| between.is_empty()).map(|last| last.index)
+    let gap_lines = lines_between_inferred(input.scopes.tree, &comments)?;
+    comments.last().filter(|_| gap_lines.is_empty()).map(|last| last.index)
 }
 
 struct GroupComment<'s> {
@@ -82,16 +84,20 @@ struct GroupComment<'s> {
 
 impl<'s> GroupComment<'s> {
     fn new(input: CheckInput<'s>, number: usize, edit: Option<&CommentEdit>) -> Self {
-        let attached = &input.specifications.attached[number];
+        let attachment = &input.specifications.attached[number];
         let empty_edit = CommentEdit::default();
         let edit = edit.unwrap_or(&empty_edit);
         GroupComment {
             index: number,
-            attached,
-            texts: edited_lines(attached, edit),
+            attached: attachment,
+            texts: edited_lines(attachment, edit),
             is_edited: !edit.is_empty(),
             changes_arrays: !edit.removed_arrays.is_empty() || !edit.added_specifications.is_empty(),
-            is_replaced: attached.specification.variables.iter().all(|name| edit.removed_arrays.contains(&name.offset)),
+            is_replaced: attachment
+                .specification
+                .variables
+                .iter()
+                .all(|name| edit.removed_arrays.contains(&name.offset)),
         }
     }
 
@@ -115,9 +121,9 @@ fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> 
             .filter(|comment_lines| comment_lines.is_in_root && comment.has_inferred_form())
     };
     let comment_lines: Vec<CommentLines> = comments.iter().map(lines).collect::<Option<_>>()?;
-    let between = comment_lines.windows(2).flat_map(|pair| pair[0].lines_up_to(&pair[1]));
-    let between = between.map(|line| tree.source.texts.root().line(line));
-    comment_lines.iter().all(|lines| lines.has_same_layout(&comment_lines[0])).then(|| between.collect())
+    let gap_lines = comment_lines.windows(2).flat_map(|pair| pair[0].lines_up_to(&pair[1]));
+    let gap_lines = gap_lines.map(|line| tree.source.texts.root().line(line));
+    comment_lines.iter().all(|lines| lines.has_same_layout(&comment_lines[0])).then(|| gap_lines.collect())
 }
 
 /// Regenerates the specification comments above one statement as a whole. Returns `None` if each comment should be
@@ -161,8 +167,8 @@ fn merge_specifications<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String>
 }
 
 /// Returns the lines of a comment after an edit.
-fn edited_lines(attached: &AttachedSpecification, edit: &CommentEdit) -> Vec<String> {
-    let specification = &attached.specification;
+fn edited_lines(attachment: &AttachedSpecification, edit: &CommentEdit) -> Vec<String> {
+    let specification = &attachment.specification;
     let variables: Vec<_> =
         specification.variables.iter().filter(|name| !edit.removed_arrays.contains(&name.offset)).cloned().collect();
     let mut texts = Vec::new();
@@ -170,11 +176,14 @@ fn edited_lines(attached: &AttachedSpecification, edit: &CommentEdit) -> Vec<Str
         texts.push(match &edit.region {
             Some(region) => Specification { region: region.clone(), variables, ..specification.clone() }.to_string(),
             None => {
-                let head = specification.variables.first().map_or(0, |name| name.offset);
+                let names_start = specification.variables.first().map_or(0, |name| name.offset);
                 let names: Vec<&str> = variables.iter().map(|name| name.text.as_str()).collect();
-                let is_planned = |word: &&OldSpelling| edit.obsolete_keywords.contains(&word.offset);
-                let region =
-                    with_current_keywords(&attached.text, attached.old_spellings.iter().filter(is_planned), head);
+                let is_planned = |spelling: &&OldSpelling| edit.obsolete_keywords.contains(&spelling.offset);
+                let region = with_current_keywords(
+                    &attachment.text,
+                    attachment.old_spellings.iter().filter(is_planned),
+                    names_start,
+                );
                 format!("{} {}", region.trim_end(), names.join(", "))
             }
         });
@@ -186,17 +195,17 @@ fn edited_lines(attached: &AttachedSpecification, edit: &CommentEdit) -> Vec<Str
 /// Returns the text of a specification up to the offset `end`, with obsolete keywords replaced by current ones.
 pub(super) fn with_current_keywords<'w>(
     text: &SpecificationText,
-    words: impl Iterator<Item = &'w OldSpelling>,
+    spellings: impl Iterator<Item = &'w OldSpelling>,
     end: usize,
 ) -> String {
     let mut result = Vec::new();
-    let mut from = 0;
-    for word in words.filter(|word| word.offset + word.old.len() <= end) {
-        result.extend_from_slice(&text.text[from..word.offset]);
-        result.extend_from_slice(word.new.as_bytes());
-        from = word.offset + word.old.len();
+    let mut position = 0;
+    for spelling in spellings.filter(|spelling| spelling.offset + spelling.old.len() <= end) {
+        result.extend_from_slice(&text.text[position..spelling.offset]);
+        result.extend_from_slice(spelling.new.as_bytes());
+        position = spelling.offset + spelling.old.len();
     }
-    result.extend_from_slice(&text.text[from.min(end)..end.min(text.text.len())]);
+    result.extend_from_slice(&text.text[position.min(end)..end.min(text.text.len())]);
     String::from_utf8_lossy(&result).into_owned()
 }
 

@@ -60,23 +60,23 @@ impl ComparedSets {
 
     /// Returns the positions, in the list of reads, of the reads that are outside the specified set.
     pub(super) fn reads_outside(&self) -> Vec<usize> {
-        let mut native = Native::default();
+        let mut solver = Native::default();
         let is_outside = |index: &usize| {
             let read = union_of(std::iter::once(&self.reads[*index]), self.specified.rank());
-            native.difference(&with_fixed_merged(&read, &self.is_fixed_merged), &self.specified) != Answer::Empty
+            solver.difference(&with_fixed_merged(&read, &self.is_fixed_merged), &self.specified) != Answer::Empty
         };
         (0..self.reads.len()).filter(is_outside).collect()
     }
 
     /// Prepares an index vector on which the sets differ for use in a message. In each dimension whose fixed indices
     /// are treated as equal, a fixed index is replaced by the unknown fixed index.
-    pub(super) fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
-        for (code, is_merged) in vector.iter_mut().zip(&self.is_fixed_merged) {
+    pub(super) fn reported_witness(&self, mut witness: Vec<i64>) -> Vec<i64> {
+        for (code, is_merged) in witness.iter_mut().zip(&self.is_fixed_merged) {
             if *is_merged && (ANY_FIXED.0..=ANY_FIXED.1).contains(code) {
                 *code = UNKNOWN_FIXED;
             }
         }
-        vector
+        witness
     }
 
     /// Returns whether either set contains a fixed index.
@@ -142,9 +142,9 @@ fn with_fixed_merged(union: &UnionNormalForm<IntegerSet>, dimensions: &[bool]) -
 }
 
 /// Returns the groups of two or more references with the same subscripts, in source order.
-pub(super) fn repeated_references(classified: &[ClassifiedRead]) -> Vec<BTreeSet<Span>> {
+pub(super) fn repeated_references(reads: &[ClassifiedRead]) -> Vec<BTreeSet<Span>> {
     let mut by_subscripts: BTreeMap<&[Coordinate], BTreeSet<Span>> = BTreeMap::new();
-    for read in classified {
+    for read in reads {
         by_subscripts.entry(&read.coordinates).or_default().insert(read.span);
     }
     by_subscripts.into_values().filter(|spans| spans.len() > 1).collect()

@@ -34,7 +34,8 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
     let specifications = attach::find_specifications(tree, resolved, modules);
-    let specified_statements: BTreeSet<_> = specifications.attached.iter().map(|attached| attached.statement).collect();
+    let specified_statements: BTreeSet<_> =
+        specifications.attached.iter().map(|attachment| attachment.statement).collect();
     let computations =
         computations::computations(tree, resolved, false, &specified_statements, &computations::NoLibrary);
     let inference = Inference::default();
@@ -56,8 +57,8 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     check(input, &mut ConstantSolver(answer), request, Vec::new())
 }
 
-fn codes(checked: &CheckedFile) -> Vec<&'static str> {
-    checked.findings.iter().map(|finding| finding.rule.code).collect()
+fn codes(file: &CheckedFile) -> Vec<&'static str> {
+    file.findings.iter().map(|finding| finding.rule.code).collect()
 }
 
 const CORRECT_SPECIFICATION: &str = "!= stencil readOnce, backward(depth=1, dim=1) :: a\n";

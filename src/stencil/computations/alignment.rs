@@ -66,17 +66,22 @@ impl Alignments {
 }
 
 impl ReadCollector<'_, '_> {
-    pub(super) fn collect_intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList, alignments: &Alignments) {
+    pub(super) fn collect_intrinsic(
+        &mut self,
+        function: &Intrinsic,
+        argument_list: &ArgumentList,
+        alignments: &Alignments,
+    ) {
         let context = self.context();
-        let argument = |keyword: &str| function.argument(keyword, list, &context.tree.names);
+        let argument = |keyword: &str| function.argument(keyword, argument_list, &context.tree.names);
         // The argument in the position of DIM may be the mask instead.
         let dimension = || argument("dim").filter(|dim| !self.is_logical(dim)).map(|dim| context.integer_constant(dim));
         let array_alignments = match function.shape {
             ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => {
-                return self.collect_arguments(list, alignments);
+                return self.collect_arguments(argument_list, alignments);
             }
-            ResultShape::Sequence if list.items.len() == function.arguments.len() => {
-                return self.collect_arguments(list, alignments);
+            ResultShape::Sequence if argument_list.items.len() == function.arguments.len() => {
+                return self.collect_arguments(argument_list, alignments);
             }
             ResultShape::Shifted => {
                 let shift_amount = argument("shift").and_then(|shift| context.integer_constant(shift));
@@ -101,10 +106,10 @@ impl ReadCollector<'_, '_> {
             | ResultShape::Sequence
             | ResultShape::Unknown => Alignments::unknown(),
         };
-        let moves = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
-        let other_alignments = if moves { Alignments::unknown() } else { array_alignments.clone() };
+        let moves_elements = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
+        let other_alignments = if moves_elements { Alignments::unknown() } else { array_alignments.clone() };
         let array = function.arguments.first().and_then(|first| argument(first.name));
-        for item in list.items.iter() {
+        for item in argument_list.items.iter() {
             let Some(argument) = item.expression() else { continue };
             let is_array = array.is_some_and(|array| std::ptr::eq(array, argument));
             self.collect_expression(argument, if is_array { &array_alignments } else { &other_alignments });
@@ -129,9 +134,9 @@ impl ReadCollector<'_, '_> {
         let first = rows.into_iter().chain([Alignment::Reduced]).collect();
         let second = [Alignment::Reduced].into_iter().chain(columns).collect();
         for (factor, dimensions) in factors.into_iter().flatten().zip([first, second]) {
-            let before = self.reads.len();
+            let first_read = self.reads.len();
             self.collect_expression(factor, &Alignments::PerDimension(dimensions));
-            let factor_reads = self.reads[before..].iter_mut().filter(|read| read.span == factor.span);
+            let factor_reads = self.reads[first_read..].iter_mut().filter(|read| read.span == factor.span);
             factor_reads.for_each(|read| read.is_factor = true);
         }
     }
@@ -139,7 +144,7 @@ impl ReadCollector<'_, '_> {
     /// Returns whether an expression is a mask: a comparison, or of logical type.
     fn is_logical(&self, expression: &Expression) -> bool {
         match &expression.kind {
-            ExpressionKind::Parenthesised(inner) => self.is_logical(inner),
+            ExpressionKind::Parenthesised(operand) => self.is_logical(operand),
             ExpressionKind::Unary(UnaryOperator::Not, _) => true,
             ExpressionKind::Binary(operations) => operations.rest.iter().any(|(operator, _)| {
                 use BinaryOperator::*;
@@ -180,7 +185,7 @@ fn shift_source(alignments: &Alignments, dimension: Option<i64>, amount: Option<
     let mut dimensions = dimensions.clone();
     if let Some(Alignment::Aligned { shift, .. }) = dimensions.get_mut(axis) {
         *shift = match (&*shift, amount) {
-            (Ok(before), Some(amount)) => before.checked_add(amount).ok_or(Reason::NonNeighbourIndex),
+            (Ok(old_shift), Some(amount)) => old_shift.checked_add(amount).ok_or(Reason::NonNeighbourIndex),
             (Err(reason), _) => Err(*reason),
             (Ok(_), None) => Err(Reason::SymbolicOffset),
         };

@@ -34,14 +34,16 @@ impl ReadCollector<'_, '_> {
         let [Part { name, lists, .. }] = reference.parts.as_slice() else {
             return self.collect_bound_call(reference, span, alignments);
         };
-        let [list] = lists.as_slice() else { return false };
+        let [argument_list] = lists.as_slice() else { return false };
         let Some(symbol) = context.resolved.symbol_at(context.statement, name.name) else { return false };
         match context.resolved.symbol(symbol).kind {
-            SymbolKind::StatementFunction { statement } => self.collect_statement_function(statement, list, span),
+            SymbolKind::StatementFunction { statement } => {
+                self.collect_statement_function(statement, argument_list, span)
+            }
             SymbolKind::Function { .. } | SymbolKind::ExternalProcedure => {
                 match self.unit.functions.function_reads(symbol) {
                     Some(summary) if self.is_expressible_in_caller(&summary) && self.unit.try_count_inlining() => {
-                        self.collect_summarised(&summary, context.tree.names.text(name.name), list, span);
+                        self.collect_summarised(&summary, context.tree.names.text(name.name), argument_list, span);
                         true
                     }
                     _ => false,
@@ -56,18 +58,18 @@ impl ReadCollector<'_, '_> {
     fn collect_bound_call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.evaluator.context;
         let Some(bound) = context.resolved.binding_of(context.tree, context.statement, reference) else { return false };
-        let Some(list) = reference.parts.last().and_then(|part| part.lists.first()) else { return false };
+        let Some(argument_list) = reference.parts.last().and_then(|part| part.lists.first()) else { return false };
         let functions = self.unit.functions;
         let summary =
             functions.procedures.location_of_bound(&bound).and_then(|location| functions.function_reads_at(location));
         if alignments.are_scalar()
             && let Some(summary) = summary
             && self.is_expressible_in_caller(&summary)
-            && let Some(list) = with_passed_object(&bound, list, &summary.dummies, span)
+            && let Some(argument_list) = with_passed_object(&bound, argument_list, &summary.dummies, span)
             && self.unit.try_count_inlining()
         {
             let name = bound.procedure.map_or("", |(_, name)| name);
-            self.collect_summarised(&summary, name, &list, span);
+            self.collect_summarised(&summary, name, &argument_list, span);
             return true;
         }
         // An elemental function is referenced once for each element.
@@ -77,13 +79,13 @@ impl ReadCollector<'_, '_> {
         if *bound.passed_object != PassedObject::NoPass {
             self.collect_argument(&object_argument(&bound.object, span).value, &argument_alignments);
         }
-        self.collect_unsummarised_call(None, list, &argument_alignments);
+        self.collect_unsummarised_call(None, argument_list, &argument_alignments);
         self.record_nonlocal_reads(reference);
         true
     }
 
     /// Collects the reads of a statement function (R1544), with its dummy arguments replaced by the actual ones.
-    fn collect_statement_function(&mut self, statement: StatementId, list: &ArgumentList, span: Span) -> bool {
+    fn collect_statement_function(&mut self, statement: StatementId, argument_list: &ArgumentList, span: Span) -> bool {
         let context = self.evaluator.context;
         let StatementKind::Assignment { target, value } = &context.tree.statements[statement].kind else {
             return false;
@@ -92,9 +94,9 @@ impl ReadCollector<'_, '_> {
         if limits::reached!(DEPTH, self.inlining_depth >= DEPTH) || !self.unit.try_count_inlining() {
             return false;
         }
-        self.collect_arguments(list, &Alignments::scalar());
+        self.collect_arguments(argument_list, &Alignments::scalar());
         let mut bindings = Bindings::new();
-        for (dummy, actual) in dummies.items.iter().zip(&list.items) {
+        for (dummy, actual) in dummies.items.iter().zip(&argument_list.items) {
             let dummy = dummy.reference().and_then(|reference| reference.parts.first());
             let symbol = dummy.and_then(|dummy| context.resolved.symbol_at(statement, dummy.name.name));
             if let (Some(symbol), Some(actual)) = (symbol, actual.expression()) {
@@ -105,45 +107,51 @@ impl ReadCollector<'_, '_> {
         let context = ExpressionContext { statement, ..context };
         let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
         let inlining_depth = self.inlining_depth + 1;
-        let mut reader =
+        let mut collector =
             ReadCollector { unit: self.unit, evaluator, axes: Vec::new(), reads: Vec::new(), inlining_depth };
-        reader.collect_expression(value, &Alignments::scalar());
-        self.add_callee_reads(reader.reads, span);
+        collector.collect_expression(value, &Alignments::scalar());
+        self.add_callee_reads(collector.reads, span);
         true
     }
 
     /// Adds the reads inside a function, and attributes them to the function reference at `span`.
     fn add_callee_reads(&mut self, reads: Vec<ArrayReference>, span: Span) {
-        let before = self.reads.len();
+        let first_read = self.reads.len();
         self.reads.extend(reads);
-        self.attribute_reads(before, span);
+        self.attribute_reads(first_read, span);
     }
 
     /// Collects the reads of a function reference from the function's summary, translated to the actual arguments.
-    pub(super) fn collect_summarised(&mut self, summary: &FunctionReads, name: &str, list: &ArgumentList, span: Span) {
+    pub(super) fn collect_summarised(
+        &mut self,
+        summary: &FunctionReads,
+        name: &str,
+        argument_list: &ArgumentList,
+        span: Span,
+    ) {
         let context = self.evaluator.context;
         let mut actuals: Vec<Option<&Expression>> = vec![None; summary.dummies.len()];
-        for (position, item) in list.items.iter().enumerate() {
+        for (position, argument) in argument_list.items.iter().enumerate() {
             let dummies = summary.dummies.iter().map(|dummy| dummy.name.as_str());
-            let dummy_position = item.dummy_index(position, dummies, &context.tree.names);
+            let dummy_position = argument.dummy_index(position, dummies, &context.tree.names);
             // For an array, or a structure with arrays, the summary lists the reads.
             let is_array = dummy_position.is_some_and(|index| {
                 let is_array = summary.dummies.get(index).is_some_and(|dummy| !dummy.lower_bounds.is_empty());
                 is_array || summary.reads_dummy(index)
             });
             if let Some(slot) = dummy_position.and_then(|index| actuals.get_mut(index)) {
-                *slot = item.expression();
+                *slot = argument.expression();
             }
             if dummy_position.is_none_or(|index| summary.uses_dummy(index)) {
-                self.collect_actual(item, is_array);
+                self.collect_actual(argument, is_array);
             }
         }
-        let scalars: Vec<Option<Vec<Index>>> =
+        let actual_values: Vec<Option<Vec<Index>>> =
             actuals.iter().map(|actual| actual.map(|actual| self.evaluator.evaluate(actual))).collect();
         let mut reads = Vec::new();
         for read in &summary.reads {
             let values = |subscript: &FunctionSubscript| {
-                substitute_subscript(subscript, &scalars).unwrap_or_else(|form| {
+                substitute_subscript(subscript, &actual_values).unwrap_or_else(|form| {
                     // Every reference to the function reads the same elements.
                     SubscriptKind::Index(vec![Index::several(OpaqueKey::InFunction(name.to_owned(), form.clone()))])
                 })
@@ -185,15 +193,19 @@ impl ReadCollector<'_, '_> {
 
     /// Collects the reads of an actual argument. If the argument is passed as an array, only the reads in its
     /// subscripts are collected.
-    fn collect_actual(&mut self, item: &Argument, is_array: bool) {
-        let scalar = Alignments::scalar();
-        let Some(expression) = item.expression() else { return };
+    fn collect_actual(&mut self, argument: &Argument, is_array: bool) {
+        let alignments = Alignments::scalar();
+        let Some(expression) = argument.expression() else { return };
         if !is_array {
-            self.collect_expression(expression, &scalar);
+            self.collect_expression(expression, &alignments);
         } else if let ExpressionKind::Reference(reference) = &expression.kind
             && self.is_variable(reference)
         {
-            reference.parts.iter().flat_map(|part| &part.lists).for_each(|list| self.collect_arguments(list, &scalar));
+            reference
+                .parts
+                .iter()
+                .flat_map(|part| &part.lists)
+                .for_each(|list| self.collect_arguments(list, &alignments));
         } else {
             self.collect_expression(expression, &Alignments::unknown());
         }
@@ -220,14 +232,14 @@ impl ReadCollector<'_, '_> {
             read.components.iter().map(|name| context.tree.names.get(name)).collect::<Option<_>>()?;
         let subscript_at = |dimension: usize| Subscript::new(values(&read.subscripts[dimension]), span);
         let array = |key, spelling, subscripts| ArrayReference::new(key, spelling, span, context.statement, subscripts);
-        let after: String = read.components.iter().map(|component| format!("%{component}")).collect();
+        let suffix: String = read.components.iter().map(|component| format!("%{component}")).collect();
         let dummy = match &read.base {
             FunctionArray::Dummy(dummy) => *dummy,
             FunctionArray::Variable(symbol) => {
                 let symbol = self.caller_symbol(*symbol)?;
                 let name = context.tree.names.text(context.resolved.symbol(symbol).name);
                 let subscripts = (0..read.subscripts.len()).map(subscript_at).collect();
-                return Some(array(ArrayKey { symbol, components }, format!("{name}{after}"), subscripts));
+                return Some(array(ArrayKey { symbol, components }, format!("{name}{suffix}"), subscripts));
             }
         };
         let actual = (*actuals.get(dummy)?)?;
@@ -238,7 +250,7 @@ impl ReadCollector<'_, '_> {
         let symbol = context.resolved.symbol_at(context.statement, reference.parts.first()?.name.name)?;
         let mut key = ArrayKey::new(canonical_symbol(context.resolved, symbol), &reference.parts);
         key.components.extend(components);
-        let text = format!("{}{after}", spelling(context, &reference.parts));
+        let text = format!("{}{suffix}", spelling(context, &reference.parts));
         let dummy = summary.dummies.get(dummy)?;
         let actual_subscripts = self.translate_subscripts(reference, dummy, &read.subscripts, span, values);
         let after_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(subscript_at);
@@ -302,14 +314,14 @@ impl ReadCollector<'_, '_> {
 /// on the arguments, returns its normal form as `Err`.
 fn substitute_subscript<'s>(
     subscript: &'s FunctionSubscript,
-    scalars: &[Option<Vec<Index>>],
+    actual_values: &[Option<Vec<Index>>],
 ) -> Result<SubscriptKind, &'s IndexSum> {
     match subscript {
         FunctionSubscript::Fixed(form) => Err(form),
         FunctionSubscript::Undescribable(reason) => Ok(SubscriptKind::Unaligned(*reason)),
         FunctionSubscript::Values { values, are_all_read } => {
             let indices: Option<Vec<Vec<Index>>> =
-                values.iter().map(|value| substitute_index(value, scalars)).collect();
+                values.iter().map(|value| substitute_index(value, actual_values)).collect();
             Ok(match (indices, are_all_read) {
                 (None, _) => SubscriptKind::Other(Reason::NonNeighbourIndex),
                 (Some(indices), true) => SubscriptKind::Window(indices.into_iter().flatten().collect()),
@@ -320,10 +332,10 @@ fn substitute_subscript<'s>(
 }
 
 /// Returns the possible values of an index from a function's summary, given the actual scalar arguments.
-fn substitute_index(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Option<Vec<Index>> {
+fn substitute_index(index: &FunctionIndex, actual_values: &[Option<Vec<Index>>]) -> Option<Vec<Index>> {
     let mut sum = vec![Index::constant(index.form.constant_term())];
     for (&dummy, factor) in index.form.terms() {
-        let actual = scalars.get(dummy)?.as_ref()?;
+        let actual = actual_values.get(dummy)?.as_ref()?;
         sum = scaled_sums(&sum, actual, factor)?;
     }
     Some(computed(sum, index.is_periodic_or_clamped))

@@ -42,15 +42,15 @@ pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
         let [part] = reference.parts.as_slice() else { continue };
         let Some(function) = resolved.symbol_at(statement, part.name.name) else { continue };
         let interface = resolved.symbol(function).kind.interface();
-        for (index, item) in reference.arguments().enumerate() {
-            let Some(argument) = item.reference() else { continue };
+        for (index, actual) in reference.arguments().enumerate() {
+            let Some(argument) = actual.reference() else { continue };
             let Some((symbol, _)) = scalar_variable(tree, resolved, statement, argument) else { continue };
-            let dummy = interface.and_then(|interface| interface.dummy_for(item, index, &tree.names));
-            let defines = match dummy.and_then(|dummy| dummy.attributes.intent) {
+            let dummy = interface.and_then(|interface| interface.dummy_for(actual, index, &tree.names));
+            let is_output = match dummy.and_then(|dummy| dummy.attributes.intent) {
                 Some(intent) => intent != Intent::In,
                 None => unit.is_never_defined(symbol) && unit.functions.function_reads(function).is_none(),
             };
-            symbols.extend(defines.then_some(symbol));
+            symbols.extend(is_output.then_some(symbol));
         }
     }
     symbols.sort_unstable();
@@ -77,17 +77,17 @@ pub(super) fn passed_reads(
     call: Option<&SubroutineCall<'_, '_>>,
 ) -> Vec<ArrayReference> {
     let ValueContext { tree, flow, .. } = unit.values;
-    let mut reader = ReadCollector::new(unit, position);
+    let mut collector = ReadCollector::new(unit, position);
     if let Some(call) = call {
-        call.read_arguments(&mut reader);
+        call.read_arguments(&mut collector);
     } else {
         let arguments = function_references(unit, position).into_iter().flat_map(Reference::arguments);
-        arguments.for_each(|item| reader.collect_argument(&item.value, &Alignments::unknown()));
+        arguments.for_each(|argument| collector.collect_argument(&argument.value, &Alignments::unknown()));
     }
     let callees = unit.functions.procedures.callees_at(flow.unit, position);
-    reader.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
-    reader.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
-    reader.reads
+    collector.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
+    collector.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
+    collector.reads
 }
 
 pub(super) struct SubroutineCall<'a, 't> {
@@ -146,9 +146,9 @@ impl<'a, 't> SubroutineCall<'a, 't> {
                 Some(list) => (call.summary, call.list) = (summary, Cow::Owned(list)),
                 None => call.list.to_mut().items.insert(0, object_argument(&bound.object, span)),
             }
-        } else if let Some((_, object)) = procedure.parts.split_last() {
+        } else if let Some((_, object_parts)) = procedure.parts.split_last() {
             // This is a procedure component, whose type may be unknown.
-            let object = Reference { parts: object.iter().cloned().collect() };
+            let object = Reference { parts: object_parts.iter().cloned().collect() };
             call.list.to_mut().items.insert(0, object_argument(&object, span));
         }
         Some(call)
@@ -169,12 +169,12 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let summary = self.summary.as_deref()?;
         let mut call_reads = CallReads::default();
         let mut is_argument = false;
-        for (position, item) in self.list.items.iter().enumerate() {
-            if item.expression().and_then(|argument| self.scalar_variable(argument)) != Some(variable) {
+        for (position, actual) in self.list.items.iter().enumerate() {
+            if actual.expression().and_then(|argument| self.scalar_variable(argument)) != Some(variable) {
                 continue;
             }
             is_argument = true;
-            match summary.outputs.get(self.dummy_index(&summary.dummies, position, item)?)? {
+            match summary.outputs.get(self.dummy_index(&summary.dummies, position, actual)?)? {
                 OutputArgument::Unchanged => {}
                 OutputArgument::Value(reads) => {
                     call_reads.reads.extend(self.result_reads(reads)?);
@@ -187,10 +187,10 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         is_argument.then_some(call_reads)
     }
 
-    /// Returns the index of the dummy argument that corresponds to the actual argument `item` at `position`.
-    fn dummy_index(&self, dummies: &[FunctionDummy], position: usize, item: &Argument) -> Option<usize> {
+    /// Returns the index of the dummy argument that corresponds to the actual argument `actual` at `position`.
+    fn dummy_index(&self, dummies: &[FunctionDummy], position: usize, actual: &Argument) -> Option<usize> {
         let names = dummies.iter().map(|dummy| dummy.name.as_str());
-        item.dummy_index(position, names, &self.unit.values.tree.names)
+        actual.dummy_index(position, names, &self.unit.values.tree.names)
     }
 
     /// Returns the scalar variable that an expression consists of, or `None` for any other expression.
@@ -205,55 +205,55 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     /// Returns the array reads on which one result of the callee depends, or `None` if an element or section is passed
     /// to a dummy array.
     fn result_reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
-        let mut reader = ReadCollector::new(self.unit, self.position);
-        if !reader.is_expressible_in_caller(summary) {
+        let mut collector = ReadCollector::new(self.unit, self.position);
+        if !collector.is_expressible_in_caller(summary) {
             return None;
         }
-        reader.collect_summarised(summary, self.name, &self.list, self.span);
-        let arrays = self.list.items.iter().enumerate().filter_map(|(position, item)| {
-            let dummy = summary.dummies.get(self.dummy_index(&summary.dummies, position, item)?)?;
-            let reference = item.reference()?;
+        collector.collect_summarised(summary, self.name, &self.list, self.span);
+        let arrays = self.list.items.iter().enumerate().filter_map(|(position, actual)| {
+            let dummy = summary.dummies.get(self.dummy_index(&summary.dummies, position, actual)?)?;
+            let reference = actual.reference()?;
             let is_part = reference.parts.iter().any(|part| !part.lists.is_empty());
             let key = self.unit.values.expression_context(self.position).array_key(reference)?;
             (is_part && !dummy.lower_bounds.is_empty()).then_some(key)
         });
         for array in arrays {
-            let array_reads = reader.reads.iter_mut().filter(|read| read.array == array);
+            let array_reads = collector.reads.iter_mut().filter(|read| read.array == array);
             array_reads.for_each(|read| read.is_passed_to_unknown = true);
         }
-        Some(reader.reads)
+        Some(collector.reads)
     }
 
     /// Returns the caller's scalar variables that occur in the actual arguments on which one result of the callee
     /// depends.
     fn input_scalars(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
         let mut variables = Vec::new();
-        for (position, item) in self.list.items.iter().enumerate() {
-            let Some(dummy) = self.dummy_index(&summary.dummies, position, item) else { continue };
+        for (position, actual) in self.list.items.iter().enumerate() {
+            let Some(dummy) = self.dummy_index(&summary.dummies, position, actual) else { continue };
             if result.uses_dummy(dummy)
-                && let Some(argument) = item.expression()
+                && let Some(argument) = actual.expression()
             {
-                walk_subexpressions(argument, &mut |inner| variables.extend(self.scalar_variable(inner)));
+                walk_subexpressions(argument, &mut |expression| variables.extend(self.scalar_variable(expression)));
             }
         }
         variables
     }
 
-    /// Records in `reader` every array element that the callee may read through its arguments.
-    fn read_arguments(&self, reader: &mut ReadCollector<'_, '_>) {
-        for (position, item) in self.list.items.iter().enumerate() {
-            if self.intent(position, item) != Some(Intent::Out) {
-                reader.collect_argument(&item.value, &Alignments::unknown());
+    /// Records in `collector` every array element that the callee may read through its arguments.
+    fn read_arguments(&self, collector: &mut ReadCollector<'_, '_>) {
+        for (position, actual) in self.list.items.iter().enumerate() {
+            if self.intent(position, actual) != Some(Intent::Out) {
+                collector.collect_argument(&actual.value, &Alignments::unknown());
             }
         }
     }
 
     /// Returns the intent of the dummy argument for the actual argument at a position, if it is known.
-    fn intent(&self, position: usize, item: &Argument) -> Option<Intent> {
+    fn intent(&self, position: usize, actual: &Argument) -> Option<Intent> {
         let names = &self.unit.values.tree.names;
         if let Some(summary) = &self.summary {
-            return summary.dummies.get(self.dummy_index(&summary.dummies, position, item)?)?.intent;
+            return summary.dummies.get(self.dummy_index(&summary.dummies, position, actual)?)?.intent;
         }
-        self.interface.as_ref()?.dummy_for(item, position, names)?.attributes.intent
+        self.interface.as_ref()?.dummy_for(actual, position, names)?.attributes.intent
     }
 }

@@ -63,10 +63,10 @@ impl ArrayAccess {
         array: ArrayKey,
         spelling: String,
         relation: RelativeReads,
-        classified: Vec<ClassifiedRead>,
+        classified_reads: Vec<ClassifiedRead>,
     ) -> Self {
         let RelativeReads { kind, reads, read_once, default_dimensions, constant_names } = relation;
-        let boundary_subscript = classified.iter().find_map(|read| read.boundary_subscript);
+        let boundary_subscript = classified_reads.iter().find_map(|read| read.boundary_subscript);
         ArrayAccess {
             array,
             spelling,
@@ -77,7 +77,7 @@ impl ArrayAccess {
             is_partial: false,
             constant_names,
             boundary_subscript,
-            classified,
+            classified: classified_reads,
             inferred: None,
         }
     }

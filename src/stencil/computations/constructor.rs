@@ -47,11 +47,11 @@ impl ReadCollector<'_, '_> {
         position: Option<Index>,
     ) -> Option<Index> {
         let context = self.context();
-        if let ExpressionKind::ImpliedDo(implied) = &value.kind {
-            self.collect_aligned_implied_do(implied, placement, position.as_ref());
-            let bounds = [&implied.lower, &implied.upper].into_iter().chain(&implied.step);
+        if let ExpressionKind::ImpliedDo(implied_do) = &value.kind {
+            self.collect_aligned_implied_do(implied_do, placement, position.as_ref());
+            let bounds = [&implied_do.lower, &implied_do.upper].into_iter().chain(&implied_do.step);
             bounds.for_each(|bound| self.collect_expression(bound, &Alignments::scalar()));
-            return position?.plus_scaled(&self.implied_do_length(implied)?, 1);
+            return position?.plus_scaled(&self.implied_do_length(implied_do)?, 1);
         }
         if self.context().is_scalar(value) {
             self.collect_expression(value, &Alignments::scalar());
@@ -59,10 +59,10 @@ impl ReadCollector<'_, '_> {
         }
         match context.resolved.rank(context.tree, context.statement, value) {
             Some(1) => {
-                let before = position.as_ref().and_then(|position| position.form.as_constant());
-                let shift = before.and_then(|before| placement.shift.checked_sub(before)).ok_or(Reason::SymbolicOffset);
-                let aligned = Alignment::Aligned { axis: placement.axis, shift };
-                self.collect_expression(value, &Alignments::PerDimension(vec![aligned]));
+                let offset = position.as_ref().and_then(|position| position.form.as_constant());
+                let shift = offset.and_then(|offset| placement.shift.checked_sub(offset)).ok_or(Reason::SymbolicOffset);
+                let alignment = Alignment::Aligned { axis: placement.axis, shift };
+                self.collect_expression(value, &Alignments::PerDimension(vec![alignment]));
                 position?.plus_scaled(&self.section_length(value)?, 1)
             }
             _ => {
@@ -74,27 +74,28 @@ impl ReadCollector<'_, '_> {
 
     /// Collects the reads of an implied DO in an array constructor whose elements correspond to a section on the left
     /// side.
-    fn collect_aligned_implied_do(&mut self, implied: &ImpliedDo, placement: Placement, position: Option<&Index>) {
+    fn collect_aligned_implied_do(&mut self, implied_do: &ImpliedDo, placement: Placement, position: Option<&Index>) {
         let context = self.context();
-        let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) else { return };
+        let Some(symbol) = context.resolved.symbol_at(context.statement, implied_do.variable.name) else { return };
         let symbol = canonical_symbol(context.resolved, symbol);
-        let counter_value = match implied.items.as_slice() {
+        let counter_value = match implied_do.items.as_slice() {
             [item] if self.context().is_scalar(item) => {
-                position.and_then(|position| self.implied_do_index(implied, placement, position, symbol))
+                position.and_then(|position| self.implied_do_index(implied_do, placement, position, symbol))
             }
             _ => None,
         };
         // An unknown index still varies with the left side.
-        let unknown = || axis_index(placement.axis, symbol).plus_scaled(&Index::unknown(OpaqueKey::UnknownShift), 1);
-        let Some(counter_value) = counter_value.or_else(unknown) else { return };
+        let unknown_index =
+            || axis_index(placement.axis, symbol).plus_scaled(&Index::unknown(OpaqueKey::UnknownShift), 1);
+        let Some(counter_value) = counter_value.or_else(unknown_index) else { return };
         let mut bindings: Bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         bindings.insert(symbol, vec![counter_value]);
-        let mut reader = self.with_bindings(&bindings);
-        for item in &implied.items {
-            let is_scalar = reader.context().is_scalar(item);
-            reader.collect_expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unknown() });
+        let mut collector = self.with_bindings(&bindings);
+        for item in &implied_do.items {
+            let is_scalar = collector.context().is_scalar(item);
+            collector.collect_expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unknown() });
         }
-        let mut reads = reader.reads;
+        let mut reads = collector.reads;
         for subscript in reads.iter_mut().flat_map(|read| &mut read.subscripts) {
             self.align(subscript, placement.axis, symbol);
         }
@@ -105,20 +106,20 @@ impl ReadCollector<'_, '_> {
     /// position of the implied DO's first element in the array constructor.
     fn implied_do_index(
         &self,
-        implied: &ImpliedDo,
+        implied_do: &ImpliedDo,
         placement: Placement,
         position: &Index,
         symbol: SymbolId,
     ) -> Option<Index> {
         let left = self.axes.get(placement.axis)?;
-        let step = self.matching_step(implied, left)?;
+        let step = self.matching_step(implied_do, left)?;
         let first = match left {
             SectionStart { is_lower_omitted: true, has_unknown_lower_bound: true, .. } => Index::constant(1),
             SectionStart { lower, .. } => single_value(lower.as_ref()?)?,
         };
         let displacement = Index::constant(placement.shift.checked_mul(step)?);
-        let begin = single_value(&self.evaluator.evaluate(&implied.lower))?;
-        begin
+        let initial_value = single_value(&self.evaluator.evaluate(&implied_do.lower))?;
+        initial_value
             .plus_scaled(position, -step)?
             .plus_scaled(&displacement, 1)?
             .plus_scaled(&first, -1)?
@@ -126,22 +127,22 @@ impl ReadCollector<'_, '_> {
     }
 
     /// Returns the step of an implied DO if it is a constant equal to the stride of the section on the left side.
-    fn matching_step(&self, implied: &ImpliedDo, left: &SectionStart) -> Option<i64> {
+    fn matching_step(&self, implied_do: &ImpliedDo, left: &SectionStart) -> Option<i64> {
         let constant = |values: &[Index]| single_value(values)?.form.as_constant();
-        let step = implied.step.as_ref().map_or(Some(1), |step| constant(&self.evaluator.evaluate(step)))?;
+        let step = implied_do.step.as_ref().map_or(Some(1), |step| constant(&self.evaluator.evaluate(step)))?;
         let stride = left.stride.as_deref().map_or(Some(1), constant)?;
         (step == stride).then_some(step)
     }
 
     /// Returns the number of elements of an implied DO that has one scalar item per iteration.
-    fn implied_do_length(&self, implied: &ImpliedDo) -> Option<Index> {
-        let has_unit_step = implied.step.as_ref().is_none_or(|step| is_one(&self.evaluator.evaluate(step)));
-        if !has_unit_step || implied.items.iter().any(|item| matches!(item.kind, ExpressionKind::ImpliedDo(_))) {
+    fn implied_do_length(&self, implied_do: &ImpliedDo) -> Option<Index> {
+        let has_unit_step = implied_do.step.as_ref().is_none_or(|step| is_one(&self.evaluator.evaluate(step)));
+        if !has_unit_step || implied_do.items.iter().any(|item| matches!(item.kind, ExpressionKind::ImpliedDo(_))) {
             return None;
         }
-        let iterations = self.range_length(&implied.lower, &implied.upper)?;
-        let items = i64::try_from(implied.items.len()).ok()?;
-        Index::constant(0).plus_scaled(&iterations, items)
+        let iterations = self.range_length(&implied_do.lower, &implied_do.upper)?;
+        let item_count = i64::try_from(implied_do.items.len()).ok()?;
+        Index::constant(0).plus_scaled(&iterations, item_count)
     }
 
     fn section_length(&self, value: &Expression) -> Option<Index> {

@@ -214,15 +214,15 @@ pub(super) fn classify_partly(
     contributions: &[&Contribution],
 ) -> Option<Vec<ClassifiedRead>> {
     let mut reads = Vec::with_capacity(contributions.len());
-    let mut open = BTreeSet::new();
+    let mut open_dimensions = BTreeSet::new();
     for contribution in contributions {
         let mut leave_open = |dimension: usize| {
-            open.insert(dimension);
+            open_dimensions.insert(dimension);
             Some(any_index(&contribution.read.subscripts[dimension]))
         };
         classify_with_fallback(values, root, contribution, &mut reads, &mut leave_open).ok()?;
     }
-    (open.len() == 1).then_some(reads)
+    (open_dimensions.len() == 1).then_some(reads)
 }
 
 /// Classifies the reads of one reference, and appends them to the list.
@@ -246,34 +246,37 @@ pub(super) fn classify_with_fallback(
 ) -> Result<(), (Reason, Span)> {
     let read = &contribution.read;
     let mut is_direct = read.ordinal == 0;
-    let mut border = None;
+    let mut boundary_subscript = None;
     let mut combinations: Combinations = smallvec![SmallVec::new()];
-    let mut before: SmallVec<[SubscriptValues; 3]> = SmallVec::new();
+    let mut earlier_subscripts: SmallVec<[SubscriptValues; 3]> = SmallVec::new();
     for (dimension, subscript) in read.subscripts.iter().enumerate() {
         let blame = |reason| (reason, subscript.span);
-        let possible = classify_subscript(values, root, contribution.position, &contribution.distance, subscript);
-        let possible = match possible {
+        let classification = classify_subscript(values, root, contribution.position, &contribution.distance, subscript);
+        let candidates = match classification {
             Err(reason) if reason != Reason::ProcedureInFlow => {
                 SubscriptValues::single(Coordinate::Absolute(fallback(dimension).ok_or(blame(reason))?))
             }
-            possible => possible.map_err(blame)?,
+            classification => classification.map_err(blame)?,
         };
-        is_direct &= possible.is_direct;
-        border = border.or(possible.has_boundary_value.then_some(subscript.span));
-        extend_combinations(&mut combinations, &before, &possible).ok_or(blame(Reason::LoopVaryingIndex))?;
-        before.push(possible);
+        is_direct &= candidates.is_direct;
+        boundary_subscript = boundary_subscript.or(candidates.has_boundary_value.then_some(subscript.span));
+        extend_combinations(&mut combinations, &earlier_subscripts, &candidates)
+            .ok_or(blame(Reason::LoopVaryingIndex))?;
+        earlier_subscripts.push(candidates);
     }
     let subscripts: Vec<WrittenSubscript> = read.subscripts.iter().map(WrittenSubscript::new).collect();
-    let mut distinct: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
+    let mut distinct_coordinates: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
     for combination in combinations {
         // Drop every combination that includes a boundary value.
         let coordinates: Option<Vec<_>> = combination.into_iter().map(|(coordinate, _)| coordinate).collect();
-        if let Some(coordinates) = coordinates.filter(|coordinates| !distinct.contains(coordinates)) {
-            distinct.push(coordinates);
+        if let Some(coordinates) = coordinates.filter(|coordinates| !distinct_coordinates.contains(coordinates)) {
+            distinct_coordinates.push(coordinates);
         }
     }
     // There is usually one read, which then needs no copy.
-    for (subscripts, coordinates) in std::iter::repeat_n(subscripts, distinct.len()).zip(distinct) {
+    for (subscripts, coordinates) in
+        std::iter::repeat_n(subscripts, distinct_coordinates.len()).zip(distinct_coordinates)
+    {
         reads.push(ClassifiedRead {
             coordinates,
             subscripts,
@@ -282,7 +285,7 @@ pub(super) fn classify_with_fallback(
             statement: read.statement,
             is_direct,
             is_factor: read.is_factor,
-            boundary_subscript: border,
+            boundary_subscript,
         });
     }
     Ok(())
@@ -300,32 +303,32 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
 /// paired. Returns `None` if several dimensions have several values and their pairing is unknown.
 fn extend_combinations(
     combinations: &mut Combinations,
-    before: &[SubscriptValues],
-    possible: &SubscriptValues,
+    earlier_subscripts: &[SubscriptValues],
+    candidates: &SubscriptValues,
 ) -> Option<()> {
-    if let [(coordinate, origin)] = possible.values.as_slice() {
+    if let [(coordinate, origin)] = candidates.values.as_slice() {
         // A single value is combined with all values of the other subscripts.
         combinations.iter_mut().for_each(|combination| combination.push((coordinate.clone(), *origin)));
         return Some(());
     }
     let origins = |subscript: &SubscriptValues| subscript.values.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
-    let mut is_paired = Vec::with_capacity(before.len());
-    for earlier in before {
-        is_paired.push(match are_paired(&origins(earlier), &origins(possible)) {
-            _ if earlier.are_all_read || possible.are_all_read => false,
+    let mut is_paired = Vec::with_capacity(earlier_subscripts.len());
+    for earlier_subscript in earlier_subscripts {
+        is_paired.push(match are_paired(&origins(earlier_subscript), &origins(candidates)) {
+            _ if earlier_subscript.are_all_read || candidates.are_all_read => false,
             Some(is_paired) => is_paired,
             // One of them has a single interior value, which occurs with each value of the other.
-            None if earlier.interior_count() <= 1 || possible.interior_count() <= 1 => false,
+            None if earlier_subscript.interior_count() <= 1 || candidates.interior_count() <= 1 => false,
             None => return None,
         });
     }
     for combination in std::mem::take(combinations) {
-        for (coordinate, origin) in &possible.values {
+        for (coordinate, origin) in &candidates.values {
             let mut pairs = is_paired.iter().zip(&combination);
             if pairs.all(|(&is_paired, (_, earlier_origin))| !is_paired || earlier_origin == origin) {
-                let mut extended = combination.clone();
-                extended.push((coordinate.clone(), *origin));
-                combinations.push(extended);
+                let mut extension = combination.clone();
+                extension.push((coordinate.clone(), *origin));
+                combinations.push(extension);
             }
         }
     }
@@ -366,7 +369,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
             | SubscriptKind::Window(_)
             | SubscriptKind::Other(_)
             | SubscriptKind::Unaligned(_) => classify_subscript(&unit.values, position, position, &[], subscript)
-                .map(|possible| possible.values.into_iter().filter_map(|(coordinate, _)| coordinate).collect()),
+                .map(|candidates| candidates.values.into_iter().filter_map(|(coordinate, _)| coordinate).collect()),
         };
         left.subscripts.push(match possible_coordinates.as_deref() {
             Ok([Coordinate::Relative(axis, _), ..]) => Some(*axis),
@@ -394,9 +397,9 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
 fn written_span(tree: &Tree, statement: Span, reference: &ArrayReference, target: &Reference) -> Span {
     let start = target.parts.first().map_or(statement.start, |part| part.name.span.start);
     let last = reference.subscripts.last().map_or(start, |subscript| subscript.span.end);
-    let after = tree.source.texts.bytes(Span::new(last, statement.end));
-    let bracket = memchr::memchr(b')', after).map_or(0, |index| index as u32 + 1);
-    Span::new(start, last + bracket)
+    let tail = tree.source.texts.bytes(Span::new(last, statement.end));
+    let tail_length = memchr::memchr(b')', tail).map_or(0, |index| index as u32 + 1);
+    Span::new(start, last + tail_length)
 }
 
 /// Whether an induction variable of the loops around a position occurs in a subscript, in whatever form.
@@ -470,12 +473,12 @@ fn classify_alternatives(
     }
     let results: Vec<(Result<Coordinate, Reason>, &Index)> =
         values.iter().map(|value| (classify_value(value), value)).collect();
-    let moves = |result: &Result<Coordinate, Reason>| matches!(result, Ok(Coordinate::Relative(..)));
-    let any_moves = results.iter().any(|(result, _)| moves(result));
+    let is_relative = |result: &Result<Coordinate, Reason>| matches!(result, Ok(Coordinate::Relative(..)));
+    let any_moves = results.iter().any(|(result, _)| is_relative(result));
     let mut alternatives = SmallVec::new();
     let mut has_boundary_value = false;
     let by_data = |value: &Index| value.derivation.selection == IndexSelection::Data;
-    let any_moves_by_data = results.iter().any(|(result, value)| moves(result) && by_data(value));
+    let any_moves_by_data = results.iter().any(|(result, value)| is_relative(result) && by_data(value));
     for (result, value) in results {
         has_boundary_value |= value.derivation.at_border;
         let is_at_border = match value.derivation.selection {
@@ -503,24 +506,24 @@ fn classify_index(
     index: &Index,
     constant_name: Option<&str>,
 ) -> Result<Coordinate, Reason> {
-    let common = values.common_loop(root, read);
-    let counters = values.flow.induction_variables(common);
-    let mut relative = counters.filter(|(_, variable)| index.variables().any(|symbol| symbol == variable.symbol));
-    let Some((id, variable)) = relative.next() else {
-        return classify_absolute(values, read, common, index, constant_name);
+    let common_loop = values.common_loop(root, read);
+    let counters = values.flow.induction_variables(common_loop);
+    let mut used_counters = counters.filter(|(_, variable)| index.variables().any(|symbol| symbol == variable.symbol));
+    let Some((id, variable)) = used_counters.next() else {
+        return classify_absolute(values, read, common_loop, index, constant_name);
     };
     if index.inside.indirect {
         return Err(Reason::IndirectIndex);
     }
-    if relative.next().is_some() || index.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 1 {
+    if used_counters.next().is_some() || index.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 1 {
         return Err(Reason::NonNeighbourIndex);
     }
     if index.form.single_term().is_none() {
         let is_inside = index.inside.variables.contains(&variable.symbol);
         return Err(if is_inside { Reason::NonNeighbourIndex } else { Reason::SymbolicOffset });
     }
-    let earlier = iterations_of(distance, id).ok_or(Reason::LoopVaryingIndex)?;
-    let shift = variable.change_over(earlier).ok_or(Reason::LoopVaryingIndex)?;
+    let iterations = iterations_of(distance, id).ok_or(Reason::LoopVaryingIndex)?;
+    let shift = variable.change_over(iterations).ok_or(Reason::LoopVaryingIndex)?;
     let offset = index.form.constant_term().checked_sub(shift).ok_or(Reason::NonNeighbourIndex)?;
     Ok(Coordinate::Relative(Axis::Variable(variable.symbol), offset))
 }
@@ -536,7 +539,7 @@ pub(super) fn iterations_of(distance: &[(LoopId, Option<i64>)], id: LoopId) -> O
 fn classify_absolute(
     values: &ValueContext<'_>,
     read: FlowPosition,
-    common: Option<LoopId>,
+    common_loop: Option<LoopId>,
     index: &Index,
     constant_name: Option<&str>,
 ) -> Result<Coordinate, Reason> {
@@ -549,10 +552,10 @@ fn classify_absolute(
     if values.paper_mode && !index.inside.indirect {
         return coordinate;
     }
-    let Some(outermost) = flow.loops.self_and_ancestors(common).last() else { return coordinate };
+    let Some(outermost_loop) = flow.loops.self_and_ancestors(common_loop).last() else { return coordinate };
     let mut symbols = index.variables().filter(|&symbol| !values.is_loop_counter(read, symbol));
-    if symbols.any(|symbol| values.may_change_in_loop(outermost, symbol))
-        || index.inside.arrays.iter().any(|&symbol| values.may_change_in_loop(outermost, symbol))
+    if symbols.any(|symbol| values.may_change_in_loop(outermost_loop, symbol))
+        || index.inside.arrays.iter().any(|&symbol| values.may_change_in_loop(outermost_loop, symbol))
     {
         return Err(Reason::LoopVaryingIndex);
     }

@@ -70,13 +70,13 @@ pub(super) fn survey_computation(unit: &UnitContext<'_>, root: &Root) -> SurveyC
 fn survey_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Contribution) -> Vec<SurveyRead> {
     let read: &ArrayReference = &contribution.read;
     let survey_read = |indices| SurveyRead { indices, span: read.span, ordinal: read.ordinal };
-    let mut classified = Vec::new();
-    let Err((reason, blamed_span)) = classify_reference(values, root, contribution, &mut classified) else {
+    let mut classified_reads = Vec::new();
+    let Err((reason, blamed_span)) = classify_reference(values, root, contribution, &mut classified_reads) else {
         let form_of = |coordinate| match coordinate {
             Coordinate::Relative(axis, offset) => IndexForm::Neighbour(axis, offset),
             Coordinate::Absolute(index) => IndexForm::Absolute(index.form),
         };
-        let forms = classified.into_iter().map(|read| read.coordinates.into_iter().map(form_of).collect());
+        let forms = classified_reads.into_iter().map(|read| read.coordinates.into_iter().map(form_of).collect());
         return forms.map(survey_read).collect();
     };
     let path = FlowPath { root, read: contribution.position, distance: Distance::from_slice(&contribution.distance) };
@@ -118,7 +118,7 @@ struct FlowPath {
 /// Returns the form of one subscript, using its first value if it has several.
 fn subscript_form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> IndexForm {
     let reason = match classify_subscript(values, path.root, path.read, &path.distance, subscript) {
-        Ok(possible) => match possible.first_interior() {
+        Ok(candidates) => match candidates.first_interior() {
             Some(Coordinate::Relative(axis, offset)) => return IndexForm::Neighbour(*axis, *offset),
             Some(Coordinate::Absolute(index)) => return IndexForm::Absolute(index.form.clone()),
             None => Reason::NonNeighbourIndex,
@@ -133,8 +133,9 @@ fn affine_form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript
     let SubscriptKind::Index(indices) = &subscript.kind else { return None };
     let [index] = indices.as_slice() else { return None };
     let (IndexAtom::Variable(symbol), factor) = index.form.single_term()? else { return None };
-    let common = values.common_loop(path.root, path.read);
-    let (id, variable) = values.flow.induction_variables(common).find(|(_, variable)| variable.symbol == *symbol)?;
+    let common_loop = values.common_loop(path.root, path.read);
+    let (id, variable) =
+        values.flow.induction_variables(common_loop).find(|(_, variable)| variable.symbol == *symbol)?;
     let shift = variable.change_over(iterations_of(&path.distance, id)?)?.checked_mul(factor)?;
     let offset = index.form.constant_term().checked_sub(shift)?;
     (factor != 1).then_some(IndexForm::Affine(Axis::Variable(*symbol), factor, offset))

@@ -209,18 +209,18 @@ impl<'t> ReadSummaries<'t> {
 /// position in the list.
 pub(super) fn with_passed_object(
     bound: &BoundProcedure<'_>,
-    list: &ArgumentList,
+    argument_list: &ArgumentList,
     dummies: &[FunctionDummy],
     span: Span,
 ) -> Option<ArgumentList> {
     let position = match bound.passed_object {
         PassedObject::First => 0,
         PassedObject::Named(name) => dummies.iter().position(|dummy| dummy.name == *name)?,
-        PassedObject::NoPass => return Some(list.clone()),
+        PassedObject::NoPass => return Some(argument_list.clone()),
     };
-    let mut extended_list = list.clone();
+    let mut extended_list = argument_list.clone();
     // The arguments before it have no keywords.
-    if list.items.get(..position)?.iter().any(|item| item.keyword.is_some()) {
+    if argument_list.items.get(..position)?.iter().any(|argument| argument.keyword.is_some()) {
         return None;
     }
     extended_list.items.insert(position, object_argument(&bound.object, span));
@@ -235,6 +235,6 @@ pub(super) fn object_argument(object: &Reference, span: Span) -> Argument {
 
 /// Returns the extents of all dimensions but the last, as far as they are known.
 pub(super) fn leading_extents(shape: &Shape) -> Vec<Option<i64>> {
-    let leading = shape.bounds.iter().take(usize::from(shape.rank).saturating_sub(1));
-    leading.map(|bounds| bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)).collect()
+    let leading_bounds = shape.bounds.iter().take(usize::from(shape.rank).saturating_sub(1));
+    leading_bounds.map(|bounds| bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)).collect()
 }

@@ -68,31 +68,32 @@ use reads::is_array_valued;
 use roots::ExtraAssignments;
 use unit::UnitContext;
 
-/// Returns all computations of a file in source order: the roots, and the `specified` assignments, which have a
-/// specification. `library` supplies the summaries of functions in other files.
+/// Returns all computations of a file in source order: the roots, and the `specified_statements` assignments, which
+/// have a specification. `library` supplies the summaries of functions in other files.
 pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
-    paper: bool,
-    specified: &BTreeSet<StatementId>,
+    paper_mode: bool,
+    specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
-    let may_be_root = |id| may_be_in_root(tree, resolved, paper, id) || !paper && may_have_offset(tree, id);
+    let may_be_root = |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_have_offset(tree, id);
     let is_needed =
-        |statements: &[StatementId]| statements.iter().any(|&id| specified.contains(&id) || may_be_root(id));
-    computations_of_units(tree, resolved, paper, specified, library, is_needed)
+        |statements: &[StatementId]| statements.iter().any(|&id| specified_statements.contains(&id) || may_be_root(id));
+    computations_of_units(tree, resolved, paper_mode, specified_statements, library, is_needed)
 }
 
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
 pub fn loop_computations(
     tree: &Tree,
     resolved: &Resolved,
-    paper: bool,
+    paper_mode: bool,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
     let mut computations = Vec::new();
-    let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
-    for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
+    let is_needed =
+        |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
+    for_each_unit(tree, resolved, paper_mode, library, is_needed, |unit| {
         let describe = |root: &Root| describe_computation(unit, None, root, false);
         computations.extend(unit.describe_roots(ExtraAssignments::Requested(&BTreeSet::new()), describe).0);
     });
@@ -100,40 +101,43 @@ pub fn loop_computations(
     computations
 }
 
-/// Returns the [`computations`] of the program units that hold a `specified` statement. No other unit is analysed.
+/// Returns the [`computations`] of the program units that hold a `specified_statements` statement. No other unit is
+/// analysed.
 pub fn specified_computations(
     tree: &Tree,
     resolved: &Resolved,
-    paper: bool,
-    specified: &BTreeSet<StatementId>,
+    paper_mode: bool,
+    specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
-    if specified.is_empty() {
+    if specified_statements.is_empty() {
         return Vec::new();
     }
-    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| specified.contains(id));
-    computations_of_units(tree, resolved, paper, specified, library, is_needed)
+    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
+    computations_of_units(tree, resolved, paper_mode, specified_statements, library, is_needed)
 }
 
 fn computations_of_units(
     tree: &Tree,
     resolved: &Resolved,
-    paper: bool,
-    specified: &BTreeSet<StatementId>,
+    paper_mode: bool,
+    specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
     is_needed: impl Fn(&[StatementId]) -> bool,
 ) -> Vec<Computation> {
     let mut computations = Vec::new();
     let grids = GridDimensions::new(tree, resolved);
-    for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
+    for_each_unit(tree, resolved, paper_mode, library, is_needed, |unit| {
         let flow = unit.values.flow;
         let (Some(&first), Some(&last)) = (flow.statements.first(), flow.statements.last()) else { return };
-        let positions = specified.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
-        let origins = (!paper).then(|| Origins::new(unit, &grids));
-        let describe = |root: &Root| describe_computation(unit, origins.as_ref(), root, !specified.is_empty());
+        let positions =
+            specified_statements.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
+        let origins = (!paper_mode).then(|| Origins::new(unit, &grids));
+        let describe =
+            |root: &Root| describe_computation(unit, origins.as_ref(), root, !specified_statements.is_empty());
         let (roots, covered_positions) = unit.describe_roots(ExtraAssignments::Requested(&positions), describe);
         computations.extend(roots);
-        if !paper {
+        if !paper_mode {
             computations.extend(unit.origin_roots(covered_positions, describe));
         }
     });
@@ -148,12 +152,13 @@ fn computations_of_units(
 pub fn survey_computations(
     tree: &Tree,
     resolved: &Resolved,
-    paper: bool,
+    paper_mode: bool,
     library: &dyn SummaryLibrary,
 ) -> Vec<SurveyComputation> {
     let mut computations = Vec::new();
-    let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
-    for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
+    let is_needed =
+        |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
+    for_each_unit(tree, resolved, paper_mode, library, is_needed, |unit| {
         let describe = |root: &Root| forms::survey_computation(unit, root);
         computations.extend(unit.describe_roots(ExtraAssignments::FixedReads, describe).0);
     });
@@ -165,42 +170,42 @@ pub fn survey_computations(
 fn for_each_unit(
     tree: &Tree,
     resolved: &Resolved,
-    paper: bool,
+    paper_mode: bool,
     library: &dyn SummaryLibrary,
     is_needed: impl Fn(&[StatementId]) -> bool,
     mut visit: impl FnMut(&UnitContext<'_>),
 ) {
     let procedures = FileProcedures::new(tree, resolved);
-    let functions = ReadSummaries::new(&procedures, library);
+    let summaries = ReadSummaries::new(&procedures, library);
     let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
         // The computations of a template or generic subprogram depend on its instance.
         if tree.is_generic(unit) || !is_needed(statements) {
             continue;
         }
-        let flow = unit_flow(tree, resolved, unit, statements.clone(), functions.conservative_effects(unit));
+        let flow = unit_flow(tree, resolved, unit, statements.clone(), summaries.conservative_effects(unit));
         let names_in_unparsed = relative::names_in_unparsed(tree, resolved, &flow);
         let values = ValueContext {
             tree,
             resolved,
             flow: &flow,
-            paper_mode: paper,
+            paper_mode,
             changed_by_internal: &changed_by_internal,
-            lower_bounds: &functions.lower_bounds,
+            lower_bounds: &summaries.lower_bounds,
             is_summarising: false,
             memo: ScalarMemo::default(),
         };
-        visit(&UnitContext::new(values, &names_in_unparsed, &functions));
+        visit(&UnitContext::new(values, &names_in_unparsed, &summaries));
     }
 }
 
 /// Returns whether a statement opens a loop, or assigns a whole array or a section. A unit without such a statement has
 /// no roots that vary with a loop or section.
-fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId) -> bool {
+fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper_mode: bool, id: StatementId) -> bool {
     let kind = &tree.statements[id].kind;
     let context = ExpressionContext { tree, resolved, statement: id };
     matches!(kind, StatementKind::Do { .. } | StatementKind::ForallConstruct(_) | StatementKind::Forall { .. })
-        || !paper && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
+        || !paper_mode && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
 }
 
 /// Builds the `Computation` for a root assignment. `keep_classified` also retains the reads as written, which are

@@ -26,16 +26,16 @@ impl ReadCollector<'_, '_> {
     pub(super) fn collect_unsummarised_call(
         &mut self,
         function: Option<SymbolId>,
-        list: &ArgumentList,
+        argument_list: &ArgumentList,
         alignments: &Alignments,
     ) {
-        for (position, item) in list.items.iter().enumerate() {
-            let before = self.reads.len();
-            self.collect_argument(&item.value, alignments);
-            if let Some(argument) = item.expression()
-                && self.may_read_any(function, position, item)
+        for (position, actual) in argument_list.items.iter().enumerate() {
+            let first_read = self.reads.len();
+            self.collect_argument(&actual.value, alignments);
+            if let Some(argument) = actual.expression()
+                && self.may_read_any(function, position, actual)
             {
-                self.mark_passed_to_unknown(before, argument);
+                self.mark_passed_to_unknown(first_read, argument);
             }
         }
     }
@@ -65,11 +65,11 @@ impl ReadCollector<'_, '_> {
         }
     }
 
-    /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only `self.reads[from..]` is
-    /// searched for the read.
-    pub(super) fn mark_passed_to_unknown(&mut self, from: usize, argument: &Expression) {
+    /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only
+    /// `self.reads[first_read..]` is searched for the read.
+    pub(super) fn mark_passed_to_unknown(&mut self, first_read: usize, argument: &Expression) {
         let Some(passed_array) = self.passed_array(argument) else { return };
-        let argument_reads = self.reads[from..].iter_mut().filter(|read| read.span == passed_array.span);
+        let argument_reads = self.reads[first_read..].iter_mut().filter(|read| read.span == passed_array.span);
         argument_reads.for_each(|read| read.is_passed_to_unknown = true);
     }
 
@@ -82,14 +82,14 @@ impl ReadCollector<'_, '_> {
     }
 
     /// Returns whether a function may read any element of the array that is passed at this position.
-    fn may_read_any(&self, function: Option<SymbolId>, position: usize, item: &Argument) -> bool {
+    fn may_read_any(&self, function: Option<SymbolId>, position: usize, actual: &Argument) -> bool {
         let context = self.context();
-        let Some(passed_array) = item.expression().and_then(|expression| self.passed_array(expression)) else {
+        let Some(passed_array) = actual.expression().and_then(|expression| self.passed_array(expression)) else {
             return false;
         };
         let Some(function) = function else { return true };
         let procedures = self.unit.functions.procedures;
-        match self.dummy_rank(function, position, item) {
+        match self.dummy_rank(function, position, actual) {
             DummyRank::Unknown => true,
             DummyRank::Scalar => false,
             // A pure function reads only part of the section, and the alignment says which part.
@@ -102,12 +102,12 @@ impl ReadCollector<'_, '_> {
 
     /// Returns the rank of the dummy argument for an actual argument of a function.
     #[expect(clippy::wildcard_enum_match_arm, reason = "without an interface only a body in the file says more")]
-    fn dummy_rank(&self, function: SymbolId, position: usize, item: &Argument) -> DummyRank {
+    fn dummy_rank(&self, function: SymbolId, position: usize, actual: &Argument) -> DummyRank {
         let context = self.context();
         let classify_dummy = |is_array| if is_array { DummyRank::Array } else { DummyRank::Scalar };
         match &context.resolved.symbol(function).kind {
             SymbolKind::Function { interface: Some(interface) } => {
-                let dummy = interface.dummy_for(item, position, &context.tree.names);
+                let dummy = interface.dummy_for(actual, position, &context.tree.names);
                 dummy.map_or(DummyRank::Unknown, |dummy| classify_dummy(dummy.shape.is_some()))
             }
             // Generic resolution selects a procedure whose dummy argument has the rank of the actual one (clause
@@ -118,7 +118,8 @@ impl ReadCollector<'_, '_> {
                     return DummyRank::Unknown;
                 };
                 let names = dummies.iter().map(|(name, _)| *name);
-                let dummy = item.dummy_index(position, names, &context.tree.names).and_then(|index| dummies.get(index));
+                let dummy =
+                    actual.dummy_index(position, names, &context.tree.names).and_then(|index| dummies.get(index));
                 dummy.map_or(DummyRank::Unknown, |&(_, is_array)| classify_dummy(is_array))
             }
         }
@@ -129,7 +130,7 @@ impl ReadCollector<'_, '_> {
     fn passed_array<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
         let context = self.context();
         match &expression.kind {
-            ExpressionKind::PercentFunction(_, inner) => self.passed_array(inner),
+            ExpressionKind::PercentFunction(_, operand) => self.passed_array(operand),
             ExpressionKind::Reference(reference) => {
                 let classes = context.resolved.classify(context.tree, context.statement, reference);
                 let last: Option<(&Part, &PartClass)> = reference.parts.last().zip(classes.last());

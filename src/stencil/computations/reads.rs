@@ -36,19 +36,19 @@ pub(super) fn assignment_references(
     target: &Reference,
     value: &Expression,
 ) -> (Vec<ArrayReference>, Vec<ArrayReference>) {
-    let mut reader = ReadCollector::new(unit, position);
+    let mut collector = ReadCollector::new(unit, position);
     if !unit.values.paper_mode {
-        reader.axes = reader.section_starts(target);
+        collector.axes = collector.section_starts(target);
     }
-    let aligned = Alignments::aligned(reader.axes.len());
-    let span = reader.context().tree.statements[reader.context().statement].span;
-    reader.collect_array(target, span, &aligned);
-    let writes = reader.reads.extract_if(.., |reference| reference.span == span).collect();
-    reader.collect_expression(value, &aligned);
-    if reader.context().is_from_macro() {
-        number_macro_reads(&mut reader.reads);
+    let alignments = Alignments::aligned(collector.axes.len());
+    let span = collector.context().tree.statements[collector.context().statement].span;
+    collector.collect_array(target, span, &alignments);
+    let writes = collector.reads.extract_if(.., |reference| reference.span == span).collect();
+    collector.collect_expression(value, &alignments);
+    if collector.context().is_from_macro() {
+        number_macro_reads(&mut collector.reads);
     }
-    (writes, reader.reads)
+    (writes, collector.reads)
 }
 
 /// Numbers the reads from one macro expansion in order, so that they can be distinguished although they share a span.
@@ -70,12 +70,12 @@ impl ReadCollector<'_, '_> {
     pub(super) fn collect_expression(&mut self, expression: &Expression, alignments: &Alignments) {
         match &expression.kind {
             ExpressionKind::Reference(reference) => self.collect_reference(reference, expression.span, alignments),
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::PercentFunction(_, inner) => {
-                self.collect_expression(inner, alignments);
+            ExpressionKind::Parenthesised(operand) | ExpressionKind::PercentFunction(_, operand) => {
+                self.collect_expression(operand, alignments);
             }
-            ExpressionKind::Unary(operator, inner) => {
+            ExpressionKind::Unary(operator, operand) => {
                 let is_defined = matches!(operator, UnaryOperator::Defined(_));
-                self.collect_expression(inner, &operand_alignments(alignments, is_defined));
+                self.collect_expression(operand, &operand_alignments(alignments, is_defined));
             }
             ExpressionKind::Binary(operations) => {
                 let is_defined =
@@ -83,17 +83,17 @@ impl ReadCollector<'_, '_> {
                 let alignments = operand_alignments(alignments, is_defined);
                 operations.operands().for_each(|operand| self.collect_expression(operand, &alignments));
             }
-            ExpressionKind::Conditional(tests, last) => {
-                for (test, value) in tests {
-                    self.collect_expression(test, &Alignments::scalar());
+            ExpressionKind::Conditional(branches, last) => {
+                for (condition, value) in branches {
+                    self.collect_expression(condition, &Alignments::scalar());
                     self.collect_expression(value, alignments);
                 }
                 self.collect_expression(last, alignments);
             }
             ExpressionKind::ArrayConstructor { values, .. } => self.collect_constructor(values, alignments),
-            ExpressionKind::ImpliedDo(implied) => {
-                self.collect_implied_do(implied, alignments);
-                let bounds = [&implied.lower, &implied.upper].into_iter().chain(&implied.step);
+            ExpressionKind::ImpliedDo(implied_do) => {
+                self.collect_implied_do(implied_do, alignments);
+                let bounds = [&implied_do.lower, &implied_do.upper].into_iter().chain(&implied_do.step);
                 bounds.for_each(|bound| self.collect_expression(bound, &Alignments::scalar()));
             }
             ExpressionKind::Complex(parts) => {
@@ -113,17 +113,17 @@ impl ReadCollector<'_, '_> {
     }
 
     /// Collects the reads of an implied DO, whose variable is local to it (clause 19.4).
-    pub(super) fn collect_implied_do(&mut self, implied: &ImpliedDo, alignments: &Alignments) {
+    pub(super) fn collect_implied_do(&mut self, implied_do: &ImpliedDo, alignments: &Alignments) {
         let context = self.context();
         let mut bindings = self.evaluator.bindings.cloned().unwrap_or_default();
-        if let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) {
-            let name = context.tree.names.text(implied.variable.name);
+        if let Some(symbol) = context.resolved.symbol_at(context.statement, implied_do.variable.name) {
+            let name = context.tree.names.text(implied_do.variable.name);
             let counter_value = Index::several(OpaqueKey::ImpliedDo(name.to_owned()));
             bindings.insert(canonical_symbol(context.resolved, symbol), vec![counter_value]);
         }
-        let mut reader = self.with_bindings(&bindings);
-        implied.items.iter().for_each(|item| reader.collect_expression(item, alignments));
-        let reads = reader.reads;
+        let mut collector = self.with_bindings(&bindings);
+        implied_do.items.iter().for_each(|item| collector.collect_expression(item, alignments));
+        let reads = collector.reads;
         self.reads.extend(reads);
     }
 
@@ -157,8 +157,8 @@ impl ReadCollector<'_, '_> {
         let passes_through = self.values().paper_mode || self.is_elemental(reference);
         for (part, class) in reference.parts.iter().zip(classes) {
             let is_function = matches!(class, PartClass::Function | PartClass::Unknown) && !passes_through;
-            let unknown = Alignments::unknown();
-            let argument_alignments = if is_function { &unknown } else { alignments };
+            let unknown_alignments = Alignments::unknown();
+            let argument_alignments = if is_function { &unknown_alignments } else { alignments };
             for list in part.all_lists() {
                 if class == PartClass::Function && is_function {
                     let function = std::ptr::eq(part, &reference.parts[0]).then_some(part.name.name);
@@ -180,15 +180,15 @@ impl ReadCollector<'_, '_> {
         symbol.is_some_and(|symbol| resolved.symbol(symbol).is_scalar_variable())
     }
 
-    pub(super) fn collect_arguments(&mut self, list: &ArgumentList, alignments: &Alignments) {
-        list.items.iter().for_each(|item| self.collect_argument(&item.value, alignments));
+    pub(super) fn collect_arguments(&mut self, argument_list: &ArgumentList, alignments: &Alignments) {
+        argument_list.items.iter().for_each(|argument| self.collect_argument(&argument.value, alignments));
     }
 
     pub(super) fn collect_argument(&mut self, value: &ArgumentValue, alignments: &Alignments) {
         match value {
             ArgumentValue::Expression(expression) => self.collect_expression(expression, alignments),
             ArgumentValue::Section(section) => self.collect_bounds(section),
-            ArgumentValue::Multiple(inner) => self.collect_argument(inner, &Alignments::unknown()),
+            ArgumentValue::Multiple(operand) => self.collect_argument(operand, &Alignments::unknown()),
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => {}
         }
     }
@@ -215,7 +215,7 @@ impl ReadCollector<'_, '_> {
         let Some(symbol) = context.resolved.symbol_at(context.statement, name.name) else { return false };
         match selector_of(context.tree, context.resolved, symbol) {
             Some((statement, selector)) if lists.is_empty() => {
-                self.inline_selector(statement, span, |reader| reader.collect_expression(selector, alignments))
+                self.inline_selector(statement, span, |collector| collector.collect_expression(selector, alignments))
             }
             _ => false,
         }
@@ -229,12 +229,12 @@ impl ReadCollector<'_, '_> {
         if !self.unit.try_count_inlining() {
             return false;
         }
-        let before = self.reads.len();
-        let outer = std::mem::replace(&mut self.evaluator, Evaluator::new(values, position));
+        let first_read = self.reads.len();
+        let saved_evaluator = std::mem::replace(&mut self.evaluator, Evaluator::new(values, position));
         read(self);
-        self.evaluator = outer;
-        self.move_reads_to_use(before, self.evaluator.position, position);
-        self.attribute_reads(before, span);
+        self.evaluator = saved_evaluator;
+        self.move_reads_to_use(first_read, self.evaluator.position, position);
+        self.attribute_reads(first_read, span);
         true
     }
 
@@ -253,8 +253,8 @@ impl ReadCollector<'_, '_> {
         }
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         let is_unknown = |(part, class): (&Part, &PartClass)| *class == PartClass::Unknown && !part.lists.is_empty();
-        let unknown = reference.parts.iter().zip(&classes).any(is_unknown);
-        if !classes.iter().any(is_array) && !unknown {
+        let has_unknown = reference.parts.iter().zip(&classes).any(is_unknown);
+        if !classes.iter().any(is_array) && !has_unknown {
             return false;
         }
         if classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::StructureConstructor)) {
@@ -278,7 +278,7 @@ impl ReadCollector<'_, '_> {
         }
         let subscripts = self.subscripts(reference, &classes, alignments);
         let key = ArrayKey::new(canonical_symbol(context.resolved, symbol), &reference.parts);
-        self.reads.push(array(key, &reference.parts, subscripts, !unknown));
+        self.reads.push(array(key, &reference.parts, subscripts, !has_unknown));
         true
     }
 
@@ -295,8 +295,8 @@ impl ReadCollector<'_, '_> {
             return false;
         };
         let ExpressionKind::Reference(selector_reference) = &selector.kind else { return false };
-        let read_element = |reader: &mut Self| {
-            reader.collect_array(selector_reference, selector.span, &Alignments::scalar());
+        let read_element = |collector: &mut Self| {
+            collector.collect_array(selector_reference, selector.span, &Alignments::scalar());
         };
         if !self.inline_selector(statement, span, read_element) {
             return false;
@@ -304,22 +304,22 @@ impl ReadCollector<'_, '_> {
         let Some(mut element) = self.reads.pop() else { return false };
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         element.subscripts.extend(self.subscripts(reference, &classes, alignments));
-        let after = &reference.parts[1..];
-        element.array.components.extend(after.iter().map(|part| part.name.name));
-        if !after.is_empty() {
-            element.spelling += &format!("%{}", spelling(context, after));
+        let components = &reference.parts[1..];
+        element.array.components.extend(components.iter().map(|part| part.name.name));
+        if !components.is_empty() {
+            element.spelling += &format!("%{}", spelling(context, components));
         }
         self.reads.push(element);
         true
     }
 
-    /// Moves the reads in `self.reads[from..]` from the statement that evaluates their subscripts to the statement that
-    /// uses them. A subscript whose value may differ between the two becomes an unknown fixed index, or a loop-varying
-    /// index if a loop encloses both statements.
-    fn move_reads_to_use(&mut self, from: usize, use_position: FlowPosition, position: FlowPosition) {
+    /// Moves the reads in `self.reads[first_read..]` from the statement that evaluates their subscripts to the
+    /// statement that uses them. A subscript whose value may differ between the two becomes an unknown fixed index, or
+    /// a loop-varying index if a loop encloses both statements.
+    fn move_reads_to_use(&mut self, first_read: usize, use_position: FlowPosition, position: FlowPosition) {
         let values = self.values();
         let no_loop = values.common_loop(use_position, position).is_none();
-        for subscript in self.reads[from..].iter_mut().flat_map(|read| &mut read.subscripts) {
+        for subscript in self.reads[first_read..].iter_mut().flat_map(|read| &mut read.subscripts) {
             let (SubscriptKind::Index(indices) | SubscriptKind::Window(indices)) = &subscript.kind else { continue };
             if !indices.iter().all(|value| values.has_same_meaning(use_position, position, value)) {
                 subscript.kind = if no_loop {
@@ -331,10 +331,10 @@ impl ReadCollector<'_, '_> {
         }
     }
 
-    /// Attributes the reads in `self.reads[from..]` to the reference at `span`, and numbers them in order.
-    pub(super) fn attribute_reads(&mut self, from: usize, span: Span) {
+    /// Attributes the reads in `self.reads[first_read..]` to the reference at `span`, and numbers them in order.
+    pub(super) fn attribute_reads(&mut self, first_read: usize, span: Span) {
         let statement = self.context().statement;
-        for (read, ordinal) in self.reads[from..].iter_mut().zip(1..) {
+        for (read, ordinal) in self.reads[first_read..].iter_mut().zip(1..) {
             (read.span, read.statement, read.ordinal) = (span, statement, ordinal);
         }
     }
@@ -362,10 +362,10 @@ impl ReadCollector<'_, '_> {
                     SubscriptKind::Other(Reason::IndirectIndex)
                 }
                 DimensionKind::Index(index) => {
-                    let before = self.reads.len();
+                    let first_read = self.reads.len();
                     self.collect_expression(index, &Alignments::scalar());
                     if classes.contains(&PartClass::Unknown) && !self.may_be_index(index) {
-                        self.mark_passed_to_unknown(before, index);
+                        self.mark_passed_to_unknown(first_read, index);
                     }
                     constant_name = self.constant_name(index);
                     let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(index);
@@ -411,7 +411,7 @@ fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClas
         | PartClass::Constant => return Vec::new(),
     };
     let whole_dimension = SubscriptKind::Aligned { axis: 0, offset: Ok(0) };
-    let subscript_kind = |item: &Argument| match &item.value {
+    let subscript_kind = |subscript: &Argument| match &subscript.value {
         ArgumentValue::Expression(expression) => SubscriptKind::Index(evaluator.evaluate(expression)),
         ArgumentValue::Section(section) if section.stride.is_some() => SubscriptKind::Other(Reason::StridedSection),
         ArgumentValue::Section(section) if section.lower.is_none() && section.upper.is_none() => {
@@ -423,7 +423,9 @@ fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClas
         | ArgumentValue::Multiple(_) => SubscriptKind::Other(Reason::NonNeighbourIndex),
     };
     match part.lists.first() {
-        Some(list) => list.items.iter().map(|item| Subscript::new(subscript_kind(item), item.span)).collect(),
+        Some(list) => {
+            list.items.iter().map(|subscript| Subscript::new(subscript_kind(subscript), subscript.span)).collect()
+        }
         None => (0..rank).map(|_| Subscript::new(whole_dimension.clone(), part.name.span)).collect(),
     }
 }
@@ -433,15 +435,17 @@ pub(super) fn is_array_valued(context: ExpressionContext<'_>, target: &Reference
     let classes = context.resolved.classify(context.tree, context.statement, target);
     target.parts.iter().zip(&classes).any(|(part, class)| match (class, part.lists.first()) {
         (PartClass::Array { .. }, None) => true,
-        (PartClass::Array { .. }, Some(list)) => list.items.iter().any(|item| match &item.value {
-            ArgumentValue::Section(_) => true,
-            ArgumentValue::Multiple(inner) => matches!(**inner, ArgumentValue::Section(_)),
-            // A vector subscript.
-            ArgumentValue::Expression(index) => {
-                matches!(index.kind, ExpressionKind::Reference(_)) && context.is_array(index)
-            }
-            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => false,
-        }),
+        (PartClass::Array { .. }, Some(subscripts)) => {
+            subscripts.items.iter().any(|subscript| match &subscript.value {
+                ArgumentValue::Section(_) => true,
+                ArgumentValue::Multiple(operand) => matches!(**operand, ArgumentValue::Section(_)),
+                // A vector subscript.
+                ArgumentValue::Expression(index) => {
+                    matches!(index.kind, ExpressionKind::Reference(_)) && context.is_array(index)
+                }
+                ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => false,
+            })
+        }
         _ => false,
     })
 }

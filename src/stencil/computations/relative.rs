@@ -69,8 +69,9 @@ pub(super) fn names_in_unparsed(
     flow: &UnitFlow,
 ) -> BTreeMap<FlowPosition, Vec<SymbolId>> {
     let mut symbols_by_position = BTreeMap::new();
-    let unparsed = flow.effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Unparsed);
-    for definition in unparsed {
+    let unparsed_definitions =
+        flow.effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Unparsed);
+    for definition in unparsed_definitions {
         symbols_by_position.entry(definition.position).or_insert_with(|| {
             let id = flow.statements[definition.position];
             let names = camfort_semantics::flow::names_in_text(tree, &tree.statements[id]);
@@ -110,11 +111,11 @@ fn describe_array(
         return Err(undescribed(contributions, Reason::ProcedureInFlow, contribution.read.span));
     }
     match classify(values, root, contributions) {
-        Ok(classified) => relative_access(left, contributions, classified, values.paper_mode),
+        Ok(reads) => relative_access(left, contributions, reads, values.paper_mode),
         Err((reason, span)) => {
-            let partly = if values.paper_mode { None } else { classify_partly(values, root, contributions) };
+            let partial_reads = if values.paper_mode { None } else { classify_partly(values, root, contributions) };
             let mut undescribed = undescribed(contributions, reason, span);
-            match partly.map(|classified| relative_access(left, contributions, classified, false)) {
+            match partial_reads.map(|reads| relative_access(left, contributions, reads, false)) {
                 Some(Ok(access)) => undescribed.partial = Some(Box::new(ArrayAccess { is_partial: true, ..access })),
                 Some(Err(failure)) => undescribed.partly_classified = failure.classified.into(),
                 None => {}
@@ -129,13 +130,13 @@ fn describe_array(
 fn relative_access(
     left: &LeftSide,
     contributions: &[&Contribution],
-    classified: Vec<ClassifiedRead>,
-    paper: bool,
+    reads: Vec<ClassifiedRead>,
+    paper_mode: bool,
 ) -> Result<ArrayAccess, UndescribedArray> {
     let first = &contributions[0].read;
-    match relate(left, &classified, paper) {
-        Ok(relation) => Ok(ArrayAccess::new(first.array.clone(), first.spelling.clone(), relation, classified)),
-        Err((reason, span)) => Err(UndescribedArray { classified, ..undescribed(contributions, reason, span) }),
+    match relate(left, &reads, paper_mode) {
+        Ok(relation) => Ok(ArrayAccess::new(first.array.clone(), first.spelling.clone(), relation, reads)),
+        Err((reason, span)) => Err(UndescribedArray { classified: reads, ..undescribed(contributions, reason, span) }),
     }
 }
 
@@ -162,8 +163,12 @@ pub struct RelativeReads {
 /// # Errors
 ///
 /// The reason why the reads cannot be described, and its location.
-pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Result<RelativeReads, (Reason, Span)> {
-    let first = classified.first().map_or(Span::new(0, 0), |read| read.span);
+pub fn relate(
+    left: &LeftSide,
+    classified_reads: &[ClassifiedRead],
+    paper_mode: bool,
+) -> Result<RelativeReads, (Reason, Span)> {
+    let first = classified_reads.first().map_or(Span::new(0, 0), |read| read.span);
     let is_offset = |coordinate: &Coordinate| match coordinate {
         Coordinate::Relative(..) => true,
         // The index may have been measured from an origin that is not a DO variable.
@@ -171,31 +176,35 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
             index.encoded.is_some_and(|code| DecodedIndex::decode(code).direction().is_some())
         }
     };
-    if !classified.iter().flat_map(|read| &read.coordinates).any(is_offset) {
+    if !classified_reads.iter().flat_map(|read| &read.coordinates).any(is_offset) {
         return Err((Reason::AbsoluteOnly, first));
     }
     if let Some(problem) = left.problem {
         return Err(problem);
     }
-    let frame = if paper { ReferenceFrame::for_paper(left, classified) } else { ReferenceFrame::new(left, classified) };
+    let frame = if paper_mode {
+        ReferenceFrame::for_paper(left, classified_reads)
+    } else {
+        ReferenceFrame::new(left, classified_reads)
+    };
     let frame = frame.map_err(|span| (Reason::InconsistentInductionVariables, span))?;
-    let mut reads: Vec<RelativeRead> = Vec::with_capacity(classified.len());
+    let mut reads: Vec<RelativeRead> = Vec::with_capacity(classified_reads.len());
     let mut seen_reads: FxHashSet<RelativeRead> = FxHashSet::default();
-    for ClassifiedRead { coordinates, span, statement, .. } in classified {
+    for ClassifiedRead { coordinates, span, statement, .. } in classified_reads {
         let codes = coordinates.iter().enumerate().map(|(dimension, coordinate)| frame.encode(dimension, coordinate));
         let offsets: Option<Offsets> = codes.collect();
         let offsets = offsets.ok_or((Reason::NonNeighbourIndex, *span))?;
         let read = RelativeRead { offsets, span: *span, statement: *statement };
-        if classified.len() == 1 || seen_reads.insert(read.clone()) {
+        if classified_reads.len() == 1 || seen_reads.insert(read.clone()) {
             reads.push(read);
         }
     }
     Ok(RelativeReads {
         kind: left.kind,
         reads,
-        read_once: !has_repeated_read(classified),
+        read_once: !has_repeated_read(classified_reads),
         default_dimensions: frame.default_dimensions,
-        constant_names: constant_names(classified),
+        constant_names: constant_names(classified_reads),
     })
 }
 
@@ -217,21 +226,22 @@ impl<'l> ReferenceFrame<'l> {
     ///
     /// The first read that disagrees with an earlier one: in its rank, or by using a different variable that is not on
     /// the left side.
-    fn new(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
-        let free = axes_of(classified, |axis| !left.axes.contains_key(&axis))?;
-        let rank = free.len();
+    fn new(left: &'l LeftSide, reads: &[ClassifiedRead]) -> Result<Self, Span> {
+        let free_axes = axes_of(reads, |axis| !left.axes.contains_key(&axis))?;
+        let rank = free_axes.len();
         let follows_left = |dimension: &usize| {
-            let mut axes = classified.iter().filter_map(|read| read.coordinates[*dimension].axis());
+            let mut axes = reads.iter().filter_map(|read| read.coordinates[*dimension].axis());
             axes.any(|axis| left.axes.contains_key(&axis))
         };
-        if classified.iter().all(|read| read.is_factor) {
-            let default_dimensions = factor_dimensions(left, classified, rank);
+        if reads.iter().all(|read| read.is_factor) {
+            let default_dimensions = factor_dimensions(left, reads, rank);
             return Ok(ReferenceFrame { left, default_dimensions, paper: false });
         }
-        let mut relative = left.subscripts.iter().zip(1..).filter_map(|(axis, dimension)| axis.map(|_| dimension));
+        let mut left_dimensions =
+            left.subscripts.iter().zip(1..).filter_map(|(axis, dimension)| axis.map(|_| dimension));
         let mut default_dimensions = vec![None; rank];
         for dimension in (0..rank).filter(follows_left) {
-            default_dimensions[dimension] = relative.next();
+            default_dimensions[dimension] = left_dimensions.next();
         }
         Ok(ReferenceFrame { left, default_dimensions, paper: false })
     }
@@ -242,13 +252,13 @@ impl<'l> ReferenceFrame<'l> {
     /// # Errors
     ///
     /// The offending read.
-    fn for_paper(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
-        let axes = axes_of(classified, |_| true)?;
+    fn for_paper(left: &'l LeftSide, reads: &[ClassifiedRead]) -> Result<Self, Span> {
+        let axes = axes_of(reads, |_| true)?;
         let default_dimensions = vec![None; axes.len()];
         let axes: BTreeSet<Axis> = axes.into_iter().flatten().collect();
         let on_left: BTreeSet<Axis> = left.axes.keys().copied().collect();
         if !axes.is_subset(&on_left) && !axes.is_superset(&on_left) {
-            return Err(classified.first().map_or(Span::new(0, 0), |read| read.span));
+            return Err(reads.first().map_or(Span::new(0, 0), |read| read.span));
         }
         Ok(ReferenceFrame { left, default_dimensions, paper: true })
     }
@@ -283,8 +293,8 @@ impl<'l> ReferenceFrame<'l> {
 
 /// For each dimension of a matrix product's factor, returns the dimension of the left side (from 1) that has the same
 /// axis. The result determines the default loop variable of each dimension.
-fn factor_dimensions(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
-    let axis_in = |dimension: usize| classified.iter().find_map(|read| read.coordinates[dimension].axis());
+fn factor_dimensions(left: &LeftSide, reads: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
+    let axis_in = |dimension: usize| reads.iter().find_map(|read| read.coordinates[dimension].axis());
     let left_dimension =
         |axis: Axis| left.subscripts.iter().position(|candidate| *candidate == Some(axis)).map(|index| index + 1);
     (0..rank).map(|dimension| axis_in(dimension).and_then(left_dimension)).collect()
@@ -292,10 +302,10 @@ fn factor_dimensions(left: &LeftSide, classified: &[ClassifiedRead], rank: usize
 
 /// Returns the loop variable or section that the reads use in each dimension, considering only those that `counts`
 /// accepts. The error is the first read that disagrees with the others on an axis or on the rank.
-fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Result<Vec<Option<Axis>>, Span> {
-    let rank = classified.first().map_or(0, |read| read.coordinates.len());
+fn axes_of(reads: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Result<Vec<Option<Axis>>, Span> {
+    let rank = reads.first().map_or(0, |read| read.coordinates.len());
     let mut axes: Vec<Option<Axis>> = vec![None; rank];
-    for ClassifiedRead { coordinates, span, .. } in classified {
+    for ClassifiedRead { coordinates, span, .. } in reads {
         if coordinates.len() != rank {
             return Err(*span);
         }
@@ -320,10 +330,10 @@ pub fn specifiable_offsets(reads: &[RelativeRead], is_retained: impl Fn(usize) -
         let all_fixed = reads.iter().all(|read| read.offsets[*dimension].is_some_and(is_fixed));
         all_fixed && !is_retained(*dimension)
     };
-    let silent: Vec<usize> = (0..rank).filter(is_silent).collect();
+    let masked_dimensions: Vec<usize> = (0..rank).filter(is_silent).collect();
     let masked_offsets = |read: &RelativeRead| {
         let mut offsets = read.offsets.clone();
-        silent.iter().for_each(|dimension| offsets[*dimension] = None);
+        masked_dimensions.iter().for_each(|dimension| offsets[*dimension] = None);
         offsets
     };
     reads.iter().map(masked_offsets).collect()
@@ -337,9 +347,9 @@ pub fn to_paper_model(offsets: &Offsets) -> Offsets {
 
 /// Returns the names of the constants that form whole subscripts, keyed by dimension (from 0) and encoded index. If
 /// several names have the same key, the name in the first read is used.
-fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
+fn constant_names(reads: &[ClassifiedRead]) -> ConstantNames {
     let mut names = ConstantNames::new();
-    for read in classified {
+    for read in reads {
         for (dimension, (coordinate, subscript)) in read.coordinates.iter().zip(&read.subscripts).enumerate() {
             if let (Coordinate::Absolute(AbsoluteIndex { encoded: Some(code), .. }), Some(name)) =
                 (coordinate, &subscript.constant_name)
@@ -352,11 +362,11 @@ fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
 }
 
 /// Returns whether two separate references have the same subscripts after normalisation.
-fn has_repeated_read<'r>(classified: &'r [ClassifiedRead]) -> bool {
+fn has_repeated_read<'r>(reads: &'r [ClassifiedRead]) -> bool {
     let mut first_references: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
     let identity = |read: &ClassifiedRead| (read.span, read.ordinal);
     let is_repeated = |read: &'r ClassifiedRead| {
         *first_references.entry(&read.coordinates).or_insert(identity(read)) != identity(read)
     };
-    classified.len() > 1 && classified.iter().any(is_repeated)
+    reads.len() > 1 && reads.iter().any(is_repeated)
 }

@@ -86,16 +86,16 @@ impl UnitContext<'_> {
         (roots.into_values().collect(), in_root)
     }
 
-    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet `covered`
-    /// as a root or a part of one.
+    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet
+    /// `covered_positions` as a root or a part of one.
     pub(super) fn origin_roots(
         &self,
-        mut covered: FixedBitSet,
+        mut covered_positions: FixedBitSet,
         describe: impl Fn(&Root) -> Computation,
     ) -> Vec<Computation> {
         let ValueContext { tree, flow, .. } = self.values;
         let is_candidate = |&position: &FlowPosition| {
-            let sides = self.values.assignment(position).filter(|_| !covered.contains(position.index()));
+            let sides = self.values.assignment(position).filter(|_| !covered_positions.contains(position.index()));
             sides.is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
         };
         let (scalars, mut candidates): (Vec<_>, Vec<_>) =
@@ -107,20 +107,20 @@ impl UnitContext<'_> {
         let mut search = FlowSearch::new(self);
         candidates.extend(search.consumers_first(&scalars));
         for position in candidates {
-            if covered.contains(position.index()) {
+            if covered_positions.contains(position.index()) {
                 continue;
             }
             let (root, absorbed_positions) = search.contributions(position);
             if root.is_incomplete || root.contributions.is_empty() {
-                covered.extend(absorbed_positions.into_iter().map(FlowPosition::index));
+                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
                 continue;
             }
             let computation = describe(&root);
             let is_root = computation.arrays.iter().flatten().any(ArrayAccess::reads_neighbour);
             // A part can reveal a neighbour only in an array that could not be described as a whole.
-            let mut undescribed = computation.arrays.iter().filter_map(|array| array.as_ref().err());
-            if is_root || undescribed.all(|array| array.reason == Reason::AbsoluteOnly) {
-                covered.extend(absorbed_positions.into_iter().map(FlowPosition::index));
+            let mut undescribed_arrays = computation.arrays.iter().filter_map(|array| array.as_ref().err());
+            if is_root || undescribed_arrays.all(|array| array.reason == Reason::AbsoluteOnly) {
+                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
             }
             if is_root {
                 computations.push(Computation { is_origin_root: true, ..computation });
@@ -161,9 +161,9 @@ impl UnitContext<'_> {
     /// Returns whether a read varies with the root's loops. It does if a subscript has an induction variable of a loop
     /// around both statements, or if a section is aligned with a section on the left side.
     pub(super) fn is_relative(&self, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
-        let common = self.values.common_loop(root, position);
+        let common_loop = self.values.common_loop(root, position);
         let is_counter =
-            |symbol| self.values.flow.induction_variables(common).any(|(_, variable)| variable.symbol == symbol);
+            |symbol| self.values.flow.induction_variables(common_loop).any(|(_, variable)| variable.symbol == symbol);
         read.subscripts.iter().any(|subscript| match &subscript.kind {
             SubscriptKind::Index(values) | SubscriptKind::Window(values) => {
                 values.iter().flat_map(Index::variables).any(is_counter)

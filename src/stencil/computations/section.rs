@@ -42,13 +42,13 @@ impl ReadCollector<'_, '_> {
                 | PartClass::Constant => continue,
             };
             let default_start = |dimension| self.default_start(reference, part_index, shape, dimension);
-            let Some(list) = part.lists.first() else {
+            let Some(subscripts) = part.lists.first() else {
                 let kinds = (0..rank.unwrap_or(0)).map(|index| DimensionKind::Section(default_start(index), None));
                 dimensions.extend(kinds.map(|kind| ReferenceDimension { kind, span: part.name.span }));
                 continue;
             };
-            for (dimension, item) in list.items.iter().enumerate() {
-                let kind = match &item.value {
+            for (dimension, subscript) in subscripts.items.iter().enumerate() {
+                let kind = match &subscript.value {
                     ArgumentValue::Section(section) if rank.is_some() => {
                         DimensionKind::Section(self.section_start(section, default_start(dimension)), Some(section))
                     }
@@ -59,9 +59,9 @@ impl ReadCollector<'_, '_> {
                     ArgumentValue::Section(_)
                     | ArgumentValue::AlternateReturn(_)
                     | ArgumentValue::Omitted
-                    | ArgumentValue::Multiple(_) => DimensionKind::Unknown(&item.value),
+                    | ArgumentValue::Multiple(_) => DimensionKind::Unknown(&subscript.value),
                 };
-                dimensions.push(ReferenceDimension { kind, span: item.span });
+                dimensions.push(ReferenceDimension { kind, span: subscript.span });
             }
         }
         dimensions
@@ -115,15 +115,15 @@ impl ReadCollector<'_, '_> {
             has_unknown_lower_bound,
             stride: None,
         };
-        let declared = shape.and_then(|shape| shape.bounds.get(dimension)).and_then(|bounds| bounds.lower);
-        if let Some(lower) = declared {
+        let declared_lower = shape.and_then(|shape| shape.bounds.get(dimension)).and_then(|bounds| bounds.lower);
+        if let Some(lower) = declared_lower {
             return start(Index::constant(lower), true, false);
         }
-        let parts = || Reference { parts: reference.parts[..=part_index].iter().cloned().collect() };
+        let prefix = || Reference { parts: reference.parts[..=part_index].iter().cloned().collect() };
         let array = if part_index + 1 == reference.parts.len() {
             TrackedArray::new(self.context(), reference)
         } else {
-            TrackedArray::new(self.context(), &parts())
+            TrackedArray::new(self.context(), &prefix())
         };
         let Some(array) = array else {
             return SectionStart { lower: None, is_lower_omitted: true, has_unknown_lower_bound: true, stride: None };
@@ -131,11 +131,11 @@ impl ReadCollector<'_, '_> {
         let lower = bounds.lower_bound(&array, dimension);
         if let (LowerBound::Symbolic { is_undetermined: true, .. }, TrackedArrayKey::Array(key)) = (&lower, &array.key)
             && key.components.is_empty()
-            && let Some((statement, declared)) = bounds.declared_bound(key.symbol, dimension)
+            && let Some((statement, declared_bound)) = bounds.declared_bound(key.symbol, dimension)
         {
             // Use a symbol for the bound if its value on entry to the unit is unknown.
-            return match self.bound_on_entry(statement, declared) {
-                Some(declared) => start(declared, true, false),
+            return match self.bound_on_entry(statement, declared_bound) {
+                Some(entry_value) => start(entry_value, true, false),
                 None => start(lower.to_index(), false, false),
             };
         }
@@ -153,8 +153,8 @@ impl ReadCollector<'_, '_> {
         let unit = *context.tree.unit_of.get(statement)?;
         let mut bindings = Bindings::new();
         let mut entry_atoms: Vec<IndexAtom> = Vec::new();
-        walk_subexpressions(bound, &mut |inner| {
-            let ExpressionKind::Reference(reference) = &inner.kind else { return };
+        walk_subexpressions(bound, &mut |expression| {
+            let ExpressionKind::Reference(reference) = &expression.kind else { return };
             let Some(first) = reference.parts.first() else { return };
             let Some(symbol) = context.resolved.symbol_at(statement, first.name.name) else { return };
             let symbol = canonical_symbol(context.resolved, symbol);
@@ -200,17 +200,17 @@ impl ReadCollector<'_, '_> {
     /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for
     /// `b(1:n) = a(2:n+1)`. `read` is first shifted by `shift` elements.
     fn section_offset(&self, left: &SectionStart, read: &SectionStart, shift: i64) -> Result<i64, Reason> {
-        let single = |values: &Vec<Index>| match values.as_slice() {
+        let single_value = |values: &Vec<Index>| match values.as_slice() {
             [value] => Ok(value.clone()),
             _ => Err(Reason::LoopVaryingIndex),
         };
         match (&left.stride, &read.stride) {
             (None, None) => {}
-            (Some(left), Some(right)) if single(left)?.form == single(right)?.form => {}
+            (Some(left), Some(right)) if single_value(left)?.form == single_value(right)?.form => {}
             _ => return Err(Reason::StridedSection),
         }
         let step = match &read.stride {
-            Some(stride) if shift != 0 => single(stride)?.form.as_constant().ok_or(Reason::StridedSection)?,
+            Some(stride) if shift != 0 => single_value(stride)?.form.as_constant().ok_or(Reason::StridedSection)?,
             _ => 1,
         };
         let displacement = shift.checked_mul(step).ok_or(Reason::NonNeighbourIndex)?;
@@ -219,19 +219,21 @@ impl ReadCollector<'_, '_> {
             start.is_lower_omitted && (start.has_unknown_lower_bound || start.lower.as_deref().is_some_and(is_one))
         };
         let are_usual = is_usual(left) && is_usual(read);
-        let (Some(from), Some(to)) = (&left.lower, &read.lower) else {
+        let (Some(left_lower), Some(read_lower)) = (&left.lower, &read.lower) else {
             return if are_usual { Ok(displacement) } else { Err(Reason::SymbolicOffset) };
         };
-        let difference = single(to)?.plus_scaled(&single(from)?, -1).ok_or(Reason::NonNeighbourIndex)?;
+        let difference =
+            single_value(read_lower)?.plus_scaled(&single_value(left_lower)?, -1).ok_or(Reason::NonNeighbourIndex)?;
         match difference.form.as_constant() {
             Some(offset) => return offset.checked_add(displacement).ok_or(Reason::NonNeighbourIndex),
             None if are_usual => return Ok(displacement),
             None => {}
         }
-        let moves = difference.variables().any(|symbol| self.values().is_loop_counter(self.evaluator.position, symbol));
+        let has_counter =
+            difference.variables().any(|symbol| self.values().is_loop_counter(self.evaluator.position, symbol));
         Err(if difference.inside.indirect {
             Reason::IndirectIndex
-        } else if moves {
+        } else if has_counter {
             Reason::NonNeighbourIndex
         } else {
             Reason::SymbolicOffset
@@ -249,8 +251,8 @@ impl ReadCollector<'_, '_> {
             dependencies.variables.extend(bound.variables());
             dependencies.add(&bound.inside);
         }
-        let moves = dependencies.variables.iter().any(|&symbol| self.evaluator.is_loop_counter(symbol));
-        if moves
+        let has_counter = dependencies.variables.iter().any(|&symbol| self.evaluator.is_loop_counter(symbol));
+        if has_counter
             && start.stride.is_none()
             && let (Some([lower]), Some([upper])) = (lower, upper.as_deref())
             && let Some(elements) = index_range(lower, upper)

@@ -29,24 +29,24 @@ const READS: usize = 256;
 impl<'t> ReadSummaries<'t> {
     /// Returns the reads of a function of this file.
     pub(super) fn function_summary(&self, unit: UnitId) -> Option<Arc<FunctionReads>> {
-        let references = |unit: UnitId| match self.procedures.function(unit) {
+        let callees = |unit: UnitId| match self.procedures.function(unit) {
             Some(function) if self.procedures.may_be_without_side_effects(function, unit) => {
                 Dependencies::Keys(self.procedures.referenced_procedures(unit))
             }
             _ => Dependencies::None(None),
         };
-        self.function_summaries.get(unit, &None, references, |unit, _| self.summarise_function(unit).map(Arc::new))
+        self.function_summaries.get(unit, &None, callees, |unit, _| self.summarise_function(unit).map(Arc::new))
     }
 
     /// Returns the reads of a subroutine of this file, for each scalar that it assigns.
     pub(super) fn subroutine_summary(&self, unit: UnitId) -> Option<Arc<SubroutineReads>> {
-        let references = |unit: UnitId| match self.procedures.subprogram(unit) {
+        let callees = |unit: UnitId| match self.procedures.subprogram(unit) {
             Some(_) if self.procedures.function(unit).is_none() && !self.has_entry(unit) => {
                 Dependencies::Keys(self.procedures.referenced_procedures(unit))
             }
             _ => Dependencies::None(None),
         };
-        self.subroutine_summaries.get(unit, &None, references, |unit, _| self.summarise_subroutine(unit).map(Arc::new))
+        self.subroutine_summaries.get(unit, &None, callees, |unit, _| self.summarise_subroutine(unit).map(Arc::new))
     }
 
     fn has_entry(&self, unit: UnitId) -> bool {
@@ -178,8 +178,9 @@ impl<'t> ReadSummaries<'t> {
                 let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
                 self.result_reads(unit, context, dummies, roots)
             };
-            let outputs = dummies.iter().zip(known_outputs).map(|(&(_, symbol), known)| {
-                known.unwrap_or_else(|| scalar_reads(symbol).map_or(OutputArgument::Unknown, OutputArgument::Value))
+            let outputs = dummies.iter().zip(known_outputs).map(|(&(_, symbol), known_output)| {
+                known_output
+                    .unwrap_or_else(|| scalar_reads(symbol).map_or(OutputArgument::Unknown, OutputArgument::Value))
             });
             outputs.collect()
         })
@@ -288,8 +289,8 @@ impl<'t> ReadSummaries<'t> {
     /// entry a procedure uses.
     fn nonlocal_scalars(&self, unit: UnitId, variables: &Variables, on_entry: &BTreeSet<VariableId>) -> Vec<String> {
         let symbols = on_entry.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
-        let foreign = symbols.filter(|symbol| !self.procedures.is_local(unit, symbol));
-        let names: BTreeSet<&str> = foreign.map(|symbol| self.procedures.tree.names.text(symbol.name)).collect();
+        let nonlocals = symbols.filter(|symbol| !self.procedures.is_local(unit, symbol));
+        let names: BTreeSet<&str> = nonlocals.map(|symbol| self.procedures.tree.names.text(symbol.name)).collect();
         names.into_iter().map(str::to_owned).collect()
     }
 
@@ -311,7 +312,7 @@ impl<'t> ReadSummaries<'t> {
 /// Returns the summaries that other files can use: those of all subroutines, and of all functions without side effects.
 pub fn file_summaries(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLibrary) -> FileReadSummaries {
     let procedures = FileProcedures::new(tree, resolved);
-    let functions = ReadSummaries::new(&procedures, library);
+    let read_summaries = ReadSummaries::new(&procedures, library);
     let text = |name: Name| tree.names.text(name).to_owned();
     // The name of a non-local variable may mean something else in another file.
     let is_closed =
@@ -319,9 +320,9 @@ pub fn file_summaries(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLib
     let mut summaries = FileReadSummaries::default();
     for (unit, module, name) in procedures.public_procedures() {
         let name = (module.map(text), text(name));
-        if let Some(summary) = functions.function_summary(unit).filter(|summary| is_closed(summary)) {
+        if let Some(summary) = read_summaries.function_summary(unit).filter(|summary| is_closed(summary)) {
             summaries.functions.insert(name, summary);
-        } else if let Some(summary) = functions.subroutine_summary(unit) {
+        } else if let Some(summary) = read_summaries.subroutine_summary(unit) {
             let mut summary = Arc::unwrap_or_clone(summary);
             for output in &mut summary.outputs {
                 if matches!(output, OutputArgument::Value(reads) if !is_closed(reads)) {

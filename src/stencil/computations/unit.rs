@@ -72,8 +72,8 @@ impl<'t> UnitContext<'t> {
 
     /// Counts one more inlined function reference or associate name, and returns whether the limit allows it.
     pub(super) fn try_count_inlining(&self) -> bool {
-        let inlined = self.inlined_count.get() + 1;
-        self.inlined_count.set(inlined);
-        !limits::exceeds!(inlined, INLINED)
+        let count = self.inlined_count.get() + 1;
+        self.inlined_count.set(count);
+        !limits::exceeds!(count, INLINED)
     }
 }

@@ -18,22 +18,22 @@ impl Evaluator<'_, '_> {
     /// Returns the values that a periodic or clamped index has away from the array's edges: `i + 1` for
     /// `min(i + 1, n)`. Returns `None` if the intrinsic is not periodic or clamping.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other function is opaque")]
-    pub(super) fn border_function(&self, function: &Intrinsic, list: &ArgumentList) -> Option<Vec<Index>> {
-        let argument = |keyword: &str| function.argument(keyword, list, &self.context.tree.names);
+    pub(super) fn border_function(&self, function: &Intrinsic, arguments: &ArgumentList) -> Option<Vec<Index>> {
+        let argument = |keyword: &str| function.argument(keyword, arguments, &self.context.tree.names);
         let evaluation = function.evaluation?;
         match evaluation {
             Evaluation::Remainder | Evaluation::Modulo => {
-                let [first, second] = list.items.as_slice() else { return None };
+                let [first, second] = arguments.items.as_slice() else { return None };
                 self.periodic_index(first.expression()?, second.expression()?)
             }
             Evaluation::Minimum | Evaluation::Maximum => {
-                let arguments: Option<Vec<&Expression>> = list.items.iter().map(Argument::expression).collect();
+                let arguments: Option<Vec<&Expression>> = arguments.items.iter().map(Argument::expression).collect();
                 self.clamped_index(evaluation == Evaluation::Maximum, &arguments?)
             }
             Evaluation::Choice => {
-                let cases = [argument("tsource")?, argument("fsource")?];
+                let alternatives = [argument("tsource")?, argument("fsource")?];
                 let selection = argument("mask").map_or(IndexSelection::Data, |mask| self.condition_selection(mask));
-                self.alternative_values(cases.into_iter().map(|case| (case, selection)))
+                self.alternative_values(alternatives.into_iter().map(|alternative| (alternative, selection)))
             }
             Evaluation::Integer => {
                 let values = self.evaluate(argument("a")?);
@@ -51,8 +51,8 @@ impl Evaluator<'_, '_> {
         let [modulus] = modulus.as_slice() else { return None };
         let dividend = self.evaluate(dividend);
         // Only a value that varies with a loop can be periodic.
-        let moves = |value: &Index| value.is_linear() && self.varies_with_loop(value);
-        if !dividend.iter().all(moves)
+        let is_varying = |value: &Index| value.is_linear() && self.varies_with_loop(value);
+        if !dividend.iter().all(is_varying)
             || self.varies_with_loop(modulus)
             || !self.values.is_invariant(self.position, modulus)
         {
@@ -62,12 +62,13 @@ impl Evaluator<'_, '_> {
         if !dividend.iter().flat_map(Index::variables).all(goes_round_once) {
             return None;
         }
-        let reduced: Option<_> = dividend.into_iter().map(|value| without_multiples(value, &modulus.form)).collect();
-        Some(computed(reduced?, true))
+        let reduced_values: Option<_> =
+            dividend.into_iter().map(|value| without_multiples(value, &modulus.form)).collect();
+        Some(computed(reduced_values?, true))
     }
 
     /// Evaluates MIN or MAX as a clamped index: the argument that varies with a loop, if the others are fixed limits.
-    fn clamped_index(&self, largest: bool, arguments: &[&Expression]) -> Option<Vec<Index>> {
+    fn clamped_index(&self, is_maximum: bool, arguments: &[&Expression]) -> Option<Vec<Index>> {
         let argument_values: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
         let (mut varying_arguments, fixed_arguments): (Vec<_>, Vec<_>) =
             argument_values.into_iter().partition(|values| values.iter().any(|value| self.varies_with_loop(value)));
@@ -76,18 +77,18 @@ impl Evaluator<'_, '_> {
         if !fixed_arguments.iter().flatten().all(|limit| self.values.is_invariant(self.position, limit)) {
             return None;
         }
-        let mut chosen = varying_arguments.pop()?;
+        let mut extremum = varying_arguments.pop()?;
         for values in varying_arguments {
             // Both vary, but one is always the smaller if they differ by a constant.
-            let ([current], [candidate]) = (chosen.as_slice(), values.as_slice()) else { return None };
+            let ([current], [candidate]) = (extremum.as_slice(), values.as_slice()) else { return None };
             if !current.form.has_same_terms(&candidate.form) {
                 return None;
             }
-            if (candidate.form.constant_term() > current.form.constant_term()) == largest {
-                chosen = values;
+            if (candidate.form.constant_term() > current.form.constant_term()) == is_maximum {
+                extremum = values;
             }
         }
-        Some(computed(chosen, is_clamped))
+        Some(computed(extremum, is_clamped))
     }
 
     /// Returns whether a variable is the counter of an enclosing loop, or is a dummy argument that may receive a loop
@@ -107,19 +108,19 @@ fn without_multiples(mut value: Index, modulus: &IndexSum) -> Option<Index> {
         Some((atom, coefficient)) => {
             let value_coefficient = value.form.coefficient(atom);
             if value_coefficient.checked_rem(coefficient)? == 0 {
-                let times = value_coefficient.checked_div(coefficient)?.checked_neg()?;
-                value.form = value.form.checked_add_multiple(modulus, times)?;
+                let multiplier = value_coefficient.checked_div(coefficient)?.checked_neg()?;
+                value.form = value.form.checked_add_multiple(modulus, multiplier)?;
             }
         }
         None => {
             let size = modulus.constant_term().checked_abs().filter(|&size| size > 0)?;
             let rest = value.form.constant_term().rem_euclid(size);
-            let nearest = if rest > size / 2 { rest - size } else { rest };
+            let residue = if rest > size / 2 { rest - size } else { rest };
             // For a large offset or a short period, forward and backward are indistinguishable.
-            if nearest.unsigned_abs().saturating_mul(4) > size.unsigned_abs() || size < MIN_PERIOD {
+            if residue.unsigned_abs().saturating_mul(4) > size.unsigned_abs() || size < MIN_PERIOD {
                 return None;
             }
-            value.form = value.form.with_constant(nearest);
+            value.form = value.form.with_constant(residue);
         }
     }
     Some(value)

@@ -68,8 +68,8 @@ impl BoundCopies {
     ) -> Option<(TrackedArray, usize)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let (symbol, element) = holder(context, reference)?;
-        let &(changes, copies) = self.definition_counts.get(&symbol)?;
-        if changes != copies {
+        let &(changes, copy_count) = self.definition_counts.get(&symbol)?;
+        if changes != copy_count {
             return None;
         }
         if let Some(Some((array, dimension))) = self.copies.get(&(symbol, element)) {
@@ -98,8 +98,8 @@ fn holder(context: ExpressionContext<'_>, reference: &Reference) -> Option<Bound
         variable.shape.as_ref().is_none_or(|shape| shape.bounds.iter().all(|bounds| bounds.lower == Some(1)));
     match part.lists.as_slice() {
         [] => Some((symbol, None)),
-        [list] if begins_at_1 && list.items.len() == 1 => {
-            Some((symbol, Some(context.integer_constant(list.items[0].expression()?)?)))
+        [subscripts] if begins_at_1 && subscripts.items.len() == 1 => {
+            Some((symbol, Some(context.integer_constant(subscripts.items[0].expression()?)?)))
         }
         _ => None,
     }

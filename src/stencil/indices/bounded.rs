@@ -57,7 +57,7 @@ impl TrackedArray {
                 path += &format!("%{}", context.tree.names.text(part.name.name));
             }
             if position < last {
-                part.lists.iter().for_each(|list| path += &context.text(list.span));
+                part.lists.iter().for_each(|subscripts| path += &context.text(subscripts.span));
             }
         }
         Some(TrackedArray { key: TrackedArrayKey::new(context, reference)?, symbol, path })
@@ -82,12 +82,13 @@ impl TrackedArray {
     /// Returns the array of an LBOUND inquiry, and its dimension if it names one.
     pub fn from_inquiry(context: ExpressionContext<'_>, expression: &Expression) -> Option<(Self, Option<usize>)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-        let (function, list) = context.intrinsic(reference)?;
+        let (function, arguments) = context.intrinsic(reference)?;
         if function.evaluation != Some(Evaluation::LowerBound) {
             return None;
         }
-        let array = TrackedArray::from_whole_array(context, function.argument("array", list, &context.tree.names)?)?;
-        let dimension = match function.argument("dim", list, &context.tree.names) {
+        let array =
+            TrackedArray::from_whole_array(context, function.argument("array", arguments, &context.tree.names)?)?;
+        let dimension = match function.argument("dim", arguments, &context.tree.names) {
             Some(dimension) => Some(usize::try_from(context.integer_constant(dimension)?.checked_sub(1)?).ok()?),
             None => None,
         };

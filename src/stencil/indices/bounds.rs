@@ -147,11 +147,11 @@ impl<'t> LowerBounds<'t> {
         if !matches!(context.resolved.scope_kind(scope), ScopeKind::Unit(_)) {
             return;
         }
-        for (entity, spec) in kind.shapes() {
-            if spec.dimensions.iter().any(|dimension| explicit_lower_bound(dimension).is_some())
+        for (entity, array_spec) in kind.shapes() {
+            if array_spec.dimensions.iter().any(|dimension| explicit_lower_bound(dimension).is_some())
                 && let Some(symbol) = context.resolved.symbol_at(context.statement, entity.name.name)
             {
-                self.declared.insert(symbol, (context.statement, spec));
+                self.declared.insert(symbol, (context.statement, array_spec));
             }
         }
     }
@@ -163,8 +163,8 @@ impl<'t> LowerBounds<'t> {
 
     fn resolve_bound(&self, array: &TrackedArray, dimension: usize, depth: usize) -> LowerBound {
         let symbolic_bound = |is_undetermined| LowerBound::Symbolic { key: array.bound(dimension), is_undetermined };
-        let allocated = self.allocated.get(&array.key);
-        let Some(bound_lists) = allocated.or_else(|| self.assigned.get(&array.key)) else {
+        let allocations = self.allocated.get(&array.key);
+        let Some(bound_lists) = allocations.or_else(|| self.assigned.get(&array.key)) else {
             return symbolic_bound(true);
         };
         let mut common_bound: Option<LowerBound> = None;
@@ -197,8 +197,8 @@ impl<'t> LowerBounds<'t> {
     /// Returns the expression that declares the lower bound of one dimension of an array, and the statement that
     /// contains it.
     pub fn declared_bound(&self, symbol: SymbolId, dimension: usize) -> Option<(StatementId, &'t Expression)> {
-        let (statement, spec) = self.declared.get(&symbol)?;
-        Some((*statement, explicit_lower_bound(spec.dimensions.get(dimension)?)?))
+        let (statement, array_spec) = self.declared.get(&symbol)?;
+        Some((*statement, explicit_lower_bound(array_spec.dimensions.get(dimension)?)?))
     }
 }
 
@@ -215,7 +215,7 @@ fn written_bounds(
     copies: &BoundCopies,
     array: &Reference,
 ) -> Option<Vec<AssignedBound>> {
-    let bounds = array.parts.last()?.lists.first()?.items.iter().map(|item| match &item.value {
+    let bounds = array.parts.last()?.lists.first()?.items.iter().map(|dimension| match &dimension.value {
         ArgumentValue::Section(section) => {
             section.lower.as_ref().map_or(AssignedBound::Constant(1), |lower| evaluate_bound(context, copies, lower))
         }
@@ -232,8 +232,9 @@ fn evaluate_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &
     if let Some(lower) = context.integer_constant(lower) {
         return AssignedBound::Constant(lower);
     }
-    let copied = TrackedArray::from_dimension_inquiry(context, lower).or_else(|| copies.copied_bound(context, lower));
-    match copied {
+    let bound_source =
+        TrackedArray::from_dimension_inquiry(context, lower).or_else(|| copies.copied_bound(context, lower));
+    match bound_source {
         Some((array, dimension)) => AssignedBound::SameAs(array, dimension),
         // Arrays that one statement allocates with the same expression have the same bound.
         None => AssignedBound::Written(OpaqueKey::WrittenBound(context.text(lower.span), context.statement)),
@@ -270,8 +271,8 @@ fn bound_of_whole(
 ) -> AssignedBound {
     let ExpressionKind::Reference(reference) = &value.kind else { return AssignedBound::Constant(1) };
     let shapes = context.resolved.part_shapes(context.tree, context.statement, reference);
-    let declared = shapes.last().copied().flatten().and_then(|shape| shape.bounds.get(dimension)?.lower);
-    declared.map_or_else(|| AssignedBound::SameAs(array.clone(), dimension), AssignedBound::Constant)
+    let declared_bound = shapes.last().copied().flatten().and_then(|shape| shape.bounds.get(dimension)?.lower);
+    declared_bound.map_or_else(|| AssignedBound::SameAs(array.clone(), dimension), AssignedBound::Constant)
 }
 
 /// Returns the lower bounds that a pointer gets from its target: the target's bounds if it is a whole array, and

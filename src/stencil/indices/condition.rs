@@ -90,8 +90,8 @@ impl ValueContext<'_> {
     /// statement's branch and of all earlier branches count.
     fn branch_selection(&self, construct: ConstructId, statement: StatementId) -> IndexSelection {
         let headers = &self.tree.constructs[construct].headers;
-        let before = headers.iter().filter(|&&header| header <= statement);
-        before.map(|&header| self.statement_selection(header, headers)).max().unwrap_or_default()
+        let preceding_headers = headers.iter().filter(|&&header| header <= statement);
+        preceding_headers.map(|&header| self.statement_selection(header, headers)).max().unwrap_or_default()
     }
 
     /// Returns whether a condition in `statement` tests only the position in a loop, or depends on data.
@@ -133,8 +133,8 @@ impl Evaluator<'_, '_> {
     fn is_border_test(&self, condition: &Expression) -> bool {
         use BinaryOperator::*;
         match &condition.kind {
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Not, inner) => {
-                self.is_border_test(inner)
+            ExpressionKind::Parenthesised(operand) | ExpressionKind::Unary(UnaryOperator::Not, operand) => {
+                self.is_border_test(operand)
             }
             ExpressionKind::Binary(operations) => match operations.rest.as_slice() {
                 [(Equal | NotEqual | Less | LessEqual | Greater | GreaterEqual, right)] => {

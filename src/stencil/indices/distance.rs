@@ -22,11 +22,12 @@ impl<'t> ValueContext<'t> {
         }
         let loops = &self.flow.loops;
         let use_position = self.flow.effects.uses[index].position;
-        let defined = self.flow.effects.definitions[reaching.definition].position;
+        let definition_position = self.flow.effects.definitions[reaching.definition].position;
         // The common loops that carry the value, innermost first.
         let is_carrying = |&id: &LoopId| Some(id) != reaching.scope;
-        let carried = loops.self_and_ancestors(self.common_loop(use_position, defined)).take_while(is_carrying);
-        let mut distance: Distance = carried.map(|id| (id, None)).collect();
+        let carrying_loops =
+            loops.self_and_ancestors(self.common_loop(use_position, definition_position)).take_while(is_carrying);
+        let mut distance: Distance = carrying_loops.map(|id| (id, None)).collect();
         while distance.last().is_some_and(|&(id, _)| !loops.loops[id].is_sequential) {
             distance.pop();
         }
@@ -59,7 +60,7 @@ impl<'t> ValueContext<'t> {
     ) -> impl Iterator<Item = LoopId> + use<'_, 't> {
         let flow = self.flow;
         let usage = flow.effects.uses[index];
-        let defined = flow.effects.definitions[reaching.definition].position;
+        let definition_position = flow.effects.definitions[reaching.definition].position;
         let is_direct =
             flow.values.value_by_use[index].is_none_or(|value| matches!(flow.values.all[value], SsaValue::Defined(_)));
         let innermost_loop = reaching.scope.filter(|_| !is_direct);
@@ -67,7 +68,7 @@ impl<'t> ValueContext<'t> {
             let header = *flow.positions_of(id).start();
             flow.loops.loops[id].is_sequential
                 && self.has_kill_free_path(id, usage.variable, header, usage.position)
-                && self.has_kill_free_path(id, usage.variable, defined, header)
+                && self.has_kill_free_path(id, usage.variable, definition_position, header)
         })
     }
 }

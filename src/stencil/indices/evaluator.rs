@@ -77,16 +77,16 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the possible values of an expression that is not a sum.
     fn summand(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
-            ExpressionKind::Conditional(tests, last) if !self.values.paper_mode => {
+            ExpressionKind::Conditional(branches, last) if !self.values.paper_mode => {
                 // Each test precedes the values that it selects.
                 let mut selection = IndexSelection::Always;
-                let mut cases = Vec::with_capacity(tests.len() + 1);
-                for (test, value) in tests {
-                    selection = selection.max(self.condition_selection(test));
-                    cases.push((value, selection));
+                let mut alternatives = Vec::with_capacity(branches.len() + 1);
+                for (condition, value) in branches {
+                    selection = selection.max(self.condition_selection(condition));
+                    alternatives.push((value, selection));
                 }
-                cases.push((&**last, selection));
-                self.alternative_values(cases.into_iter())
+                alternatives.push((&**last, selection));
+                self.alternative_values(alternatives.into_iter())
             }
             ExpressionKind::Reference(reference) => self.reference(expression, reference),
             ExpressionKind::Literal(_)
@@ -105,14 +105,15 @@ impl<'a, 't> Evaluator<'a, 't> {
         }
     }
 
-    /// Returns the possible values of all `cases`, which are alternative expressions of which a condition selects one.
+    /// Returns the possible values of all `alternatives`, which are alternative expressions of which a condition
+    /// selects one.
     pub(super) fn alternative_values<'e>(
         &self,
-        cases: impl Iterator<Item = (&'e Expression, IndexSelection)>,
+        alternatives: impl Iterator<Item = (&'e Expression, IndexSelection)>,
     ) -> Option<Vec<Index>> {
         let mut values = Vec::new();
-        for (case, selection) in cases {
-            for mut value in self.linear_values(case)? {
+        for (alternative, selection) in alternatives {
+            for mut value in self.linear_values(alternative)? {
                 value.derivation.is_computed = true;
                 value.derivation.selection = value.derivation.selection.max(selection);
                 if !values.contains(&value) {
@@ -145,11 +146,11 @@ impl<'a, 't> Evaluator<'a, 't> {
             return Some(self.constant_or_opaque(expression));
         }
         if self.values.paper_mode {
-            if let Some(inner) = self.modulo_argument(reference) {
-                return self.linear_values(inner);
+            if let Some(dividend) = self.modulo_argument(reference) {
+                return self.linear_values(dividend);
             }
-        } else if let Some((function, list)) = self.context.intrinsic(reference)
-            && let Some(values) = self.border_function(function, list)
+        } else if let Some((function, arguments)) = self.context.intrinsic(reference)
+            && let Some(values) = self.border_function(function, arguments)
         {
             return Some(values);
         } else if let Some((array, dimension)) = TrackedArray::from_dimension_inquiry(self.context, expression)
@@ -165,8 +166,8 @@ impl<'a, 't> Evaluator<'a, 't> {
         let [part] = reference.parts.as_slice() else { return None };
         let function = intrinsics::function(self.context.tree.names.text(part.name.name))?;
         let is_modulo = matches!(function.evaluation, Some(Evaluation::Remainder | Evaluation::Modulo));
-        let [list] = part.lists.as_slice() else { return None };
-        match list.items.as_slice() {
+        let [arguments] = part.lists.as_slice() else { return None };
+        match arguments.items.as_slice() {
             [argument, _] if is_modulo => argument.expression(),
             _ => None,
         }
@@ -189,30 +190,30 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns an expression as a single opaque atom, which is identified by its text and not analysed further.
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
         let mut dependencies = OpaqueDependencies::default();
-        let mut replaced: BTreeSet<SymbolId> = BTreeSet::new();
+        let mut replaced_symbols: BTreeSet<SymbolId> = BTreeSet::new();
         let mut constant_spans: Vec<Span> = Vec::new();
-        walk_subexpressions(expression, &mut |inner| {
-            let ExpressionKind::Reference(reference) = &inner.kind else { return };
-            if constant_spans.iter().any(|span| span.encloses(inner.span)) {
+        walk_subexpressions(expression, &mut |subexpression| {
+            let ExpressionKind::Reference(reference) = &subexpression.kind else { return };
+            if constant_spans.iter().any(|span| span.encloses(subexpression.span)) {
                 return;
             }
-            if self.context.integer_constant(inner).is_some() || self.context.is_inquiry(reference) {
-                constant_spans.push(inner.span);
+            if self.context.integer_constant(subexpression).is_some() || self.context.is_inquiry(reference) {
+                constant_spans.push(subexpression.span);
             } else {
-                self.record_reference(reference, &mut dependencies, &mut replaced);
+                self.record_reference(reference, &mut dependencies, &mut replaced_symbols);
             }
         });
         // The same text is a different index if its variables have different values.
         let mut replaced_values = Vec::new();
-        for symbol in replaced {
+        for symbol in replaced_symbols {
             let values = self.variable_values(symbol).unwrap_or_default();
             for value in &values {
                 dependencies.variables.extend(value.variables());
                 dependencies.add(&value.inside);
             }
-            let forms: Vec<IndexSum> = values.into_iter().map(|value| value.form).collect();
-            let is_large = limits::exceeds!(opaque::size(&forms), MAX_REPLACED_SIZE);
-            let values = if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(forms) };
+            let sums: Vec<IndexSum> = values.into_iter().map(|value| value.form).collect();
+            let is_large = limits::exceeds!(opaque::size(&sums), MAX_REPLACED_SIZE);
+            let values = if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(sums) };
             replaced_values.push((symbol, values));
         }
         vec![Index::opaque(OpaqueKey::Expression(self.context.text(expression.span), replaced_values), dependencies)]
@@ -222,7 +223,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         &self,
         reference: &Reference,
         dependencies: &mut OpaqueDependencies,
-        replaced: &mut BTreeSet<SymbolId>,
+        replaced_symbols: &mut BTreeSet<SymbolId>,
     ) {
         let Some(first) = reference.parts.first() else { return };
         let Some(symbol) = self.context.resolved.symbol_at(self.context.statement, first.name.name) else { return };
@@ -244,7 +245,7 @@ impl<'a, 't> Evaluator<'a, 't> {
                 PartClass::Scalar | PartClass::Substring | PartClass::Unknown => {
                     let is_name = reference.parts.len() == 1;
                     if is_name && self.variable_values(symbol).is_some() {
-                        replaced.insert(symbol);
+                        replaced_symbols.insert(symbol);
                     } else {
                         dependencies.variables.insert(symbol);
                     }

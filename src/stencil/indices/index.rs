@@ -190,8 +190,8 @@ pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option
     if left.len() <= 1 || right.len() <= 1 {
         return Some(false);
     }
-    let distinct = |origins: &[Option<BlockId>]| origins.iter().copied().collect::<Option<BTreeSet<BlockId>>>();
-    let (left_origins, right_origins) = (distinct(left)?, distinct(right)?);
+    let origin_set = |origins: &[Option<BlockId>]| origins.iter().copied().collect::<Option<BTreeSet<BlockId>>>();
+    let (left_origins, right_origins) = (origin_set(left)?, origin_set(right)?);
     (left_origins == right_origins && left_origins.len() == left.len() && left_origins.len() == right.len())
         .then_some(true)
 }

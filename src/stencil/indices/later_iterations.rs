@@ -18,19 +18,19 @@ impl ValueContext<'_> {
     /// Returns the loops in which no value of an earlier iteration reaches a use, because one of the use's reaching
     /// `definitions` overwrites that value.
     pub fn overwriting_loops(&self, use_position: FlowPosition, definitions: &[ReachingDefinition]) -> Vec<LoopId> {
-        let overwrites = |reaching: &ReachingDefinition| {
+        let overwriting_loop = |reaching: &ReachingDefinition| {
             let definition = self.flow.effects.definitions[reaching.definition];
             let position = definition.position;
             if definition.kind != DefinitionKind::Assignment || position >= use_position {
                 return None;
             }
             let id = self.flow.loops.innermost(position)?;
-            let cached = self.memo.executed_until.borrow().get(&position).copied();
-            let last = cached.unwrap_or_else(|| self.executed_until(id, position));
+            let cached_end = self.memo.executed_until.borrow().get(&position).copied();
+            let last = cached_end.unwrap_or_else(|| self.executed_until(id, position));
             self.memo.executed_until.borrow_mut().insert(position, last);
             (self.flow.statements[use_position] <= last?).then_some(id)
         };
-        definitions.iter().filter_map(overwrites).collect()
+        definitions.iter().filter_map(overwriting_loop).collect()
     }
 
     /// Returns the last statement up to which an assignment has certainly been executed, in every iteration of its loop
@@ -46,14 +46,15 @@ impl ValueContext<'_> {
         };
         let mut construct = &self.tree.constructs[self.tree.construct_of[assignment]?];
         while construct.kind == ConstructKind::If {
-            let before = &construct.headers[..construct.headers.partition_point(|&header| header < assignment)];
-            let (&own_header, earlier) = before.split_last()?;
+            let preceding_headers =
+                &construct.headers[..construct.headers.partition_point(|&header| header < assignment)];
+            let (&own_header, earlier_headers) = preceding_headers.split_last()?;
             if self.is_taken(id, own_header) != Some(true)
-                || earlier.iter().any(|&header| self.is_taken(id, header) != Some(false))
+                || earlier_headers.iter().any(|&header| self.is_taken(id, header) != Some(false))
             {
                 break;
             }
-            guard = before.first().copied();
+            guard = preceding_headers.first().copied();
             construct = &self.tree.constructs[construct.parent?];
         }
         let guard = guard?;
@@ -63,8 +64,8 @@ impl ValueContext<'_> {
         if (guard.index()..assignment.index()).any(|index| matches!(kind_of(index), StatementKind::Exit(Some(_)))) {
             return None;
         }
-        let after = (assignment.index() + 1..=end_of_block.index()).map(StatementId::new);
-        after.take_while(|&statement| self.tree.statements[statement].label.is_none()).last()
+        let successors = (assignment.index() + 1..=end_of_block.index()).map(StatementId::new);
+        successors.take_while(|&statement| self.tree.statements[statement].label.is_none()).last()
     }
 
     /// Returns whether the condition of an IF, ELSE IF or ELSE holds in the iterations of a loop after the first.
@@ -86,9 +87,9 @@ impl Evaluator<'_, '_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "the value of any other condition is unknown")]
     fn truth_after_first_iteration(&self, id: LoopId, condition: &Expression) -> Option<bool> {
         let operations = match &condition.kind {
-            ExpressionKind::Parenthesised(inner) => return self.truth_after_first_iteration(id, inner),
-            ExpressionKind::Unary(UnaryOperator::Not, inner) => {
-                return Some(!self.truth_after_first_iteration(id, inner)?);
+            ExpressionKind::Parenthesised(operand) => return self.truth_after_first_iteration(id, operand),
+            ExpressionKind::Unary(UnaryOperator::Not, operand) => {
+                return Some(!self.truth_after_first_iteration(id, operand)?);
             }
             ExpressionKind::Binary(operations) => operations,
             _ => return None,
@@ -97,11 +98,11 @@ impl Evaluator<'_, '_> {
         let accepts: fn(Ordering) -> bool = match operator {
             _ if operations.rest.iter().any(|(next_operator, _)| next_operator != operator) => return None,
             BinaryOperator::And | BinaryOperator::Or => {
-                let decisive = *operator == BinaryOperator::Or;
+                let deciding_value = *operator == BinaryOperator::Or;
                 let values: Vec<_> =
                     operations.operands().map(|operand| self.truth_after_first_iteration(id, operand)).collect();
-                let is_decided = values.contains(&Some(decisive));
-                return (is_decided || !values.contains(&None)).then_some(is_decided == decisive);
+                let is_decided = values.contains(&Some(deciding_value));
+                return (is_decided || !values.contains(&None)).then_some(is_decided == deciding_value);
             }
             BinaryOperator::Equal => Ordering::is_eq,
             BinaryOperator::NotEqual => Ordering::is_ne,

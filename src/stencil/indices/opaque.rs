@@ -51,9 +51,9 @@ pub(super) fn size(values: &[IndexSum]) -> usize {
     for atom in values.iter().flat_map(IndexSum::atoms) {
         total += 1;
         if let IndexAtom::Opaque(key) = atom
-            && let OpaqueKey::Expression(_, replaced) = &**key
+            && let OpaqueKey::Expression(_, replacements) = &**key
         {
-            for (_, values) in replaced {
+            for (_, values) in replacements {
                 total += if let ReplacedValues::Listed(values) = values { size(values) } else { 1 };
             }
         }

@@ -84,9 +84,9 @@ impl ValueContext<'_> {
             let mut record_divisors = |expression: &Expression| {
                 let ExpressionKind::Binary(operations) = &expression.kind else { return };
                 for (index, (operator, divisor)) in operations.rest.iter().enumerate() {
-                    let mut divided = operations.operands().take(index + 1);
+                    let mut dividends = operations.operands().take(index + 1);
                     if *operator == BinaryOperator::Divide
-                        && divided.any(|operand| self.mentions(statement, operand, symbol))
+                        && dividends.any(|operand| self.mentions(statement, operand, symbol))
                     {
                         divisors.extend(evaluator.evaluate(divisor).into_iter().map(|value| value.form));
                     }
@@ -100,8 +100,8 @@ impl ValueContext<'_> {
     /// Whether an expression names a variable.
     fn mentions(&self, statement: StatementId, expression: &Expression, symbol: SymbolId) -> bool {
         let mut is_mentioned = false;
-        walk_subexpressions(expression, &mut |inner| {
-            if let ExpressionKind::Reference(reference) = &inner.kind
+        walk_subexpressions(expression, &mut |subexpression| {
+            if let ExpressionKind::Reference(reference) = &subexpression.kind
                 && let Some(name) = reference.as_name()
                 && let Some(referenced_symbol) = self.resolved.symbol_at(statement, name.name)
             {

@@ -60,7 +60,7 @@ impl ValueContext<'_> {
     fn invariance_scope(&self, position: FlowPosition) -> Option<LoopOrUnit> {
         match self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position)).last() {
             _ if self.is_summarising => Some(LoopOrUnit::Unit),
-            outermost => outermost.map(LoopOrUnit::Loop),
+            outermost_loop => outermost_loop.map(LoopOrUnit::Loop),
         }
     }
 
@@ -73,9 +73,11 @@ impl ValueContext<'_> {
 
     /// Returns whether a path within one iteration leads from one position to another without certainly defining a
     /// scalar.
-    pub fn has_kill_free_path(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
+    pub fn has_kill_free_path(&self, id: LoopId, variable: VariableId, start: FlowPosition, end: FlowPosition) -> bool {
         let mut cache = self.memo.kill_free_paths.borrow_mut();
-        *cache.entry((id, variable, from, to)).or_insert_with(|| self.flow.has_kill_free_path(id, variable, from, to))
+        *cache
+            .entry((id, variable, start, end))
+            .or_insert_with(|| self.flow.has_kill_free_path(id, variable, start, end))
     }
 
     /// Returns the values of a scalar at a position, if it varies and all its values are known.
@@ -119,7 +121,7 @@ impl ValueContext<'_> {
         // current query, because a direct query may get further.
         let mut cache = self.memo.values.borrow_mut();
         if self.memo.in_progress.borrow().is_empty() {
-            self.memo.abandoned_queries.borrow_mut().drain(..).for_each(|cut| drop(cache.remove(&cut)));
+            self.memo.abandoned_queries.borrow_mut().drain(..).for_each(|query| drop(cache.remove(&query)));
         }
         cache.insert(key, values.clone());
         values
@@ -142,20 +144,21 @@ impl ValueContext<'_> {
         if self.may_change_in_condition(position, variable) {
             return None;
         }
-        let reaching = self.flow.reaching_at_most(use_index, VALUES)?;
+        let definitions = self.flow.reaching_at_most(use_index, VALUES)?;
         let mut values: Vec<Index> = Vec::new();
-        for &reaching_definition in &reaching {
-            let defined = self.flow.effects.definitions[reaching_definition.definition].position;
+        for &reaching_definition in &definitions {
+            let definition_position = self.flow.effects.definitions[reaching_definition.definition].position;
             let distance = self.conservative_distance(use_index, reaching_definition);
-            let is_same_execution = distance.is_empty() && self.is_inside_loop_of(position, defined);
-            let is_one_of_several = reaching.len() > 1;
-            let selection = if is_one_of_several { self.selection(defined, position) } else { IndexSelection::Always };
+            let is_same_execution = distance.is_empty() && self.is_inside_loop_of(position, definition_position);
+            let is_one_of_several = definitions.len() > 1;
+            let selection =
+                if is_one_of_several { self.selection(definition_position, position) } else { IndexSelection::Always };
             for mut value in self.assigned_values(position, symbol, reaching_definition, &distance, scope)? {
                 if !is_same_execution {
                     // The origin of an earlier value does not pair it with other values.
                     value.derivation.origin = None;
                 } else if is_one_of_several {
-                    value.derivation.origin = Some(self.flow.control.block_of[defined]);
+                    value.derivation.origin = Some(self.flow.control.block_of[definition_position]);
                 }
                 value.derivation.selection = value.derivation.selection.max(selection);
                 if !values.contains(&value) {
@@ -168,9 +171,9 @@ impl ValueContext<'_> {
 
     /// Returns whether the innermost loop around a definition also encloses the use, so that the value was not carried
     /// out of a loop.
-    fn is_inside_loop_of(&self, position: FlowPosition, defined: FlowPosition) -> bool {
-        let enclosing_loop = self.flow.loops.innermost(defined);
-        enclosing_loop.is_none() || self.common_loop(position, defined) == enclosing_loop
+    fn is_inside_loop_of(&self, position: FlowPosition, definition_position: FlowPosition) -> bool {
+        let enclosing_loop = self.flow.loops.innermost(definition_position);
+        enclosing_loop.is_none() || self.common_loop(position, definition_position) == enclosing_loop
     }
 
     /// Whether the condition of a one-line IF may change a variable before its action uses it.
@@ -198,21 +201,21 @@ impl ValueContext<'_> {
         scope: LoopOrUnit,
     ) -> Option<Vec<Index>> {
         let definition = self.flow.effects.definitions[reaching.definition];
-        let defined = definition.position;
-        if let LoopOrUnit::Loop(outermost) = scope
-            && !self.flow.positions_of(outermost).contains(&defined)
+        let definition_position = definition.position;
+        if let LoopOrUnit::Loop(outermost_loop) = scope
+            && !self.flow.positions_of(outermost_loop).contains(&definition_position)
         {
             // The value is unknown, but invariant in the loops.
-            return Some(vec![Index::unknown(OpaqueKey::Assigned(symbol, defined))]);
+            return Some(vec![Index::unknown(OpaqueKey::Assigned(symbol, definition_position))]);
         }
         if definition.kind != DefinitionKind::Assignment {
             return None;
         }
-        let (_, value) = self.assignment(defined)?;
-        let wraps = distance.is_empty() && self.is_variable_self_shift(defined, symbol, value);
-        let mut values = computed(Evaluator::new(self, defined).evaluate(value), false);
+        let (_, value) = self.assignment(definition_position)?;
+        let wraps = distance.is_empty() && self.is_variable_self_shift(definition_position, symbol, value);
+        let mut values = computed(Evaluator::new(self, definition_position).evaluate(value), false);
         for value in &mut values {
-            if !self.has_same_meaning(position, defined, value) {
+            if !self.has_same_meaning(position, definition_position, value) {
                 return None;
             }
             value.derivation.wraps |= wraps;
@@ -226,10 +229,10 @@ impl ValueContext<'_> {
     /// Returns whether a value computed at `defined` has the same meaning at `position`. Each of its variables must be
     /// unchanged, or be the counter of a loop around both positions.
     pub fn has_same_meaning(&self, position: FlowPosition, defined: FlowPosition, value: &Index) -> bool {
-        let common = self.common_loop(position, defined);
+        let common_loop = self.common_loop(position, defined);
         let scope = self.invariance_scope(defined);
         value.variables().all(|symbol| match self.loop_with_counter(defined, symbol) {
-            Some(counting) => self.flow.loops.self_and_ancestors(common).any(|id| id == counting),
+            Some(counter_loop) => self.flow.loops.self_and_ancestors(common_loop).any(|id| id == counter_loop),
             None => {
                 let changes = scope.is_some_and(|scope| self.changes(scope, symbol));
                 !changes && !self.is_loop_counter(position, symbol)
@@ -267,8 +270,8 @@ impl ValueContext<'_> {
         let statement = self.flow.statements[position];
         let ExpressionKind::Binary(..) = value.kind else { return false };
         let (mut mentions_itself, mut mentions_other) = (false, false);
-        walk_subexpressions(value, &mut |inner| {
-            if let ExpressionKind::Reference(reference) = &inner.kind {
+        walk_subexpressions(value, &mut |subexpression| {
+            if let ExpressionKind::Reference(reference) = &subexpression.kind {
                 let first = reference.parts.first().and_then(|part| self.resolved.symbol_at(statement, part.name.name));
                 match first.map(|first| canonical_symbol(self.resolved, first) == symbol) {
                     Some(true) => mentions_itself = true,
@@ -295,8 +298,8 @@ impl ValueContext<'_> {
         self.changes(LoopOrUnit::Unit, symbol)
     }
 
-    pub fn may_change_in_loop(&self, outermost: LoopId, symbol: SymbolId) -> bool {
-        self.changes(LoopOrUnit::Loop(outermost), symbol)
+    pub fn may_change_in_loop(&self, loop_id: LoopId, symbol: SymbolId) -> bool {
+        self.changes(LoopOrUnit::Loop(loop_id), symbol)
     }
 
     fn is_in_scope(&self, scope: LoopOrUnit, position: FlowPosition) -> bool {
@@ -325,7 +328,9 @@ impl ValueContext<'_> {
             LoopOrUnit::Unit => !self.flow.effects.calls.is_empty(),
         };
         let others_change = || match scope {
-            LoopOrUnit::Loop(id) => self.flow.changed_in(id).any(|changed| has_aliases(self.resolved.symbol(changed))),
+            LoopOrUnit::Loop(id) => {
+                self.flow.changed_in(id).any(|changed_symbol| has_aliases(self.resolved.symbol(changed_symbol)))
+            }
             LoopOrUnit::Unit => true,
         };
         variable.is_volatile || (by_calls && calls()) || (has_aliases(variable) && others_change())
@@ -336,8 +341,8 @@ impl ValueContext<'_> {
 /// constant offset.
 fn without_wraps(mut values: Vec<Index>) -> Vec<Index> {
     let distance = |value: &Index| value.form.constant_term().unsigned_abs();
-    let nearest = |wraps: bool| values.iter().filter(move |value| value.derivation.wraps == wraps).map(distance);
-    let (Some(wrapped_distance), Some(unwrapped_distance)) = (nearest(true).min(), nearest(false).max()) else {
+    let distances = |wraps: bool| values.iter().filter(move |value| value.derivation.wraps == wraps).map(distance);
+    let (Some(wrapped_distance), Some(unwrapped_distance)) = (distances(true).min(), distances(false).max()) else {
         return values;
     };
     let is_wrap_around = wrapped_distance.abs_diff(unwrapped_distance) >= MIN_WRAP_DISTANCE.unsigned_abs();

@@ -67,30 +67,30 @@ impl Analysis for Infer {
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
-        let (mut inference, mut checked) = self.infer_and_check(view, context);
-        let included = self.agreed_included_insertions(view, context, &mut inference, &checked);
+        let (mut inference, mut checked_file) = self.infer_and_check(view, context);
+        let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
         self.filter.apply(view.texts(), &mut inference);
-        let insertions = if checked.violated_rules.is_empty() {
-            insertions(view.tree(), &inference, &checked.covered, self.marker)
+        let insertions = if checked_file.violated_rules.is_empty() {
+            insertions(view.tree(), &inference, &checked_file.covered, self.marker)
         } else {
             Vec::new()
         };
         if !insertions.is_empty() {
-            warn_of_guessed_form(view.tree(), &mut checked.findings);
+            warn_of_guessed_form(view.tree(), &mut checked_file.findings);
         }
         InferOutcome {
             inference,
-            findings: checked.findings,
+            findings: checked_file.findings,
             insertions: wrap_insertions(insertions, self.line_length),
-            included,
-            covered: checked.covered,
-            blocking_rules: checked.violated_rules.into_iter().map(|rule| rule.code).collect(),
+            included: included_insertions,
+            covered: checked_file.covered,
+            blocking_rules: checked_file.violated_rules.into_iter().map(|rule| rule.code).collect(),
         }
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> InferOutcome) -> InferOutcome {
-        let (primary, others) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        branches::merge_configurations(view, primary, others)
+        let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        branches::merge_configurations(view, primary, other_outcomes)
     }
 }
 
@@ -102,13 +102,13 @@ impl Infer {
         context: &Context<'_, FileReadSummaries>,
     ) -> (Inference, CheckedFile) {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let mut checked = self.stencils.check(&file, context, Require::Nothing, None);
-        remove_check_only_findings(&mut checked);
+        let mut checked_file = self.stencils.check(&file, context, Require::Nothing, None);
+        remove_check_only_findings(&mut checked_file);
         let mut inference = file.inference;
         if self.neighbours_only {
             inference.retain_neighbour_readers();
         }
-        (inference, checked)
+        (inference, checked_file)
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor
@@ -117,8 +117,8 @@ impl Infer {
         let mut inclusions = Vec::new();
         for view in view.configurations() {
             let summaries = context.summaries.in_configuration(view.configuration());
-            let (inference, checked) = self.infer_and_check(&view, &Context { summaries, ..*context });
-            inclusions.extend(self.configuration_inclusions(&view, &inference, &checked)?);
+            let (inference, checked_file) = self.infer_and_check(&view, &Context { summaries, ..*context });
+            inclusions.extend(self.configuration_inclusions(&view, &inference, &checked_file)?);
         }
         Some(inclusions)
     }
@@ -127,9 +127,12 @@ impl Infer {
         &self,
         view: &FileView<'_>,
         inference: &Inference,
-        checked: &CheckedFile,
+        checked_file: &CheckedFile,
     ) -> Option<Vec<Inclusion>> {
-        checked.violated_rules.is_empty().then(|| inclusions(view.tree(), inference, &checked.covered, self.marker))
+        checked_file
+            .violated_rules
+            .is_empty()
+            .then(|| inclusions(view.tree(), inference, &checked_file.covered, self.marker))
     }
 
     /// Removes each inferred specification in an included file unless all including files infer the same one. Returns
@@ -139,7 +142,7 @@ impl Infer {
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,
         inference: &mut Inference,
-        checked: &CheckedFile,
+        checked_file: &CheckedFile,
     ) -> Vec<IncludedInsertions> {
         let tree = view.tree();
         let inclusions_for = |path: &Path| {
@@ -154,26 +157,27 @@ impl Infer {
         } else if view.configurations().len() > 1 {
             self.inclusions.get_or_compute(view.path(), |_| self.all_inclusions(view, context))
         } else {
-            self.inclusions.get_or_compute(view.path(), |_| self.configuration_inclusions(view, inference, checked))
+            self.inclusions
+                .get_or_compute(view.path(), |_| self.configuration_inclusions(view, inference, checked_file))
         };
         agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
-        let mut included =
+        let mut included_files =
             own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(tree, view.path(), &inclusions));
         if self.filter != InferenceFilter::default() {
-            included.clear();
+            included_files.clear();
         }
-        for included_file in &mut included {
+        for included_file in &mut included_files {
             included_file.insertions = wrap_insertions(std::mem::take(&mut included_file.insertions), self.line_length);
         }
-        included
+        included_files
     }
 }
 
 /// Removes the findings that matter only for `check`. For example, a specification in an inactive preprocessor branch
 /// cannot conflict with an inferred one.
-fn remove_check_only_findings(checked: &mut CheckedFile) {
-    checked.findings.retain(|finding| finding.rule.is_reported_by(Infer::NAME));
-    checked.violated_rules.retain(|rule| rule.is_reported_by(Infer::NAME));
+fn remove_check_only_findings(checked_file: &mut CheckedFile) {
+    checked_file.findings.retain(|finding| finding.rule.is_reported_by(Infer::NAME));
+    checked_file.violated_rules.retain(|rule| rule.is_reported_by(Infer::NAME));
 }
 
 /// Raises F005 (the source form was guessed) to a warning, because the comment character of an inserted line depends on

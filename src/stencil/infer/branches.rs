@@ -16,26 +16,29 @@ use super::{InferOutcome, InferredComputation, Reason};
 pub(super) fn merge_configurations(
     view: &FileView<'_>,
     mut merged: InferOutcome,
-    others: Vec<InferOutcome>,
+    other_outcomes: Vec<InferOutcome>,
 ) -> InferOutcome {
-    if others.is_empty() {
+    if other_outcomes.is_empty() {
         return merged;
     }
     let views = view.configurations();
-    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&others).collect();
-    let (insertions, disputed) = agreed_insertions(&views, &outcomes);
+    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&other_outcomes).collect();
+    let (insertions, disputed_lines) = agreed_insertions(&views, &outcomes);
     merged.insertions = insertions;
-    withdraw_disputed(view, &mut merged.inference.computations, &disputed);
+    withdraw_disputed(view, &mut merged.inference.computations, &disputed_lines);
     let translate = view.all_texts().span_converter(view.texts());
-    let mut seen: FxHashSet<Span> =
+    let mut seen_spans: FxHashSet<Span> =
         merged.inference.computations.iter().map(|computation| translate(computation.span)).collect();
     let mut first_id = view.tree().statements.len() as u32;
-    for (further_view, mut outcome) in views[1..].iter().zip(others) {
-        withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed);
+    for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
+        withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed_lines);
         let translate = view.all_texts().span_converter(further_view.texts());
         let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
-        let new =
-            outcome.inference.computations.into_iter().filter(|computation| seen.insert(translate(computation.span)));
+        let new = outcome
+            .inference
+            .computations
+            .into_iter()
+            .filter(|computation| seen_spans.insert(translate(computation.span)));
         merged.inference.computations.extend(new.map(|computation| relocated(computation, &translate, &renumber)));
         merged.covered.extend(outcome.covered.into_iter().map(|(statement, arrays)| (renumber(statement), arrays)));
         outcome.included.retain(|new| merged.included.iter().all(|included_file| included_file.path != new.path));
@@ -63,22 +66,22 @@ fn agreed_insertions(views: &[FileView<'_>], outcomes: &[&InferOutcome]) -> (Vec
     let mut lines: Vec<u32> = proposals.iter().flat_map(FxHashMap::keys).copied().collect();
     lines.sort_unstable();
     lines.dedup();
-    let (mut insertions, mut disputed) = (Vec::new(), FxHashSet::default());
+    let (mut insertions, mut disputed_lines) = (Vec::new(), FxHashSet::default());
     for line in lines {
         let voters = views.iter().zip(&proposals).filter(|(view, _)| view.is_active(view.path(), line));
         let mut votes = voters.map(|(_, proposal)| proposal.get(&line).copied().unwrap_or_default());
         match votes.next() {
             Some(first) if votes.all(|vote| vote == first) => insertions.extend_from_slice(first),
-            _ => drop(disputed.insert(line)),
+            _ => drop(disputed_lines.insert(line)),
         }
     }
-    (insertions, disputed)
+    (insertions, disputed_lines)
 }
 
-fn withdraw_disputed(view: &FileView<'_>, computations: &mut [InferredComputation], disputed: &FxHashSet<u32>) {
+fn withdraw_disputed(view: &FileView<'_>, computations: &mut [InferredComputation], disputed_lines: &FxHashSet<u32>) {
     for computation in computations {
         let span = view.tree().statements[computation.insertion_statement].span;
-        if view.texts().is_in_root(span) && disputed.contains(&view.texts().root().line_at(span.start)) {
+        if view.texts().is_in_root(span) && disputed_lines.contains(&view.texts().root().line_at(span.start)) {
             computation.withdraw(Reason::ConfigurationsDiffer);
         }
     }
@@ -89,10 +92,11 @@ fn relocated(
     translate: &dyn Fn(Span) -> Span,
     renumber: &dyn Fn(StatementId) -> StatementId,
 ) -> InferredComputation {
-    let InferredComputation { statement, insertion_statement: above, span, .. } = &mut computation;
-    (*statement, *above, *span) = (renumber(*statement), renumber(*above), translate(*span));
+    let InferredComputation { statement, insertion_statement, span, .. } = &mut computation;
+    (*statement, *insertion_statement, *span) =
+        (renumber(*statement), renumber(*insertion_statement), translate(*span));
     computation.unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
-    computation.boundary_subscripts.iter_mut().for_each(|border| border.span = translate(border.span));
+    computation.boundary_subscripts.iter_mut().for_each(|subscript| subscript.span = translate(subscript.span));
     computation.reads.iter_mut().for_each(|read| read.span = translate(read.span));
     computation
 }

@@ -46,8 +46,10 @@ pub struct Language {
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, cache: &DraftCache) -> Inference {
     let roots = computations.iter().filter(|computation| computation.is_root);
-    let points = InsertionPoints::new(tree, computations.iter());
-    Inference { computations: roots.map(|root| infer_computation(tree, root, &points, options, cache)).collect() }
+    let insertion_points = InsertionPoints::new(tree, computations.iter());
+    Inference {
+        computations: roots.map(|root| infer_computation(tree, root, &insertion_points, options, cache)).collect(),
+    }
 }
 
 /// A specification line without its list of arrays.
@@ -97,9 +99,9 @@ impl ReadPattern {
         let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
         let draft = |(approximation, region)| {
-            let head = specification_text(kind, read_once, approximation, &region, &name, &[""])?;
+            let prefix = specification_text(kind, read_once, approximation, &region, &name, &[""])?;
             let constant_names = constant_names.clone();
-            Some(SpecificationDraft { head, kind, read_once, approximation, region, constant_names })
+            Some(SpecificationDraft { head: prefix, kind, read_once, approximation, region, constant_names })
         };
         self.regions().into_iter().map(draft).collect()
     }
@@ -149,10 +151,10 @@ fn infer_computation(
     for (_, array) in arrays.filter(|(index, _)| !computation.index_lists.contains(index)) {
         let access = match array {
             Ok(access) => access,
-            Err(UndescribedArray { partial: Some(partial), .. })
-                if options.partial_dimensions && !cache.drafts(partial, options.language).is_empty() =>
+            Err(UndescribedArray { partial: Some(partial_access), .. })
+                if options.partial_dimensions && !cache.drafts(partial_access, options.language).is_empty() =>
             {
-                &**partial
+                &**partial_access
             }
             Err(undescribed) => {
                 inferred.reads_neighbour |= undescribed.upper_bound().is_some_and(ArrayAccess::reads_neighbour);
@@ -174,8 +176,9 @@ fn infer_computation(
             let span = blamed_read(access).unwrap_or(inferred.span);
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason: Reason::AbsoluteOnly, span });
         } else {
-            let border = access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
-            inferred.boundary_subscripts.extend(border);
+            let boundary_subscript =
+                access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
+            inferred.boundary_subscripts.extend(boundary_subscript);
             drafts.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
         }
     }
@@ -187,11 +190,11 @@ fn infer_computation(
 }
 
 fn add_line(lines: &mut BTreeMap<String, (SpecificationDraft, Vec<String>)>, line: &SpecificationDraft, array: &str) {
-    let (shared, variables) = lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
+    let (shared_draft, variables) = lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
     variables.push(array.to_owned());
     // For arrays of different rank, the region of the highest rank holds for all.
-    if line.region.rank() > shared.region.rank() {
-        *shared = line.clone();
+    if line.region.rank() > shared_draft.region.rank() {
+        *shared_draft = line.clone();
     }
 }
 
@@ -207,8 +210,8 @@ pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximatio
 
 /// Selects the inferred regions to write, each marked as exact, `atMost` or `atLeast`. If `is_partial` is set, some
 /// indices of the array are unknown, so only an upper bound is returned.
-fn regions_to_write(inferred: InferredRegions, is_partial: bool) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
-    match inferred {
+fn regions_to_write(regions: InferredRegions, is_partial: bool) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
+    match regions {
         InferredRegions::Exact(region) if is_partial => vec![(Approximation::AtMost, region)],
         InferredRegions::Exact(region) => vec![(Approximation::Exact, region)],
         InferredRegions::Bounds { at_least, at_most } => {
@@ -231,8 +234,8 @@ pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String
 /// Returns the span of the read to report when an array gets no specification: the first read with only absolute
 /// indices, or else the first read.
 fn blamed_read(access: &ArrayAccess) -> Option<Span> {
-    let absolute = |read: &&RelativeRead| read.offsets.iter().all(Option::is_none);
-    access.reads.iter().find(absolute).or(access.reads.first()).map(|read| read.span)
+    let is_absolute = |read: &&RelativeRead| read.offsets.iter().all(Option::is_none);
+    access.reads.iter().find(is_absolute).or(access.reads.first()).map(|read| read.span)
 }
 
 fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> InferredSpecification {

@@ -29,7 +29,12 @@ pub(super) type Inclusions = Option<Arc<Vec<Inclusion>>>;
 
 /// Returns the inferred comment lines for a file and for each file that it includes. Arrays that already have a
 /// specification are omitted.
-pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &CoveredArrays, marker: char) -> Vec<Inclusion> {
+pub(super) fn inclusions(
+    tree: &Tree,
+    inference: &Inference,
+    covered_arrays: &CoveredArrays,
+    marker: char,
+) -> Vec<Inclusion> {
     let texts = &tree.source.texts;
     let text_base = |span: Span| texts.text_at(span.start).base;
     let mut starts: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
@@ -43,7 +48,7 @@ pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &CoveredAr
         let computations = inference.computations.iter();
         let file_computations =
             computations.filter(|computation| text_base(tree.statements[computation.insertion_statement].span) == base);
-        for line in lines_above(tree, file_computations, covered, marker) {
+        for line in lines_above(tree, file_computations, covered_arrays, marker) {
             lines.entry(line.before_line).or_default().push(line);
         }
         Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines })
@@ -81,8 +86,9 @@ impl InclusionAgreement<'_> {
         let texts = &tree.source.texts;
         let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
         let is_shared = |statement: StatementId| is_included || !texts.is_in_root(tree.statements[statement].span);
-        let specified = inference.computations.iter_mut().filter(|computation| !computation.specifications.is_empty());
-        specified.filter(|computation| is_shared(computation.insertion_statement)).collect()
+        let computations =
+            inference.computations.iter_mut().filter(|computation| !computation.specifications.is_empty());
+        computations.filter(|computation| is_shared(computation.insertion_statement)).collect()
     }
 
     /// Withdraws the specifications of each computation on which the including files disagree, and records the reason.
@@ -96,13 +102,13 @@ impl InclusionAgreement<'_> {
     }
 
     fn is_agreed(&self, path: &Path, line: u32) -> bool {
-        let Ok(real) = path.canonicalize() else { return false };
+        let Ok(real_path) = path.canonicalize() else { return false };
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
         let own_path = self.project.contains_file(path).then_some(path);
         let mut proposals: Vec<Vec<LineInsertion>> = Vec::new();
         for file in includers.chain(own_path) {
             let Some(inclusions) = (self.inclusions)(file) else { return false };
-            let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real);
+            let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real_path);
             proposals.extend(path_inclusions.filter_map(|inclusion| inclusion.lines.get(&line).cloned()));
         }
         proposals.first().is_some_and(|first| proposals.iter().all(|lines| lines == first))
@@ -120,8 +126,9 @@ impl InclusionAgreement<'_> {
             // Each configuration, and each inclusion, may compile other lines of the file.
             let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.path == *path);
             let lines: BTreeMap<_, _> = path_inclusions.flat_map(|inclusion| &inclusion.lines).collect();
-            let agreed = lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.is_agreed(path, **line));
-            let insertions: Vec<LineInsertion> = agreed.flat_map(|(_, lines)| lines.clone()).collect();
+            let agreed_lines =
+                lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.is_agreed(path, **line));
+            let insertions: Vec<LineInsertion> = agreed_lines.flat_map(|(_, lines)| lines.clone()).collect();
             if let Some(text) = tree.source.texts.find_by_path(path).filter(|_| !insertions.is_empty()) {
                 included_files.push(IncludedInsertions { path: path.clone(), bytes: text.bytes.clone(), insertions });
             }

@@ -13,25 +13,30 @@ use super::{Inference, InferredComputation, InferredSpecification};
 pub type CoveredArrays = BTreeMap<StatementId, BTreeSet<String>>;
 
 /// Returns the lines to insert into the input file, omitting arrays that already have a specification.
-pub fn insertions(tree: &Tree, inference: &Inference, covered: &CoveredArrays, marker: char) -> Vec<LineInsertion> {
+pub fn insertions(
+    tree: &Tree,
+    inference: &Inference,
+    covered_arrays: &CoveredArrays,
+    marker: char,
+) -> Vec<LineInsertion> {
     let is_in_root_file = |computation: &&InferredComputation| {
         tree.source.texts.is_in_root(tree.statements[computation.insertion_statement].span)
     };
-    lines_above(tree, inference.computations.iter().filter(is_in_root_file), covered, marker)
+    lines_above(tree, inference.computations.iter().filter(is_in_root_file), covered_arrays, marker)
 }
 
 /// Returns the comment lines to insert above the given computations of one file, in order.
 pub(super) fn lines_above<'c>(
     tree: &Tree,
     computations: impl Iterator<Item = &'c InferredComputation>,
-    covered: &CoveredArrays,
+    covered_arrays: &CoveredArrays,
     marker: char,
 ) -> Vec<LineInsertion> {
     let mut lines = Vec::new();
     for computation in computations.filter(|computation| !computation.specifications.is_empty()) {
         let point = insertion_point(tree, computation, marker);
         for specification in &computation.specifications {
-            if let Some(text) = without_covered(specification, covered.get(&computation.statement)) {
+            if let Some(text) = without_covered(specification, covered_arrays.get(&computation.statement)) {
                 let text = [point.prefix.as_slice(), text.as_bytes()].concat();
                 lines.push((specification, LineInsertion { before_line: point.line, text }));
             }
@@ -64,8 +69,8 @@ pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: c
         SourceForm::Fixed => format!("c{marker} ").into_bytes(),
         SourceForm::Free => {
             let line = text.line(number);
-            let blanks = line.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count();
-            [&line[..blanks], format!("!{marker} ").as_bytes()].concat()
+            let indentation = line.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count();
+            [&line[..indentation], format!("!{marker} ").as_bytes()].concat()
         }
     };
     InsertionPoint { line: number, prefix }
@@ -79,13 +84,17 @@ fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
 
 /// Removes the arrays that already have a specification from an inferred specification. Returns `None` if no array is
 /// left.
-pub fn without_covered(specification: &InferredSpecification, covered: Option<&BTreeSet<String>>) -> Option<String> {
-    let Some(covered) = covered else { return Some(specification.text.clone()) };
+pub fn without_covered(
+    specification: &InferredSpecification,
+    covered_arrays: Option<&BTreeSet<String>>,
+) -> Option<String> {
+    let Some(covered_arrays) = covered_arrays else { return Some(specification.text.clone()) };
     let names = specification.variables.iter().map(String::as_str);
-    let uncovered: Vec<&str> = names.filter(|name| !covered.contains(&name.to_ascii_lowercase())).collect();
-    if uncovered.is_empty() {
+    let uncovered_names: Vec<&str> =
+        names.filter(|name| !covered_arrays.contains(&name.to_ascii_lowercase())).collect();
+    if uncovered_names.is_empty() {
         return None;
     }
     let (region, _) = specification.text.rsplit_once(" :: ")?;
-    Some(format!("{region} :: {}", uncovered.join(", ")))
+    Some(format!("{region} :: {}", uncovered_names.join(", ")))
 }

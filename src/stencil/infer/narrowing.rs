@@ -41,11 +41,11 @@ impl InferenceFilter {
             let unqualified_name = computation.unit.rsplit("::").next().unwrap_or_default();
             unqualified_name.eq_ignore_ascii_case(name) || computation.unit.eq_ignore_ascii_case(name)
         };
-        let touches = |lines: &RangeInclusive<u32>| {
+        let overlaps = |lines: &RangeInclusive<u32>| {
             let (path, start, end) = texts.locate(computation.span);
             path == texts.root().path && start.line <= *lines.end() && *lines.start() <= end.line
         };
-        self.procedure.as_ref().is_none_or(is_named) && self.lines.as_ref().is_none_or(touches)
+        self.procedure.as_ref().is_none_or(is_named) && self.lines.as_ref().is_none_or(overlaps)
     }
 }
 

@@ -30,8 +30,8 @@ impl<'t> InsertionPoints<'t> {
                 let spelling =
                     array.as_ref().map_or_else(|undescribed| &undescribed.spelling, |access| &access.spelling);
                 let name = spelling.to_ascii_lowercase();
-                for part in name.split('%').filter(|part| *part != name) {
-                    readers.entry(part.to_owned()).or_default().push(computation.statement);
+                for component in name.split('%').filter(|component| *component != name) {
+                    readers.entry(component.to_owned()).or_default().push(computation.statement);
                 }
                 readers.entry(name).or_default().push(computation.statement);
             }
@@ -45,14 +45,14 @@ impl<'t> InsertionPoints<'t> {
     ///
     /// The reason why comments cannot be attached to the computation.
     pub fn insertion_statement(&self, computation: StatementId) -> Result<StatementId, Reason> {
-        let logical = self.logical_statement(computation);
+        let logical_statement = self.logical_statement(computation);
         if self.differs_from_source(computation) {
             return Err(Reason::InsideMacro);
         }
-        if logical.position_on_line == 0 {
+        if logical_statement.position_on_line == 0 {
             return Ok(computation);
         }
-        let first = StatementId::from_raw(computation.raw().saturating_sub(logical.position_on_line));
+        let first = StatementId::from_raw(computation.raw().saturating_sub(logical_statement.position_on_line));
         let is_enclosing = construct_end(self.tree, first).is_some_and(|last| computation <= last);
         if is_enclosing && !self.differs_from_source(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
@@ -67,11 +67,11 @@ impl<'t> InsertionPoints<'t> {
     fn position_obstacle(&self, computation: StatementId, spelling: &str) -> Option<Reason> {
         match self.insertion_statement(computation) {
             Err(reason) => Some(reason),
-            Ok(above) if above == computation => None,
-            Ok(above) => {
+            Ok(anchor) if anchor == computation => None,
+            Ok(anchor) => {
                 let readers = self.readers.get(&spelling.to_ascii_lowercase()).map_or(&[][..], Vec::as_slice);
-                let last = construct_end(self.tree, above).unwrap_or(above);
-                let is_another = |reader: &&StatementId| **reader != computation && (above..=last).contains(*reader);
+                let last = construct_end(self.tree, anchor).unwrap_or(anchor);
+                let is_another = |reader: &&StatementId| **reader != computation && (anchor..=last).contains(*reader);
                 readers.iter().find(is_another).map(|_| Reason::SeveralStatementsOnLine)
             }
         }
@@ -79,11 +79,11 @@ impl<'t> InsertionPoints<'t> {
 
     /// Returns whether a statement differs from the text of its line in the input file, for example because of a macro.
     fn differs_from_source(&self, statement: StatementId) -> bool {
-        let logical = self.logical_statement(statement);
-        let span = logical.span;
+        let logical_statement = self.logical_statement(statement);
+        let span = logical_statement.span;
         let next = self.unexpanded_macros.partition_point(|start| *start < span.start);
         let is_unexpanded = self.unexpanded_macros.get(next).is_some_and(|start| *start < span.end);
-        is_unexpanded || self.tree.is_fypp_generated(statement) || begins_in_macro(self.tree, logical)
+        is_unexpanded || self.tree.is_fypp_generated(statement) || begins_in_macro(self.tree, logical_statement)
     }
 
     fn logical_statement(&self, statement: StatementId) -> &LogicalStatement {
@@ -103,14 +103,14 @@ fn unexpanded_macros(tree: &Tree) -> Vec<u32> {
 /// Returns whether a statement begins in a macro expansion or an included file, and so has no first line in the input
 /// file.
 pub fn is_included_or_expanded(tree: &Tree, statement: StatementId) -> bool {
-    let logical = &tree.source.statements[statement.index()];
-    begins_in_macro(tree, logical) || !tree.source.texts.is_in_root(logical.span)
+    let logical_statement = &tree.source.statements[statement.index()];
+    begins_in_macro(tree, logical_statement) || !tree.source.texts.is_in_root(logical_statement.span)
 }
 
 /// Returns whether the first bytes of a statement come from a macro expansion, which is recognised by their common
 /// source position. Macros later in the statement do not count.
-fn begins_in_macro(tree: &Tree, logical: &LogicalStatement) -> bool {
-    let first = logical.start as usize;
-    let origins = tree.source.origins.get(first..(first + 2).min(logical.end as usize));
-    logical.from_macro && matches!(origins, Some([first, second]) if first == second)
+fn begins_in_macro(tree: &Tree, statement: &LogicalStatement) -> bool {
+    let first = statement.start as usize;
+    let origins = tree.source.origins.get(first..(first + 2).min(statement.end as usize));
+    statement.from_macro && matches!(origins, Some([first, second]) if first == second)
 }

@@ -48,7 +48,7 @@ impl ListedComputation<'_> {
     }
 
     fn is_covered(&self, variable: &str) -> bool {
-        self.covered.is_some_and(|covered| covered.contains(&variable.to_ascii_lowercase()))
+        self.covered.is_some_and(|covered_arrays| covered_arrays.contains(&variable.to_ascii_lowercase()))
     }
 }
 
@@ -68,9 +68,9 @@ impl Entry for ListedComputation<'_> {
         let mut lines = Vec::new();
         let specifications = self.texts();
         lines.extend(specifications.iter().map(|text| format!("{faint}={faint:#} {good}{text}{good:#}")));
-        let borders = self.computation.boundary_subscripts.iter().filter(|_| !specifications.is_empty());
-        let borders = borders.filter(|border| !self.is_covered(&border.variable));
-        lines.extend(borders.map(|border| format!("{faint}= {}{faint:#}", boundary_text(texts, border))));
+        let subscripts = self.computation.boundary_subscripts.iter().filter(|_| !specifications.is_empty());
+        let subscripts = subscripts.filter(|subscript| !self.is_covered(&subscript.variable));
+        lines.extend(subscripts.map(|subscript| format!("{faint}= {}{faint:#}", boundary_text(texts, subscript))));
         if self.selection.reasons {
             lines.extend(self.omission_reason().map(|text| format!("{faint}={faint:#} {text}")));
             let causes = group_by_cause(&self.computation.unspecified);
@@ -98,16 +98,16 @@ impl Entry for ListedComputation<'_> {
 }
 
 /// Returns the note that a subscript's special value at the array boundary is ignored.
-fn boundary_text(texts: &SourceTexts, border: &BoundarySubscript) -> String {
-    let index = quoted(texts.bytes(border.span)).unwrap_or_else(|| "its index".to_owned());
-    let array = &border.variable;
+fn boundary_text(texts: &SourceTexts, subscript: &BoundarySubscript) -> String {
+    let index = quoted(texts.bytes(subscript.span)).unwrap_or_else(|| "its index".to_owned());
+    let array = &subscript.variable;
     format!("the specification of '{array}' covers interior points only: {index} differs at the boundary")
 }
 
 /// Groups the arrays without a specification by their reason and its location, in order.
-fn group_by_cause(unspecified: &[UnspecifiedArray]) -> Vec<Vec<&UnspecifiedArray>> {
+fn group_by_cause(arrays: &[UnspecifiedArray]) -> Vec<Vec<&UnspecifiedArray>> {
     let mut groups: Vec<Vec<&UnspecifiedArray>> = Vec::new();
-    for array in unspecified {
+    for array in arrays {
         let same_cause =
             |group: &&mut Vec<&UnspecifiedArray>| (group[0].reason, group[0].span) == (array.reason, array.span);
         match groups.iter_mut().find(same_cause) {

@@ -77,8 +77,8 @@ fn loop_variables_and_fixed_indices_are_specified() {
     assert_eq!(lines("b(i) = a(j)"), ["stencil readOnce, pointed(dim=1, free) :: a"]);
     assert_eq!(lines("b(i) = a(i) - a(1)"), ["stencil readOnce, pointed(dim=1) + fixed(at=1, dim=1) :: a"]);
     assert_eq!(lines("b(i) = c(i,3)"), ["stencil readOnce, pointed(dim=1) :: c"]);
-    let fixed = inferred_in(Language { paper: false, fixed: true }, "b(i) = c(i,3)");
-    assert_eq!(texts(fixed), ["stencil readOnce, pointed(dim=1)*fixed(at=3, dim=2) :: c"]);
+    let computation = inferred_in(Language { paper: false, fixed: true }, "b(i) = c(i,3)");
+    assert_eq!(texts(computation), ["stencil readOnce, pointed(dim=1)*fixed(at=3, dim=2) :: c"]);
 }
 
 #[test]
@@ -153,15 +153,15 @@ proptest! {
         };
         let is_read =
             |x: i64, y: i64| reads.iter().any(|(first, second)| matches_index(0, *first, x) && matches_index(1, *second, y));
-        let distinct: BTreeSet<_> = reads.iter().collect();
+        let distinct_reads: BTreeSet<_> = reads.iter().collect();
         prop_assert!(!computation.specifications.is_empty());
         for specification in &computation.specifications {
             prop_assert_eq!(specification.approximation, Approximation::Exact);
-            prop_assert_eq!(specification.read_once, distinct.len() == reads.len());
-            let parsed = parse(specification.text.as_bytes()).expect("what is inferred is a specification").line;
-            let SpecificationLine::Specification(parsed_specification) = parsed else { panic!("it is no declaration") };
-            let meanings = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
-            let region = denote(&parsed_specification.region, 2, &meanings).expect("it has a meaning").union;
+            prop_assert_eq!(specification.read_once, distinct_reads.len() == reads.len());
+            let line = parse(specification.text.as_bytes()).expect("what is inferred is a specification").line;
+            let SpecificationLine::Specification(parsed_specification) = line else { panic!("it is no declaration") };
+            let environment = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
+            let region = denote(&parsed_specification.region, 2, &environment).expect("it has a meaning").union;
             let along_second = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).encode();
             let codes = || (-4..=4).chain((-4..=4).filter_map(along_second)).chain([seven]);
             for (x, y) in codes().flat_map(|x| codes().map(move |y| (x, y))) {

@@ -115,9 +115,9 @@ pub(super) struct Attributes {
 }
 
 impl RegionAttribute {
-    /// Returns the attribute whose keyword is `word`, or `None` if there is no such attribute.
-    pub(super) fn from_word(word: &[u8]) -> Option<Self> {
-        Some(match word.to_ascii_lowercase().as_slice() {
+    /// Returns the attribute whose keyword is `keyword`, or `None` if there is no such attribute.
+    pub(super) fn from_word(keyword: &[u8]) -> Option<Self> {
+        Some(match keyword.to_ascii_lowercase().as_slice() {
             b"along" => Along,
             b"at" => At,
             b"by" => By,
@@ -156,12 +156,13 @@ impl Attributes {
         form.required.iter().copied().filter(|attribute| !self.present.contains(attribute))
     }
 
-    /// Returns the attributes that may still be added, in order. `directed` is whether the attributes that refer to the
-    /// left side are allowed.
-    pub(super) fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
+    /// Returns the attributes that may still be added, in order. `allows_direction` is whether the attributes that
+    /// refer to the left side are allowed.
+    pub(super) fn possible(&self, form: &ConstantForm, allows_direction: bool) -> BTreeSet<RegionAttribute> {
         let has_direction = self.present.iter().any(|attribute| attribute.is_stencil_only());
         let optional = form.optional.iter().copied().filter(|attribute| !self.present.contains(attribute));
-        let is_allowed = |attribute: &RegionAttribute| !attribute.is_stencil_only() || directed && !has_direction;
+        let is_allowed =
+            |attribute: &RegionAttribute| !attribute.is_stencil_only() || allows_direction && !has_direction;
         self.missing(form).chain(optional.filter(is_allowed)).collect()
     }
 

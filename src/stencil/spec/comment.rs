@@ -97,12 +97,12 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
 /// Returns whether a comment that starts like a specification is intended as a specification. If its marker is `!`, `<`
 /// or `>`, which documentation comments use too, the comment must contain `::`.
 pub fn is_intended_specification(marker: Marker, text: &[u8]) -> bool {
-    marker == Marker::Equals || text.windows(2).any(|pair| pair == b"::")
+    marker == Marker::Equals || text.windows(2).any(|bytes| bytes == b"::")
 }
 
 /// Whether the text of a specification declares a region variable.
 pub fn is_declaration(text: &[u8]) -> bool {
-    text.get(..6).is_some_and(|word| word.eq_ignore_ascii_case(b"region"))
+    text.get(..6).is_some_and(|prefix| prefix.eq_ignore_ascii_case(b"region"))
 }
 
 /// Returns the marker and the offset of the keyword, if the text after a comment sign starts a specification. This does
@@ -110,10 +110,10 @@ pub fn is_declaration(text: &[u8]) -> bool {
 pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
     let (marker, start) = after_marker(comment)?;
     let rest = &comment[start..];
-    let begins = |keyword: &&str| {
+    let is_prefix = |keyword: &&str| {
         rest.get(..keyword.len()).is_some_and(|prefix| prefix.eq_ignore_ascii_case(keyword.as_bytes()))
     };
-    let keyword = KEYWORDS.into_iter().find(begins)?;
+    let keyword = KEYWORDS.into_iter().find(is_prefix)?;
     let is_longer_word = match rest[keyword.len()..] {
         // `stencil-like` is another word.
         [b'-', next, ..] => next.is_ascii_alphabetic(),
@@ -131,8 +131,8 @@ pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> 
     let word = std::str::from_utf8(&comment[start..start + length]).ok().filter(|word| !word.is_empty())?;
     let word = word.to_ascii_lowercase();
     let distance = |keyword: &&str| strsim::levenshtein(&word, keyword);
-    let nearest = KEYWORDS.into_iter().min_by_key(distance)?;
-    (1..=MAX_MISSPELLING_DISTANCE).contains(&distance(&nearest)).then_some((start..start + length, nearest))
+    let suggestion = KEYWORDS.into_iter().min_by_key(distance)?;
+    (1..=MAX_MISSPELLING_DISTANCE).contains(&distance(&suggestion)).then_some((start..start + length, suggestion))
 }
 
 /// Returns the marker at the start of a comment, and the offset of the first non-blank text after it.
@@ -143,19 +143,21 @@ fn after_marker(comment: &[u8]) -> Option<(Marker, usize)> {
 }
 
 fn join_comments(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usize) -> SpecificationText {
-    let head = &comments[first];
-    let mut text = without_trailing_comment(&head.text[start..]).to_vec();
-    let mut parts = vec![(0, head.start + start as u32)];
+    let first_comment = &comments[first];
+    let mut text = without_trailing_comment(&first_comment.text[start..]).to_vec();
+    let mut parts = vec![(0, first_comment.start + start as u32)];
     let mut end = first + 1;
-    while let Some(content) = text.trim_ascii_end().strip_suffix(b"&").map(<[u8]>::len) {
-        let Some(next) = comments.get(end).filter(|next| continues(head, next)) else { break };
-        let Some((_, from)) = after_marker(next.text).filter(|(next_marker, _)| *next_marker == marker) else { break };
-        if next.text.get(from) != Some(&b'&') {
+    while let Some(content_length) = text.trim_ascii_end().strip_suffix(b"&").map(<[u8]>::len) {
+        let Some(next) = comments.get(end).filter(|next| continues(first_comment, next)) else { break };
+        let Some((_, offset)) = after_marker(next.text).filter(|(next_marker, _)| *next_marker == marker) else {
+            break;
+        };
+        if next.text.get(offset) != Some(&b'&') {
             break;
         }
-        text.truncate(content);
-        parts.push((content, next.start + from as u32 + 1));
-        let content = without_trailing_comment(&next.text[from + 1..]);
+        text.truncate(content_length);
+        parts.push((content_length, next.start + offset as u32 + 1));
+        let content = without_trailing_comment(&next.text[offset + 1..]);
         text.extend_from_slice(content);
         end += 1;
         // A line with only `&` is not continued, because that sign is the leading one.
@@ -163,19 +165,19 @@ fn join_comments(comments: &[CommentText<'_>], first: usize, marker: Marker, sta
             break;
         }
     }
-    SpecificationText { text, marker, has_own_line: head.has_own_line, comments: first..end, parts }
+    SpecificationText { text, marker, has_own_line: first_comment.has_own_line, comments: first..end, parts }
 }
 
 /// Strips a trailing comment from a line of a specification. The specification language itself never uses `!`.
 fn without_trailing_comment(text: &[u8]) -> &[u8] {
     match memchr::memchr(b'!', text) {
-        Some(note) => text[..note].trim_ascii_end(),
+        Some(comment_start) => text[..comment_start].trim_ascii_end(),
         None => text,
     }
 }
 
-fn continues(head: &CommentText<'_>, next: &CommentText<'_>) -> bool {
-    head.has_own_line && next.has_own_line && head.statements_before == next.statements_before
+fn continues(first_comment: &CommentText<'_>, next: &CommentText<'_>) -> bool {
+    first_comment.has_own_line && next.has_own_line && first_comment.statements_before == next.statements_before
 }
 
 fn count_blanks(text: &[u8]) -> usize {
@@ -247,8 +249,8 @@ mod tests {
     fn documentation_needs_the_double_colon() {
         assert_eq!(texts(&["> access to the grid"]), []);
         assert_eq!(texts(&["> access :: a", "= stencil"]).len(), 2);
-        let two = texts(&["> stencil pointed(dim=1)* &", "> & pointed(dim=2) :: v"]);
-        assert_eq!(two[0].0, "stencil pointed(dim=1)*  pointed(dim=2) :: v");
+        let specifications = texts(&["> stencil pointed(dim=1)* &", "> & pointed(dim=2) :: v"]);
+        assert_eq!(specifications[0].0, "stencil pointed(dim=1)*  pointed(dim=2) :: v");
     }
 
     #[test]

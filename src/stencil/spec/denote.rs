@@ -87,43 +87,43 @@ pub fn denote(region: &Region, rank: usize, environment: &RegionEnvironment<'_>)
     match region {
         Region::Constant(constant) => denote_constant(constant, rank, environment),
         Region::Variable(name) => {
-            let meaning =
+            let denotation =
                 (environment.regions)(&name.key()).ok_or_else(|| DenoteError::UnknownVariable(name.clone()))?;
-            restrict(meaning, rank, name, environment)
+            restrict(denotation, rank, name, environment)
         }
         Region::Sum(operands) => {
             let mut schemes = Vec::new();
             let mut sum = Denotation { union: UnionNormalForm::empty(rank), product_count: 0, names: BTreeMap::new() };
             for operand in operands {
-                let meaning = denote(operand, rank, environment)?;
-                sum.product_count = sum.product_count.saturating_add(meaning.product_count);
-                sum.names.extend(meaning.names);
-                schemes.extend(meaning.union.schemes().iter().cloned());
+                let denotation = denote(operand, rank, environment)?;
+                sum.product_count = sum.product_count.saturating_add(denotation.product_count);
+                sum.names.extend(denotation.names);
+                schemes.extend(denotation.union.schemes().iter().cloned());
                 schemes = limit_products(rank, schemes)?;
             }
             Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..sum })
         }
         Region::Product(operands) => {
-            let mut meaning =
+            let mut product =
                 Denotation { union: UnionNormalForm::unconstrained(rank), product_count: 1, names: BTreeMap::new() };
             for operand in operands {
                 let next = denote(operand, rank, environment)?;
-                meaning.product_count = meaning.product_count.saturating_mul(next.product_count);
-                meaning.names.extend(next.names);
-                let common = intersect(&meaning.union, &next.union)?;
-                meaning.union = UnionNormalForm::new(rank, common).drop_subsumed();
+                product.product_count = product.product_count.saturating_mul(next.product_count);
+                product.names.extend(next.names);
+                let schemes = intersect(&product.union, &next.union)?;
+                product.union = UnionNormalForm::new(rank, schemes).drop_subsumed();
             }
-            Ok(meaning)
+            Ok(product)
         }
     }
 }
 
-/// Returns the shortest region expression that denotes the same set as `meaning`. Returns `None` if the original
+/// Returns the shortest region expression that denotes the same set as `denotation`. Returns `None` if the original
 /// expression, once expanded to a sum of products, is already minimal, or if the set is empty.
-pub fn shorter_region(meaning: &Denotation) -> Option<Region> {
-    let best = shortest_cover(&meaning.union)?;
-    let is_shorter = (best.schemes().len() as u64) < meaning.product_count;
-    is_shorter.then(|| union_to_region(&best, &|dimension, code| meaning.index_name(dimension, code))).flatten()
+pub fn shorter_region(denotation: &Denotation) -> Option<Region> {
+    let cover = shortest_cover(&denotation.union)?;
+    let is_shorter = (cover.schemes().len() as u64) < denotation.product_count;
+    is_shorter.then(|| union_to_region(&cover, &|dimension, code| denotation.index_name(dimension, code))).flatten()
 }
 
 fn denote_constant(
@@ -141,8 +141,8 @@ fn denote_constant(
             let key = name.key();
             let (base, offset) = key.split_at(key.find(['+', '-']).unwrap_or(key.len()));
             let value = (environment.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
-            let fixed = value.map(DecodedIndex::Fixed).filter(|index| index.encode().is_some());
-            let index = fixed.unwrap_or_else(|| DecodedIndex::named(&name.text));
+            let fixed_index = value.map(DecodedIndex::Fixed).filter(|index| index.encode().is_some());
+            let index = fixed_index.unwrap_or_else(|| DecodedIndex::named(&name.text));
             names.extend(index.encode().map(|code| ((dimension, code), name.text.clone())));
             Interval::from_index(index)
         }
@@ -157,16 +157,17 @@ fn denote_constant(
 /// Adapts the region of a region variable to the rank and default loop variables of one array. Fails if the region
 /// constrains a dimension beyond that rank.
 fn restrict(
-    meaning: Denotation,
+    denotation: Denotation,
     rank: usize,
     name: &SpelledName,
     environment: &RegionEnvironment<'_>,
 ) -> Result<Denotation, DenoteError> {
-    let constrained =
+    let last_constrained =
         |scheme: &IntervalScheme| scheme.components.iter().rposition(|component| !component.is_unconstrained());
-    let highest = meaning.union.schemes().iter().filter_map(constrained).max().map_or(0, |dimension| dimension + 1);
-    if highest > rank {
-        return Err(DenoteError::InvalidDimension { dimension: highest, rank, offset: name.offset });
+    let required_rank =
+        denotation.union.schemes().iter().filter_map(last_constrained).max().map_or(0, |dimension| dimension + 1);
+    if required_rank > rank {
+        return Err(DenoteError::InvalidDimension { dimension: required_rank, rank, offset: name.offset });
     }
     let to_rank = |scheme: &IntervalScheme| {
         let components =
@@ -176,20 +177,20 @@ fn restrict(
         });
         Scheme::new(along_usual.collect())
     };
-    let schemes = meaning.union.schemes().iter().map(to_rank);
-    Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..meaning })
+    let schemes = denotation.union.schemes().iter().map(to_rank);
+    Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..denotation })
 }
 
 fn intersect(
     left: &UnionNormalForm<Interval>,
     right: &UnionNormalForm<Interval>,
 ) -> Result<Vec<IntervalScheme>, DenoteError> {
-    let mut common = Vec::new();
+    let mut intersections = Vec::new();
     for left_scheme in left.schemes() {
-        common.extend(right.schemes().iter().filter_map(|right_scheme| left_scheme.intersection(right_scheme)));
-        common = limit_products(left.rank(), common)?;
+        intersections.extend(right.schemes().iter().filter_map(|right_scheme| left_scheme.intersection(right_scheme)));
+        intersections = limit_products(left.rank(), intersections)?;
     }
-    Ok(common)
+    Ok(intersections)
 }
 
 /// If a region has more than `MAX_PRODUCTS` products, removes each product that another one contains. Fails if too many
@@ -198,11 +199,11 @@ fn limit_products(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<Inter
     if schemes.len() <= MAX_PRODUCTS {
         return Ok(schemes);
     }
-    let reduced = UnionNormalForm::new(rank, schemes).drop_subsumed();
-    if reduced.schemes().len() > MAX_PRODUCTS / 2 {
+    let union = UnionNormalForm::new(rank, schemes).drop_subsumed();
+    if union.schemes().len() > MAX_PRODUCTS / 2 {
         return Err(DenoteError::TooLarge);
     }
-    Ok(reduced.schemes().to_vec())
+    Ok(union.schemes().to_vec())
 }
 
 #[cfg(test)]
@@ -256,7 +257,7 @@ mod tests {
         assert_ne!(union("pointed(along=2, dim=1)"), union("pointed(dim=1)"));
         assert_ne!(union("pointed(dim=1, free)"), union("pointed(dim=1)"));
         assert!(union("pointed(dim=1)*pointed(dim=1, free)").is_empty());
-        let swapped = denote(
+        let denotation = denote(
             &region("turned"),
             2,
             &RegionEnvironment {
@@ -265,7 +266,7 @@ mod tests {
                 default_dimensions: &[Some(2), Some(1)],
             },
         );
-        assert_eq!(swapped.expect("valid").union, union("pointed(dim=1)"));
+        assert_eq!(denotation.expect("valid").union, union("pointed(dim=1)"));
     }
 
     #[test]
@@ -276,8 +277,8 @@ mod tests {
         assert_ne!(union("fixed(at=wall, dim=1)"), union("fixed(at=well, dim=1)"));
         assert_eq!(union("fixed(at=wall, dim=1) + fixed(dim=1)"), union("fixed(dim=1)"));
         let sum = "fixed(at=Wall, dim=1) + pointed(dim=1) + fixed(at=N, dim=1) + pointed(dim=1) + fixed(at=-2, dim=1)";
-        let shorter = "pointed(dim=1) + fixed(at=-2, dim=1) + fixed(at=N, dim=1) + fixed(at=Wall, dim=1)";
-        assert_eq!(shorter_text(sum, 1).as_deref(), Some(shorter));
+        let expected = "pointed(dim=1) + fixed(at=-2, dim=1) + fixed(at=N, dim=1) + fixed(at=Wall, dim=1)";
+        assert_eq!(shorter_text(sum, 1).as_deref(), Some(expected));
         assert_eq!(
             shorter_text("turned + turned", 2).as_deref(),
             Some("pointed(along=2, dim=1)*fixed(at=Wall, dim=2)")
@@ -292,19 +293,20 @@ mod tests {
         );
         assert_eq!(meaning("cross", 1), Err(DenoteError::InvalidDimension { dimension: 2, rank: 1, offset: 14 }));
         assert!(matches!(meaning("other", 1), Err(DenoteError::UnknownVariable(name)) if name.text == "other"));
-        let huge = format!("pointed(dim={})", u64::MAX / 2);
-        assert!(matches!(meaning(&huge, MAX_RANK), Err(DenoteError::InvalidDimension { .. })));
+        let huge_dimension = format!("pointed(dim={})", u64::MAX / 2);
+        assert!(matches!(meaning(&huge_dimension, MAX_RANK), Err(DenoteError::InvalidDimension { .. })));
     }
 
     #[test]
     fn expressions_that_explode_are_refused() {
         let _limit = crate::timeout::time_limit();
-        let pair = |dim: usize| format!("(forward(depth=1, dim={dim}) + backward(depth=1, dim={dim}))");
-        let factors: Vec<String> = (1..=40).map(pair).collect();
+        let factor =
+            |dimension: usize| format!("(forward(depth=1, dim={dimension}) + backward(depth=1, dim={dimension}))");
+        let factors: Vec<String> = (1..=40).map(factor).collect();
         assert_eq!(meaning(&factors.join("*"), 40), Err(DenoteError::TooLarge));
         let nested_terms: Vec<String> =
             (1..=4000).map(|depth| format!("pointed(dim=1)*centered(depth={depth}, dim=2)")).collect();
-        assert_eq!(meaning(&nested_terms.join(" + "), 2).map(|meaning| meaning.union.schemes().len()), Ok(1));
+        assert_eq!(meaning(&nested_terms.join(" + "), 2).map(|denotation| denotation.union.schemes().len()), Ok(1));
     }
 
     #[test]

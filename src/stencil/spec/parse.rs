@@ -99,23 +99,23 @@ fn fail<'a, T>(input: Remaining<'a>, expected: &str) -> Parse<'a, T> {
 fn syntax_error(text: &[u8], failure: ParseFailure) -> SyntaxError {
     let offset = text.len().saturating_sub(failure.remaining).min(text.trim_ascii_end().len());
     let rest = text[offset..].trim_ascii_end();
-    let word = rest.iter().take_while(|byte| is_word_byte(**byte)).count();
+    let word_length = rest.iter().take_while(|byte| is_word_byte(**byte)).count();
     let length = match rest {
         [] => 0,
         [b':', b':', ..] => 2,
         // A character of several bytes is shown whole.
         [first, ..] if !first.is_ascii() => rest.iter().take_while(|byte| !byte.is_ascii()).count(),
-        _ => word.max(1),
+        _ => word_length.max(1),
     };
     if rest == b"&" {
         let expected = "a comment with the same marker and '&' on the next line".to_owned();
         return SyntaxError { offset, length, expected, found: "none".to_owned() };
     }
-    let found = match length {
+    let found_text = match length {
         0 => "the end of the line".to_owned(),
         _ => format!("'{}'", String::from_utf8_lossy(&rest[..length])),
     };
-    SyntaxError { offset, length, expected: failure.expected, found }
+    SyntaxError { offset, length, expected: failure.expected, found: found_text }
 }
 
 fn blanks(input: Remaining<'_>) -> Parse<'_, ()> {
@@ -210,9 +210,9 @@ impl SpecificationParser {
         let (mut input, first) = expect(word, "a variable", start)?;
         let mut name = self.name(start, first);
         while let (rest, Some(())) = opt(sign("%")).parse(input)? {
-            let (rest, part) = expect(word, "the name of a component", rest)?;
+            let (rest, component) = expect(word, "the name of a component", rest)?;
             name.text.push('%');
-            name.text.push_str(&String::from_utf8_lossy(part));
+            name.text.push_str(&String::from_utf8_lossy(component));
             input = rest;
         }
         Ok((input, name))
@@ -243,9 +243,9 @@ impl SpecificationParser {
             if context.depth == MAX_NESTING {
                 return fail(start, &format!("a region with at most {MAX_NESTING} nested parentheses"));
             }
-            let inner = RegionContext { depth: context.depth + 1, ..context };
+            let nested_context = RegionContext { depth: context.depth + 1, ..context };
             let close = |input| expect(sign(")"), "'+', '*' or ')'", input);
-            return delimited(sign("("), |input| self.sum(input, inner), close).parse(start);
+            return delimited(sign("("), |input| self.sum(input, nested_context), close).parse(start);
         }
         let (rest, name) = expect(word, "a region", start)?;
         if let Some(form) = CONSTANT_FORMS.iter().find(|form| name.eq_ignore_ascii_case(form.keyword.as_bytes())) {
@@ -307,11 +307,11 @@ impl SpecificationParser {
         context: RegionContext,
     ) -> Parse<'a, ()> {
         let (start, ()) = blanks(input)?;
-        let possible = attributes.possible(form, !context.in_access);
-        let expected = join_items(possible.iter().copied().map(RegionAttribute::text), "or");
+        let allowed_attributes = attributes.possible(form, !context.in_access);
+        let expected = join_items(allowed_attributes.iter().copied().map(RegionAttribute::text), "or");
         let (rest, name) = expect(word, &expected, start)?;
         let attribute = match RegionAttribute::from_word(name) {
-            Some(attribute) if possible.contains(&attribute) => attribute,
+            Some(attribute) if allowed_attributes.contains(&attribute) => attribute,
             Some(attribute) if context.in_access && attribute.is_stencil_only() => {
                 return fail(start, "an attribute that an 'access' can have");
             }
@@ -402,8 +402,8 @@ fn expect<'a, T>(
 }
 
 fn is_reserved(word: &[u8]) -> bool {
-    let reserved = MODIFIERS.into_iter().chain(CONSTANT_FORMS.iter().map(|form| form.keyword));
-    reserved.into_iter().any(|reserved| word.eq_ignore_ascii_case(reserved.as_bytes()))
+    let keywords = MODIFIERS.into_iter().chain(CONSTANT_FORMS.iter().map(|form| form.keyword));
+    keywords.into_iter().any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes()))
 }
 
 /// Parses the modifiers `readOnce`, `atMost` and `atLeast`. Each may occur once, and `atMost` and `atLeast` exclude
@@ -439,8 +439,8 @@ fn number(start: Remaining<'_>, maximum: i64) -> Parse<'_, i64> {
 
 /// Parses an optionally signed integer in the range of fixed indices and offsets.
 fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64> {
-    let (unsigned, sign) = opt(alt((tag("+"), tag("-")))).parse(start)?;
-    let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(unsigned)?;
+    let (after_sign, sign) = opt(alt((tag("+"), tag("-")))).parse(start)?;
+    let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(after_sign)?;
     let sign = if sign == Some(b"-") { -1 } else { 1 };
     match value_of(digits).map(|value| sign * value).filter(|value| DecodedIndex::Fixed(*value).encode().is_some()) {
         Some(value) => Ok((rest, value)),

@@ -207,14 +207,15 @@ fn compare_products(left: &IntervalScheme, right: &IntervalScheme, names: IndexN
         Component::Within(interval) => matches!(interval.fixed_index(), Some(DecodedIndex::Fixed(_))),
         Component::Unconstrained => false,
     };
-    let pairs = left.components.iter().zip(&right.components).enumerate();
-    let orders = pairs.map(|(dimension, (left, right))| match (name(left, dimension), name(right, dimension)) {
-        (Some(left), Some(right)) => left.cmp(&right),
-        (Some(_), None) if is_value(right) => Ordering::Greater,
-        (None, Some(_)) if is_value(left) => Ordering::Less,
-        _ => left.cmp(right),
-    });
-    orders.fold(Ordering::Equal, Ordering::then)
+    let component_pairs = left.components.iter().zip(&right.components).enumerate();
+    let orderings =
+        component_pairs.map(|(dimension, (left, right))| match (name(left, dimension), name(right, dimension)) {
+            (Some(left), Some(right)) => left.cmp(&right),
+            (Some(_), None) if is_value(right) => Ordering::Greater,
+            (None, Some(_)) if is_value(left) => Ordering::Less,
+            _ => left.cmp(right),
+        });
+    orderings.fold(Ordering::Equal, Ordering::then)
 }
 
 /// Joins operands with an operator. Returns a single operand unchanged, and `None` for an empty list.

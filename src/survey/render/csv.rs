@@ -7,18 +7,18 @@ use crate::Study;
 /// Renders survey results as CSV, with a heading line.
 pub fn render(study: &Study) -> String {
     let mut text = line(&["package", "table", "row", "count", "whole", "percent"]);
-    for (name, part) in report_sections(study) {
-        for (size, count) in part.sizes.named_counts().into_iter().chain([("assignments", part.assignments)]) {
+    for (name, tables) in report_sections(study) {
+        for (size, count) in tables.sizes.named_counts().into_iter().chain([("assignments", tables.assignments)]) {
             text += &line(&[name, "sizes", size, &count.to_string(), "", ""]);
         }
         let mut add_row = |table, row: &str, count: u64, total: u64| {
             text += &line(&[name, table, row, &count.to_string(), &total.to_string(), &percent(count, total)]);
         };
-        for hypothesis in &part.hypotheses {
+        for hypothesis in &tables.hypotheses {
             let row = format!("hypothesis {}", hypothesis.number);
-            add_row("hypotheses", &row, hypothesis.count, part.computations);
+            add_row("hypotheses", &row, hypothesis.count, tables.computations);
         }
-        for table in &part.tables {
+        for table in &tables.tables {
             table.rows.iter().for_each(|row| add_row(table.id, &row.keys.join(" / "), row.count, table.total));
         }
     }

@@ -13,20 +13,20 @@ const SHAPES_IN_SUMMARY: usize = 5;
 
 /// Renders survey results as text, either in full or as a summary.
 pub fn render(study: &Study, detail: LevelOfDetail) -> String {
-    let parts = report_sections(study);
+    let sections = report_sections(study);
     if detail == LevelOfDetail::Summary {
-        return parts.iter().map(|(name, tables)| summary(name, tables)).collect::<Vec<_>>().join("\n");
+        return sections.iter().map(|(name, tables)| summary(name, tables)).collect::<Vec<_>>().join("\n");
     }
-    let mut text = sizes_text(&parts) + "\n" + &hypotheses_text(&parts);
-    for (name, part) in &parts {
-        let is_total = *name == TOTAL || parts.len() == 1;
+    let mut text = sizes_text(&sections) + "\n" + &hypotheses_text(&sections);
+    for (name, tables) in &sections {
+        let is_total = *name == TOTAL || sections.len() == 1;
         if detail != LevelOfDetail::PerPackage && !is_total {
             continue;
         }
-        if parts.len() > 1 {
+        if sections.len() > 1 {
             let _ = write!(text, "\n== {name} ==\n");
         }
-        for table in &part.tables {
+        for table in &tables.tables {
             text.push('\n');
             text.push_str(&table_text(table));
         }
@@ -58,29 +58,29 @@ fn summary(name: &str, tables: &StudyTables) -> String {
 }
 
 /// Formats the table of file, line and statement counts (the paper's Table 1).
-fn sizes_text(parts: &[(&str, StudyTables)]) -> String {
+fn sizes_text(sections: &[(&str, StudyTables)]) -> String {
     let mut grid =
         TextGrid::new(&["Package", "files", "understood", "physical lines", "understood", "raw lines", "understood"]);
-    for (name, part) in parts {
+    for (name, tables) in sections {
         let numbers =
-            part.sizes.named_counts().into_iter().take(6).map(|(_, number)| with_thousands_separators(number));
+            tables.sizes.named_counts().into_iter().take(6).map(|(_, number)| with_thousands_separators(number));
         grid.rows.push([(*name).to_owned()].into_iter().chain(numbers).collect());
     }
     format!("Size of the input (the 'understood' columns count only files that were fully parsed)\n\n{}", grid.text(1))
 }
 
-fn hypotheses_text(parts: &[(&str, StudyTables)]) -> String {
+fn hypotheses_text(sections: &[(&str, StudyTables)]) -> String {
     let mut text = "Hypotheses (number and percentage of array computations)\n\n".to_owned();
     let mut grid = TextGrid::new(&["Package", "computations"]);
-    for hypothesis in parts.iter().take(1).flat_map(|(_, part)| &part.hypotheses) {
+    for hypothesis in sections.iter().take(1).flat_map(|(_, tables)| &tables.hypotheses) {
         let _ = writeln!(text, "  H{}  {}", hypothesis.number, hypothesis.statement);
         grid.rows[0].extend([format!("H{}", hypothesis.number), "%".to_owned()]);
     }
     text.push('\n');
-    for (name, part) in parts {
-        let mut cells = vec![(*name).to_owned(), with_thousands_separators(part.computations)];
-        for hypothesis in &part.hypotheses {
-            cells.extend([with_thousands_separators(hypothesis.count), percent(hypothesis.count, part.computations)]);
+    for (name, tables) in sections {
+        let mut cells = vec![(*name).to_owned(), with_thousands_separators(tables.computations)];
+        for hypothesis in &tables.hypotheses {
+            cells.extend([with_thousands_separators(hypothesis.count), percent(hypothesis.count, tables.computations)]);
         }
         grid.rows.push(cells);
     }

@@ -27,26 +27,26 @@ const MAX_NAMES_IN_TITLE: usize = 3;
 
 /// Renders the page. `occurrences` is `None` if no sample locations were collected.
 pub fn render(study: &Study, heading: &Heading, occurrences: Option<&FirstOccurrences>) -> String {
-    let parts = report_sections(study);
-    let is_total = |name: &str| parts.len() == 1 || name == TOTAL;
+    let sections = report_sections(study);
+    let is_total = |name: &str| sections.len() == 1 || name == TOTAL;
     let mut page = Page::default();
-    let packages: Vec<Value> = parts.iter().map(|(name, tables)| package_view(name, tables)).collect();
-    let total_parts = parts.iter().filter(|(name, _)| is_total(name));
+    let packages: Vec<Value> = sections.iter().map(|(name, tables)| package_view(name, tables)).collect();
+    let total_parts = sections.iter().filter(|(name, _)| is_total(name));
     let mut views: Vec<Value> = total_parts.map(|(name, tables)| page.section_view(name, tables, true)).collect();
     if study.packages.len() > 1 {
         views.push(page.section_view("each package alike", &StudyTables::new(&study.mean()), false));
     }
-    let package_parts = parts.iter().filter(|(name, _)| !is_total(name));
+    let package_parts = sections.iter().filter(|(name, _)| !is_total(name));
     let package_views: Vec<Value> = package_parts.map(|(name, tables)| page.section_view(name, tables, true)).collect();
     let samples_json =
-        occurrences.map(|occurrences| page.script_data(occurrences, &parts).to_string().replace('<', "\\u003c"));
+        occurrences.map(|occurrences| page.script_data(occurrences, &sections).to_string().replace('<', "\\u003c"));
     let mut environment = Environment::new();
     environment.add_filter("grouped", with_thousands_separators);
     environment.add_function("percent", percent);
     environment.add_template("page.html", PAGE).expect("the template is well formed");
     let template = environment.get_template("page.html").expect("it was just added");
     let total = StudyTables::new(&study.total());
-    let rendered = template.render(context! {
+    let html = template.render(context! {
         names => title_names(study),
         heading => Serde(heading),
         total => Serde(&total),
@@ -58,7 +58,7 @@ pub fn render(study: &Study, heading: &Heading, occurrences: Option<&FirstOccurr
         places => samples_json,
         version => env!("CARGO_PKG_VERSION"),
     });
-    rendered.expect("the template uses what it is given") + "\n"
+    html.expect("the template uses what it is given") + "\n"
 }
 
 /// Returns the package names for the page title, or a phrase such as `5 packages` if there are too many.
@@ -101,7 +101,8 @@ impl Page {
     fn section_view(&mut self, name: &str, tables: &StudyTables, is_counted: bool) -> Value {
         let shapes = tables.tables.iter().filter(|table| table.id == SHAPES_TABLE);
         let shapes: Vec<Value> = shapes.flat_map(|table| self.gallery(table)).collect();
-        let (empty, full): (Vec<&Table>, Vec<&Table>) = tables.tables.iter().partition(|table| table.total == 0);
+        let (empty_tables, filled_tables): (Vec<&Table>, Vec<&Table>) =
+            tables.tables.iter().partition(|table| table.total == 0);
         context! {
             name => name,
             is_counted => is_counted,
@@ -110,23 +111,24 @@ impl Page {
             specified => tables.specified_count(),
             hypotheses => tables.hypotheses.iter().map(|hypothesis| self.hypothesis_view(hypothesis)).collect::<Vec<_>>(),
             shapes => shapes,
-            tables => full.into_iter().map(|table| self.table_view(name, table)).collect::<Vec<_>>(),
-            empty => empty.into_iter().map(|table| table.title).collect::<Vec<_>>(),
+            tables => filled_tables.into_iter().map(|table| self.table_view(name, table)).collect::<Vec<_>>(),
+            empty => empty_tables.into_iter().map(|table| table.title).collect::<Vec<_>>(),
         }
     }
 
     /// Returns the template data for a table: its rows with a non-zero count, and the labels of the other rows.
-    fn table_view(&mut self, part: &str, table: &Table) -> Value {
-        let (empty, full): (Vec<&TableRow>, Vec<&TableRow>) = table.rows.iter().partition(|row| row.count == 0);
+    fn table_view(&mut self, section: &str, table: &Table) -> Value {
+        let (empty_rows, filled_rows): (Vec<&TableRow>, Vec<&TableRow>) =
+            table.rows.iter().partition(|row| row.count == 0);
         let row = |row: &TableRow| {
-            let number = self.row_number(table.id, part, row);
+            let number = self.row_number(table.id, section, row);
             context! { label => label(&row.keys), phrase => row.phrase, count => row.count, number => number }
         };
         context! {
             title => table.title,
             counts => table.whole.name(),
-            rows => full.into_iter().map(row).collect::<Vec<_>>(),
-            empty => empty.into_iter().map(|row| label(&row.keys)).collect::<Vec<_>>(),
+            rows => filled_rows.into_iter().map(row).collect::<Vec<_>>(),
+            empty => empty_rows.into_iter().map(|row| label(&row.keys)).collect::<Vec<_>>(),
             total => table.total,
         }
     }
@@ -153,8 +155,8 @@ impl Page {
 
     /// Returns the number that identifies a table row on the page. The row that combines the rare stencils gets a
     /// separate number for each package and for the total.
-    fn row_number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
-        let keys = if row.is_rest { vec![format!("{RARE_SHAPES_LABEL} ({part})")] } else { row.keys.clone() };
+    fn row_number(&mut self, table: &'static str, section: &str, row: &TableRow) -> usize {
+        let keys = if row.is_rest { vec![format!("{RARE_SHAPES_LABEL} ({section})")] } else { row.keys.clone() };
         self.intern_row(table, keys)
     }
 
@@ -168,9 +170,9 @@ impl Page {
 
     /// Returns the data for the page's script: the names of rows, the files with their packages, and the sample
     /// locations. A location has a file number, a line, an array and its row numbers.
-    fn script_data(&mut self, occurrences: &FirstOccurrences, parts: &[(&str, StudyTables)]) -> serde_json::Value {
-        let frequent: BTreeMap<&str, BTreeSet<&String>> =
-            parts.iter().map(|(name, tables)| (*name, frequent_shapes(tables))).collect();
+    fn script_data(&mut self, occurrences: &FirstOccurrences, sections: &[(&str, StudyTables)]) -> serde_json::Value {
+        let frequent_shapes: BTreeMap<&str, BTreeSet<&String>> =
+            sections.iter().map(|(name, tables)| (*name, frequent_shapes(tables))).collect();
         let mut files: Vec<[&str; 2]> = Vec::new();
         let mut samples = Vec::new();
         for occurrence in occurrences.all() {
@@ -189,10 +191,10 @@ impl Page {
                 }
             }
             if let Some(shape) = &occurrence.array().shape {
-                for part in [occurrence.file.package.as_str(), TOTAL] {
-                    let is_rare = frequent.get(part).is_some_and(|frequent| !frequent.contains(shape));
+                for section in [occurrence.file.package.as_str(), TOTAL] {
+                    let is_rare = frequent_shapes.get(section).is_some_and(|shapes| !shapes.contains(shape));
                     if is_rare {
-                        rows.insert(self.intern_row(SHAPES_TABLE, vec![format!("{RARE_SHAPES_LABEL} ({part})")]));
+                        rows.insert(self.intern_row(SHAPES_TABLE, vec![format!("{RARE_SHAPES_LABEL} ({section})")]));
                     }
                 }
             }

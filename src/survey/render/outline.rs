@@ -31,10 +31,10 @@ pub struct Heading {
 /// Returns the name and tables of each package. Unless there is exactly one package, the tables for all packages
 /// together are appended.
 pub(super) fn report_sections(study: &Study) -> Vec<(&str, StudyTables)> {
-    let mut parts: Vec<(&str, StudyTables)> =
+    let mut sections: Vec<(&str, StudyTables)> =
         study.packages.iter().map(|(name, counts)| (name.as_str(), StudyTables::new(counts))).collect();
-    if parts.len() != 1 {
-        parts.push((TOTAL, StudyTables::new(&study.total())));
+    if sections.len() != 1 {
+        sections.push((TOTAL, StudyTables::new(&study.total())));
     }
-    parts
+    sections
 }

@@ -21,9 +21,10 @@ pub(super) fn picture(shape: &str) -> Option<Picture> {
     if dimensions.len() > 3 {
         return None;
     }
-    let projected = points.iter().map(|point| dimensions.iter().map(|&dimension| point[dimension]).collect()).collect();
+    let projection =
+        points.iter().map(|point| dimensions.iter().map(|&dimension| point[dimension]).collect()).collect();
     let axes = dimensions.into_iter().map(axis_name).collect();
-    Some(StencilGrid { points: projected, axes, marked_offset: None }.picture())
+    Some(StencilGrid { points: projection, axes, marked_offset: None }.picture())
 }
 
 /// Returns the label of a picture's axis: `i` for dimension 0, `j` for dimension 1, and so on.

@@ -197,17 +197,17 @@ fn grouped<T, K: Ord>(histogram: &Histogram<T>, key: impl Fn(&T) -> K) -> BTreeM
     groups
 }
 
-/// Builds one table row for each entry of `keyed`, which holds the row's key cells and explanation. A row counts the
+/// Builds one table row for each entry of `labels`, which holds the row's key cells and explanation. A row counts the
 /// histogram items that `keys` maps to the row's key cells.
 fn rows<T, const N: usize>(
     histogram: &Histogram<T>,
-    keyed: impl IntoIterator<Item = ([&'static str; N], &'static str)>,
+    labels: impl IntoIterator<Item = ([&'static str; N], &'static str)>,
     keys: impl Fn(&T) -> [&'static str; N],
 ) -> Vec<TableRow> {
     let counts = grouped(histogram, keys);
     let row =
         |(keys, phrase): ([&'static str; N], _)| TableRow::new(&keys, phrase, counts.get(&keys).copied().unwrap_or(0));
-    keyed.into_iter().map(row).collect()
+    labels.into_iter().map(row).collect()
 }
 
 /// Builds one table row for each value that `number` returns for the histogram's items. All values from `maximum`
@@ -290,7 +290,7 @@ fn category_tables(categories: &Histogram<Category>) -> Vec<Table> {
         Some(relation) => [relation.name(), if category.relativised { "relativised" } else { "as written" }],
         None => ["not compared", "-"],
     };
-    let agreeing = [
+    let agreement_labels = [
         (["consistent", "contiguous"], ""),
         (["consistent", "disjoint"], ""),
         (["other", "-"], "inconsistent or not compared"),
@@ -335,7 +335,7 @@ fn category_tables(categories: &Histogram<Category>) -> Vec<Table> {
             "consistent",
             "Contiguity of the reads where both sides agree in their induction variables",
             &["sides", "contiguity"],
-            rows(categories, agreeing, agreeing_contiguity),
+            rows(categories, agreement_labels, agreeing_contiguity),
         ),
     ]
 }
@@ -366,9 +366,9 @@ fn numeric_tables(counts: &Counts) -> [Table; 4] {
 fn shape_table(counts: &Counts) -> Table {
     let shape_rows = counts.shapes.iter().map(|(shape, &count)| TableRow::new(&[shape], "", count)).collect();
     let mut rows = sorted_by_count(shape_rows);
-    let rarer = rows.split_off(FREQUENT_SHAPES.min(rows.len()));
-    let rare: u64 = rarer.iter().map(|row| row.count).sum();
-    let rest = TableRow::new(&[&format!("{} {RARE_SHAPES_LABEL}", rarer.len())], "", rare);
+    let rare_rows = rows.split_off(FREQUENT_SHAPES.min(rows.len()));
+    let rare_count: u64 = rare_rows.iter().map(|row| row.count).sum();
+    let rest = TableRow::new(&[&format!("{} {RARE_SHAPES_LABEL}", rare_rows.len())], "", rare_count);
     rows.push(TableRow { is_rest: true, ..rest });
     let phrase = "no neighbourhood pattern, or inconsistent reads";
     rows.push(TableRow::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
@@ -380,8 +380,8 @@ fn outcome_table(counts: &Counts) -> Table {
     let group = |outcome: SpecificationOutcome| {
         if matches!(outcome, SpecificationOutcome::Nothing(_)) { "none" } else { SPECIFIED_KEY }
     };
-    let keyed = SpecificationOutcome::all().map(|outcome| ([group(outcome), outcome.name()], outcome.description()));
-    let rows = rows(&counts.outcomes, keyed, |&outcome| [group(outcome), outcome.name()]);
+    let labels = SpecificationOutcome::all().map(|outcome| ([group(outcome), outcome.name()], outcome.description()));
+    let rows = rows(&counts.outcomes, labels, |&outcome| [group(outcome), outcome.name()]);
     let title = "Specification outcomes, and reasons for no specification";
     table(OUTCOMES_TABLE, title, TableTotal::Computations, &["specification", "which"], rows)
 }

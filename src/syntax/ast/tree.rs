@@ -55,8 +55,9 @@ impl Tree {
     /// dropped, unless the statement uses a macro.
     pub fn excerpt(&self, id: StatementId, span: Span) -> String {
         let source = &self.source;
-        let joined = source.statements.get(id.index()).and_then(|statement| source.statement_part(statement, span));
-        let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
+        let joined_text =
+            source.statements.get(id.index()).and_then(|statement| source.statement_part(statement, span));
+        let bytes = joined_text.unwrap_or_else(|| source.texts.bytes(span).to_vec());
         String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
@@ -70,7 +71,7 @@ impl Tree {
 
     /// Returns whether the fypp preprocessor generates part of a statement, so that the statement's effect is unknown.
     pub fn is_fypp_generated(&self, id: StatementId) -> bool {
-        self.source.statements.get(id.index()).is_some_and(|logical| logical.is_fypp_generated)
+        self.source.statements.get(id.index()).is_some_and(|statement| statement.is_fypp_generated)
     }
 
     /// Returns whether a statement is in a WHERE or FORALL construct, so that it may assign only some array elements.
@@ -101,9 +102,9 @@ impl Tree {
         if spelling.eq_ignore_ascii_case(name.as_bytes()) {
             return Some(String::from_utf8_lossy(spelling));
         }
-        let joined: String =
+        let joined_name: String =
             spelling.iter().filter(|&&byte| is_name_byte(byte)).map(|&byte| char::from(byte)).collect();
-        joined.eq_ignore_ascii_case(name).then_some(Cow::Owned(joined))
+        joined_name.eq_ignore_ascii_case(name).then_some(Cow::Owned(joined_name))
     }
 
     /// Returns whether a macro produces part of a statement.

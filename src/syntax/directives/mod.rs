@@ -38,11 +38,11 @@ pub struct Directives {
 impl Directives {
     /// Parses the directives of a file. A directive that cannot be parsed has a [fault](ParsedDirective::fault).
     pub fn parse(tree: &Tree) -> Directives {
-        let Some((joined, text)) = join_directives(&tree.source) else { return Directives::default() };
+        let Some((joined_directives, text)) = join_directives(&tree.source) else { return Directives::default() };
         let context = ParseContext::new(&text, ParsedStatements::All);
         context.names.replace(tree.names.clone());
         let directives: IndexVec<_, _> =
-            joined.into_iter().map(|directive| parse::directive(&context, directive)).collect();
+            joined_directives.into_iter().map(|directive| parse::directive(&context, directive)).collect();
         Directives { regions: regions::attach(tree, &directives), all: directives, names: context.names.into_inner() }
     }
 }

@@ -57,10 +57,10 @@ fn name_and_clauses(
     let start = after_end.unwrap_or(input);
     let mut rest = start;
     let mut candidates = vocabulary::directive_names(api);
-    while let Some((after, leaf)) = longest_leaf(candidates, rest) {
+    while let Some((remainder, leaf)) = longest_leaf(candidates, rest) {
         directive.leaves.push(leaf);
         candidates = vocabulary::inner_leaves(api, leaf);
-        rest = after;
+        rest = remainder;
     }
     let Some(&last) = directive.leaves.last() else { return Err(DirectiveFault::UnknownName(first_word(start))) };
     if let Some(syntax) = vocabulary::argument_syntax(last).filter(|_| rest.starts_with(b"(")) {
@@ -71,9 +71,9 @@ fn name_and_clauses(
         if rest.is_empty() {
             return Ok(());
         }
-        let (after, name, syntax) = clause_name(cx, api, rest)?;
+        let (after_name, name, syntax) = clause_name(cx, api, rest)?;
         let syntax = if last.name().ends_with("metadirective") { ClauseSyntax::Uninterpreted } else { syntax };
-        rest = clause(cx, vocabulary::modern_name(name), syntax, (rest, after), directive)?;
+        rest = clause(cx, vocabulary::modern_name(name), syntax, (rest, after_name), directive)?;
     }
 }
 
@@ -130,12 +130,12 @@ fn clause<'i>(
         ClauseSyntax::OptionalExpressions | ClauseSyntax::Uninterpreted => input.starts_with(b"("),
         ClauseSyntax::Variables | ClauseSyntax::VariablesFirst | ClauseSyntax::Expressions => true,
     };
-    let parsed = if has_arguments {
+    let result = if has_arguments {
         parenthesised(cx, input, |input| arguments(cx, syntax, input, &mut clause))
     } else {
         Ok((input, ()))
     };
-    let (rest, ()) = parsed.map_err(|error| {
+    let (rest, ()) = result.map_err(|error| {
         let expected = match error {
             nom::Err::Error(error) | nom::Err::Failure(error) => error.expected,
             nom::Err::Incomplete(_) => "more text",
@@ -162,18 +162,18 @@ fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, 
         rest = &input[colon + 1..];
     }
     let lists_variables = clause.lists_variables;
-    let list = |input| comma_list(input, |input| list_item(cx, lists_variables, input));
+    let item_list = |input| comma_list(input, |input| list_item(cx, lists_variables, input));
     // OpenMP 4.5 encloses the list of a LINEAR clause in its modifier, as in `linear(ref(a, b))`.
     let modifier = ["ref", "uval", "val"].into_iter().filter(|_| clause.name == "linear").find_map(|modifier| {
         Some((modifier, skip_blank(rest.strip_prefix(modifier.as_bytes())?)))
-            .filter(|(_, after)| after.starts_with(b"("))
+            .filter(|(_, remainder)| remainder.starts_with(b"("))
     });
     let (rest, items) = match modifier {
-        Some((modifier, after)) => {
+        Some((modifier, remainder)) => {
             modifier.clone_into(&mut clause.modifiers);
-            parenthesised(cx, after, list)?
+            parenthesised(cx, remainder, item_list)?
         }
-        None => list(rest)?,
+        None => item_list(rest)?,
     };
     for item in items {
         match item {
@@ -217,7 +217,7 @@ fn clause_extent(input: Input<'_>) -> (usize, Option<usize>) {
     let (mut depth, mut colon, mut quote) = (0_usize, None, None);
     for (offset, &byte) in input.iter().enumerate() {
         match (quote, byte) {
-            (Some(open), _) if open == byte => quote = None,
+            (Some(delimiter), _) if delimiter == byte => quote = None,
             (None, b'\'' | b'"') => quote = Some(byte),
             (None, b'(' | b'[') => depth += 1,
             (None, b')' | b']') if depth == 0 => return (offset, colon),

@@ -11,11 +11,11 @@ pub(super) fn attach(tree: &Tree, directives: &IndexVec<DirectiveId, ParsedDirec
     let mut regions = Vec::new();
     let mut stacks = DirectiveApi::ALL.map(|_| Vec::new());
     for (id, directive) in directives.iter_enumerated() {
-        let open = &mut stacks[directive.api as usize];
-        RegionBuilder { tree, directives, regions: &mut regions, open_regions: open }.add(id, directive);
+        let open_regions = &mut stacks[directive.api as usize];
+        RegionBuilder { tree, directives, regions: &mut regions, open_regions }.add(id, directive);
     }
-    for open in &mut stacks {
-        let mut builder = RegionBuilder { tree, directives, regions: &mut regions, open_regions: open };
+    for open_regions in &mut stacks {
+        let mut builder = RegionBuilder { tree, directives, regions: &mut regions, open_regions };
         while !builder.open_regions.is_empty() {
             builder.close_innermost();
         }
@@ -53,7 +53,7 @@ struct RegionBuilder<'b> {
 
 impl RegionBuilder<'_> {
     fn add(&mut self, id: DirectiveId, directive: &ParsedDirective) {
-        while self.open_regions.last().is_some_and(|open| self.has_ended(open, directive)) {
+        while self.open_regions.last().is_some_and(|open_region| self.has_ended(open_region, directive)) {
             self.close_innermost();
         }
         // A metadirective may stand for any other directive.
@@ -91,24 +91,24 @@ impl RegionBuilder<'_> {
     }
 
     /// Returns whether an open region ends before a directive.
-    fn has_ended(&self, open: &OpenRegion, directive: &ParsedDirective) -> bool {
-        let region = &self.regions[open.index];
+    fn has_ended(&self, open_region: &OpenRegion, directive: &ParsedDirective) -> bool {
+        let region = &self.regions[open_region.index];
         let opening = &self.directives[region.directive];
         let is_own_end = directive.is_end && directive.leaves == opening.leaves;
         // The END directive may still follow the BLOCK construct, also much later.
-        let block_end = self.block_end(region).filter(|_| open.needs_end);
+        let block_end = self.block_end(region).filter(|_| open_region.needs_end);
         let end = block_end.unwrap_or(region.statements.end);
         // The END directive of ATOMIC COMPARE follows an IF construct.
-        let may_end_later = opening.has_leaf(DirectiveLeaf::Atomic) || open.needs_end && block_end.is_some();
+        let may_end_later = opening.has_leaf(DirectiveLeaf::Atomic) || open_region.needs_end && block_end.is_some();
         if is_own_end { directive.next_statement > end && !may_end_later } else { directive.next_statement >= end }
     }
 
     /// Closes a region that has no END directive.
     fn close_innermost(&mut self) {
-        let Some(open) = self.open_regions.pop().filter(|open| open.needs_end) else { return };
-        match self.block_end(&self.regions[open.index]) {
-            Some(end) => self.regions[open.index].statements.end = end,
-            None => self.regions[open.index].is_well_formed = false,
+        let Some(open_region) = self.open_regions.pop().filter(|region| region.needs_end) else { return };
+        match self.block_end(&self.regions[open_region.index]) {
+            Some(end) => self.regions[open_region.index].statements.end = end,
+            None => self.regions[open_region.index].is_well_formed = false,
         }
     }
 
@@ -116,7 +116,7 @@ impl RegionBuilder<'_> {
         if directive.has_leaf(DirectiveLeaf::Sections) {
             self.end_section(directive.next_statement);
         }
-        let innermost = self.open_regions.last().map(|open| &mut self.regions[open.index]);
+        let innermost = self.open_regions.last().map(|open_region| &mut self.regions[open_region.index]);
         match innermost.filter(|region| self.directives[region.directive].leaves == directive.leaves) {
             Some(region) => {
                 region.end = Some(id);
@@ -128,7 +128,7 @@ impl RegionBuilder<'_> {
     }
 
     fn end_section(&mut self, end: StatementId) {
-        let innermost = self.open_regions.last().map(|open| &mut self.regions[open.index]);
+        let innermost = self.open_regions.last().map(|open_region| &mut self.regions[open_region.index]);
         if let Some(section) =
             innermost.filter(|region| self.directives[region.directive].has_leaf(DirectiveLeaf::Section))
         {
@@ -139,7 +139,7 @@ impl RegionBuilder<'_> {
 
     fn push(&mut self, id: DirectiveId, end: StatementId, needs_end: bool) {
         let directive = &self.directives[id];
-        let parent = self.open_regions.last().map(|open| open.index);
+        let parent = self.open_regions.last().map(|region| region.index);
         self.open_regions.push(OpenRegion { index: self.regions.len(), needs_end });
         let is_understood = directive.fault.is_none();
         self.regions.push(DirectiveRegion {
@@ -152,8 +152,8 @@ impl RegionBuilder<'_> {
     }
 
     fn mark_innermost_malformed(&mut self) {
-        if let Some(open) = self.open_regions.last() {
-            self.regions[open.index].is_well_formed = false;
+        if let Some(open_region) = self.open_regions.last() {
+            self.regions[open_region.index].is_well_formed = false;
         }
     }
 

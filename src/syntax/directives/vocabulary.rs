@@ -177,8 +177,8 @@ pub fn clause_names(api: DirectiveApi) -> Vec<&'static str> {
 
 /// Returns the current name of a clause: `copyin` for `present_or_copyin` and `pcopyin`.
 pub(super) fn modern_name(name: &'static str) -> &'static str {
-    let short = name.strip_prefix('p').filter(|rest| rest.starts_with('c'));
-    name.strip_prefix("present_or_").or(short).unwrap_or(name)
+    let unprefixed_name = name.strip_prefix('p').filter(|rest| rest.starts_with('c'));
+    name.strip_prefix("present_or_").or(unprefixed_name).unwrap_or(name)
 }
 
 /// Returns the syntax of the list directly after a directive's name, as in `threadprivate(a)`, or `None` if the

@@ -42,10 +42,10 @@ fn power(base: i64, exponent: i64) -> Option<i64> {
 
 /// Compares two strings, padding the shorter one with blanks (Fortran 2023, 10.1.5.5.1).
 pub fn compare_strings(left: &[u8], right: &[u8]) -> Ordering {
-    let padded = |text: &[u8], position: usize| text.get(position).copied().unwrap_or(b' ');
-    let mut orders =
-        (0..left.len().max(right.len())).map(|position| padded(left, position).cmp(&padded(right, position)));
-    orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
+    let byte_at = |text: &[u8], position: usize| text.get(position).copied().unwrap_or(b' ');
+    let mut orderings =
+        (0..left.len().max(right.len())).map(|position| byte_at(left, position).cmp(&byte_at(right, position)));
+    orderings.find(|ordering| ordering.is_ne()).unwrap_or(Ordering::Equal)
 }
 
 /// The rule for evaluating an intrinsic function on integers.
@@ -125,7 +125,7 @@ impl Evaluation {
             (Evaluation::Or, &[left, right]) => Some(left | right),
             (Evaluation::ExclusiveOr, &[left, right]) => Some(left ^ right),
             (Evaluation::Shift, &[value, shift @ 0..63]) => value.checked_mul(1_i64.checked_shl(shift as u32)?),
-            (Evaluation::IntegerKind, &[digits]) => Some(match digits {
+            (Evaluation::IntegerKind, &[range]) => Some(match range {
                 ..=2 => 1,
                 3..=4 => 2,
                 5..=9 => 4,
@@ -133,7 +133,7 @@ impl Evaluation {
                 19..=38 => 16,
                 _ => -1,
             }),
-            (Evaluation::RealKind, &[digits, ..]) => Some(match (digits, values.get(1).copied().unwrap_or(0)) {
+            (Evaluation::RealKind, &[precision, ..]) => Some(match (precision, values.get(1).copied().unwrap_or(0)) {
                 (..=6, ..=37) => 4,
                 (..=15, ..=307) => 8,
                 (..=33, _) => 16,

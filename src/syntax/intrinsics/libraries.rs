@@ -42,10 +42,9 @@ fn is_lapack_name(name: &str) -> bool {
     const MATRICES: &str = "bd gb ge gg gt hb he hp hs or pb po pp pt sb sp st sy tb tp tr un";
     const COMPUTATIONS: &str = "brd con edc eqr equ erf ev evc evd evr evx gqr gst gtr gv gvd gvx hrd lqf ls lsd lse lss lsy \
         mqr mtr qp3 qrf rfs sdd sv svd svx trd trf tri trs";
-    let typed = name.strip_prefix('p').unwrap_or(name).strip_prefix(['s', 'd', 'c', 'z']);
+    let stem = name.strip_prefix('p').unwrap_or(name).strip_prefix(['s', 'd', 'c', 'z']);
     let is_among = |word: &str, words: &str| words.split(' ').any(|candidate| candidate == word);
-    typed
-        .and_then(|rest| rest.split_at_checked(2))
+    stem.and_then(|rest| rest.split_at_checked(2))
         .is_some_and(|(matrix, computation)| is_among(matrix, MATRICES) && is_among(computation, COMPUTATIONS))
 }
 

@@ -23,7 +23,7 @@ pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType
 /// Returns the intrinsic function with this generic or specific name, which must be in lower case.
 pub fn function(name: &str) -> Option<&'static Intrinsic> {
     find(functions::GENERIC_FUNCTIONS, name).or_else(|| {
-        let index = functions::SPECIFIC_NAMES.binary_search_by(|(specific, _)| (*specific).cmp(name)).ok()?;
+        let index = functions::SPECIFIC_NAMES.binary_search_by(|(specific_name, _)| (*specific_name).cmp(name)).ok()?;
         find(functions::GENERIC_FUNCTIONS, functions::SPECIFIC_NAMES[index].1)
     })
 }

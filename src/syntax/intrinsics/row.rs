@@ -131,16 +131,16 @@ impl Intrinsic {
     }
 
     /// Returns the actual argument for the dummy argument with this keyword, if it is present and is an expression.
-    pub fn argument<'l>(&self, keyword: &str, list: &'l ArgumentList, names: &NameTable) -> Option<&'l Expression> {
-        list.items[self.actual_index(self.position(keyword)?, list, names)?].expression()
+    pub fn argument<'l>(&self, keyword: &str, actuals: &'l ArgumentList, names: &NameTable) -> Option<&'l Expression> {
+        actuals.items[self.actual_index(self.position(keyword)?, actuals, names)?].expression()
     }
 
-    /// Returns the index in `list` of the actual argument for a dummy argument. Keyword arguments may come in any
+    /// Returns the index in `actuals` of the actual argument for a dummy argument. Keyword arguments may come in any
     /// order.
-    pub fn actual_index(&self, dummy: usize, list: &ArgumentList, names: &NameTable) -> Option<usize> {
+    pub fn actual_index(&self, dummy: usize, actuals: &ArgumentList, names: &NameTable) -> Option<usize> {
         let keywords = || self.arguments.iter().map(|dummy| dummy.name);
-        (0..list.items.len())
-            .find(|&position| list.items[position].dummy_index(position, keywords(), names) == Some(dummy))
+        (0..actuals.items.len())
+            .find(|&position| actuals.items[position].dummy_index(position, keywords(), names) == Some(dummy))
     }
 }
 

@@ -48,11 +48,10 @@ fn the_tables_are_sorted_and_names_are_unique() {
         assert!(table.windows(2).all(|pair| pair[0].name < pair[1].name));
     }
     assert!(functions::SPECIFIC_NAMES.windows(2).all(|pair| pair[0].0 < pair[1].0));
-    let generic: BTreeSet<&str> = functions::GENERIC_FUNCTIONS.iter().map(|row| row.name).collect();
+    let generic_names: BTreeSet<&str> = functions::GENERIC_FUNCTIONS.iter().map(|row| row.name).collect();
     assert!(
-        functions::SPECIFIC_NAMES
-            .iter()
-            .all(|(specific, generic_name)| generic.contains(generic_name) && !generic.contains(specific))
+        functions::SPECIFIC_NAMES.iter().all(|(specific_name, generic_name)| generic_names.contains(generic_name)
+            && !generic_names.contains(specific_name))
     );
 }
 

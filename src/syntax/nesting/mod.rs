@@ -161,9 +161,9 @@ impl TreeBuilder {
     fn add_plain(&mut self, id: StatementId) {
         self.ensure_unit(id);
         self.reject_late_declaration(id);
-        let executable = is_executable(&self.tree.statements[id].kind);
+        let is_action = is_executable(&self.tree.statements[id].kind);
         if let Some(unit) = self.open_units.last_mut() {
-            unit.has_executable |= executable;
+            unit.has_executable |= is_action;
         }
         self.assign_to_innermost(id);
     }
@@ -173,10 +173,13 @@ impl TreeBuilder {
     fn reject_late_declaration(&mut self, id: StatementId) {
         let StatementKind::TypeDeclaration(declaration) = &self.tree.statements[id].kind else { return };
         let TypeSpecKind::Macro(name, _) = &declaration.type_spec.kind else { return };
-        let executes = self.open_units.last().is_some_and(|unit| unit.has_executable);
+        let has_executable = self.open_units.last().is_some_and(|unit| unit.has_executable);
         let in_block = self.innermost_construct().is_some_and(|construct| self.kind(construct) == ConstructKind::Block);
         let logical = self.tree.source.statements.get(id.index());
-        if executes && !in_block && logical.is_some_and(|logical| !has_double_colon(self.tree.source.text(logical))) {
+        if has_executable
+            && !in_block
+            && logical.is_some_and(|logical| !has_double_colon(self.tree.source.text(logical)))
+        {
             let text = format!("Expected a statement at '{}', which is not a keyword", self.tree.names.text(name.name));
             self.tree.statements[id].kind = StatementKind::Unparsed(text);
         }
@@ -189,8 +192,8 @@ impl TreeBuilder {
 
     /// Returns the open constructs of the innermost unit.
     fn unit_constructs(&self) -> &[ConstructId] {
-        let base = self.open_units.last().map_or(0, |unit| unit.outer_construct_count);
-        self.open_constructs.get(base..).unwrap_or_default()
+        let start = self.open_units.last().map_or(0, |unit| unit.outer_construct_count);
+        self.open_constructs.get(start..).unwrap_or_default()
     }
 
     pub(super) fn kind(&self, id: ConstructId) -> ConstructKind {
@@ -226,8 +229,8 @@ impl TreeBuilder {
         }
     }
 
-    /// Closes the innermost construct before statement `before`, and reports its missing end.
-    pub(super) fn close_unended(&mut self, before: StatementId) {
+    /// Closes the innermost construct before statement `next_statement`, and reports its missing end.
+    pub(super) fn close_unended(&mut self, next_statement: StatementId) {
         let Some(&id) = self.open_constructs.last() else { return };
         let opening = self.opening(id);
         let description = construct_text(&self.tree, id);
@@ -236,7 +239,7 @@ impl TreeBuilder {
             None => format!("{description} has no {}", end_text(end_kind(self.kind(id)))),
         };
         self.report_unbalanced(opening, text);
-        self.close_construct(None, previous_statement(before));
+        self.close_construct(None, previous_statement(next_statement));
     }
 
     /// Reports F006 at a statement, unless the statement could not be parsed and so has its own finding.
@@ -252,7 +255,7 @@ impl TreeBuilder {
     pub(super) fn report_surplus(&mut self, id: StatementId, end_kind: EndKind, text: String) {
         match &mut self.tolerated_ends[end_kind as usize] {
             0 => self.report_unbalanced(id, text),
-            suspects => *suspects -= 1,
+            tolerance => *tolerance -= 1,
         }
     }
 
@@ -294,15 +297,15 @@ impl TreeBuilder {
             let label = loop_label(&self.tree.statements[self.opening(construct)]);
             kinds.contains(&self.kind(construct)) && (label.is_none() || label == statement.label)
         };
-        let innermost = open_constructs.iter().rposition(|&construct| is_match(construct))?;
+        let innermost_index = open_constructs.iter().rposition(|&construct| is_match(construct))?;
         // An END whose name differs from the innermost construct's ends an outer construct with that name, if there is
         // one.
         let name = end_name(statement).filter(|name| unit.has_name(*name));
         let is_namesake =
             |&construct: &ConstructId| is_match(construct) && construct_name(&self.tree, construct) == name;
         let target_index = match name {
-            Some(_) => open_constructs.iter().rposition(is_namesake).unwrap_or(innermost),
-            None => innermost,
+            Some(_) => open_constructs.iter().rposition(is_namesake).unwrap_or(innermost_index),
+            None => innermost_index,
         };
         for _ in target_index + 1..open_constructs.len() {
             self.close_unended(id);

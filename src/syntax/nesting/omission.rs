@@ -58,15 +58,15 @@ fn parse_first_copies(source: Prescanned) -> (Tree, Vec<DeferredDeclaration>) {
     let (mut statements, mut deferred) = (IndexVec::with_capacity(source.statements.len()), Vec::new());
     let mut names_by_text: FxHashMap<&[u8], Rc<DeclarationNames>> = FxHashMap::default();
     for logical in &source.statements {
-        let included = (!source.texts.is_in_root(logical.span)).then(|| source.text(logical));
-        if let Some(names) = included.and_then(|text| names_by_text.get(text)) {
+        let included_text = (!source.texts.is_in_root(logical.span)).then(|| source.text(logical));
+        if let Some(names) = included_text.and_then(|text| names_by_text.get(text)) {
             let kind = StatementKind::Common(Vec::new());
-            let empty = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
-            deferred.push((statements.push(empty), Rc::clone(names)));
+            let placeholder = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
+            deferred.push((statements.push(placeholder), Rc::clone(names)));
             continue;
         }
         let parsed = statement(&context, logical);
-        if let Some(text) = included
+        if let Some(text) = included_text
             && let Some(declared) = declared_names(&parsed.kind, text)
             && let Some(mentioned) = mentioned_names(&context.names.borrow(), std::slice::from_ref(&parsed))
         {
@@ -160,9 +160,10 @@ impl<'t> Visitor<'t> for NameCollector<'t> {
         // A literal such as `1.0_wp` names its kind.
         if let ExpressionKind::Literal(literal) = &expression.kind {
             let text = self.names.text(literal.text);
-            let parts = text.match_indices('_').flat_map(|(offset, _)| [&text[..offset], &text[offset + 1..]]);
-            self.found
-                .extend(parts.filter(|part| part.len() <= MAX_NAME_LENGTH).filter_map(|part| self.names.get(part)));
+            let kind_names = text.match_indices('_').flat_map(|(offset, _)| [&text[..offset], &text[offset + 1..]]);
+            self.found.extend(
+                kind_names.filter(|part| part.len() <= MAX_NAME_LENGTH).filter_map(|part| self.names.get(part)),
+            );
         }
         walk_expression(self, expression, access);
     }
@@ -198,8 +199,9 @@ mod tests {
         let text = format!("subroutine s\ninclude 'h'\nend\nsubroutine t\ninclude 'h'\n{body}\nend\n");
         let options = PrescanOptions { read_file: Arc::new(|_: &Path| Ok(HEADER.into())), ..PrescanOptions::default() };
         let tree = parse_without_unused_declarations(prescan("a.f90", text.into_bytes(), &options));
-        let omitted = tree.statements.iter().filter(|statement| statement.kind == StatementKind::Common(Vec::new()));
-        omitted.map(|statement| tree.source.texts.locate(statement.span).1.line).collect()
+        let placeholders =
+            tree.statements.iter().filter(|statement| statement.kind == StatementKind::Common(Vec::new()));
+        placeholders.map(|statement| tree.source.texts.locate(statement.span).1.line).collect()
     }
 
     #[test]

@@ -190,29 +190,29 @@ fn guess_role(tree: &Tree, id: StatementId) -> BlockRole {
     if let Some((_, end_kind)) = end_ahead(&cx, text) {
         return BlockRole::Ends(end_kind);
     }
-    let begins = |words| keyword(&cx, words, text).is_ok();
+    let starts_with = |keywords| keyword(&cx, keywords, text).is_ok();
     match text.first() {
-        Some(b'i') if begins("if") && text.ends_with(b"then") => BlockRole::Opens(ConstructKind::If),
-        Some(b'd') if begins("do") => guess_loop_role(&text[2..]),
-        Some(b's') if begins("select case") => BlockRole::Opens(ConstructKind::SelectCase),
-        Some(b's') if begins("select type") => BlockRole::Opens(ConstructKind::SelectType),
-        Some(b's') if begins("select rank") => BlockRole::Opens(ConstructKind::SelectRank),
-        Some(b's') if begins("submodule") => BlockRole::Unit(UnitKind::Submodule),
+        Some(b'i') if starts_with("if") && text.ends_with(b"then") => BlockRole::Opens(ConstructKind::If),
+        Some(b'd') if starts_with("do") => guess_loop_role(&text[2..]),
+        Some(b's') if starts_with("select case") => BlockRole::Opens(ConstructKind::SelectCase),
+        Some(b's') if starts_with("select type") => BlockRole::Opens(ConstructKind::SelectType),
+        Some(b's') if starts_with("select rank") => BlockRole::Opens(ConstructKind::SelectRank),
+        Some(b's') if starts_with("submodule") => BlockRole::Unit(UnitKind::Submodule),
         Some(b'a') if text.starts_with(b"associate(") => BlockRole::Opens(ConstructKind::Associate),
-        Some(b'a' | b'i') if begins("interface") || begins("abstract interface") => {
+        Some(b'a' | b'i') if starts_with("interface") || starts_with("abstract interface") => {
             BlockRole::Opens(ConstructKind::Interface)
         }
         Some(b't') if text.starts_with(b"type,") || text.starts_with(b"type::") => {
             BlockRole::Opens(ConstructKind::DerivedType)
         }
-        Some(b'p') if begins("program") => BlockRole::Unit(UnitKind::MainProgram),
-        Some(b's') if begins("subroutine") => BlockRole::Procedure(UnitKind::Subroutine),
-        Some(b'f') if begins("function") => BlockRole::Procedure(UnitKind::Function),
-        Some(b'i') if begins("if") => BlockRole::MayOpen(EndKind::If),
-        Some(b'w') if begins("where") => BlockRole::MayOpen(EndKind::Where),
-        Some(b'f') if begins("forall") => BlockRole::MayOpen(EndKind::Forall),
-        Some(b'c') if begins("change team") => BlockRole::Opens(ConstructKind::ChangeTeam),
-        Some(b's') if begins("structure") => BlockRole::Opens(ConstructKind::Structure),
+        Some(b'p') if starts_with("program") => BlockRole::Unit(UnitKind::MainProgram),
+        Some(b's') if starts_with("subroutine") => BlockRole::Procedure(UnitKind::Subroutine),
+        Some(b'f') if starts_with("function") => BlockRole::Procedure(UnitKind::Function),
+        Some(b'i') if starts_with("if") => BlockRole::MayOpen(EndKind::If),
+        Some(b'w') if starts_with("where") => BlockRole::MayOpen(EndKind::Where),
+        Some(b'f') if starts_with("forall") => BlockRole::MayOpen(EndKind::Forall),
+        Some(b'c') if starts_with("change team") => BlockRole::Opens(ConstructKind::ChangeTeam),
+        Some(b's') if starts_with("structure") => BlockRole::Opens(ConstructKind::Structure),
         _ if has_word(text, b"function ") => BlockRole::Procedure(UnitKind::Function),
         _ if has_word(text, b"subroutine ") => BlockRole::Procedure(UnitKind::Subroutine),
         _ => BlockRole::Stray,
@@ -231,9 +231,9 @@ fn has_word(text: Input<'_>, word: &[u8]) -> bool {
 /// is then unknown.
 fn guess_loop_role(rest: Input<'_>) -> BlockRole {
     let rest = rest.strip_prefix(b" ").unwrap_or(rest);
-    let labelled = rest.first().is_some_and(u8::is_ascii_digit);
-    let controlled = rest.contains(&b'=') || rest.starts_with(b"while") || rest.starts_with(b"concurrent");
-    match (labelled, controlled) {
+    let has_label = rest.first().is_some_and(u8::is_ascii_digit);
+    let has_control = rest.contains(&b'=') || rest.starts_with(b"while") || rest.starts_with(b"concurrent");
+    match (has_label, has_control) {
         (false, true) => BlockRole::Opens(ConstructKind::Do),
         _ => BlockRole::MayOpen(EndKind::Do),
     }

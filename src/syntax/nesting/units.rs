@@ -33,11 +33,11 @@ impl OpenUnit {
     }
 
     pub(super) fn has_label(&self, label: u32) -> bool {
-        self.label_counts.get(&label).is_some_and(|open| *open > 0)
+        self.label_counts.get(&label).is_some_and(|count| *count > 0)
     }
 
     pub(super) fn has_name(&self, name: Name) -> bool {
-        self.name_counts.get(&name).is_some_and(|open| *open > 0)
+        self.name_counts.get(&name).is_some_and(|count| *count > 0)
     }
 
     pub(super) fn record_opened(&mut self, kind: ConstructKind, label: Option<u32>, name: Option<Name>) {
@@ -51,11 +51,11 @@ impl OpenUnit {
     }
 
     pub(super) fn record_closed(&mut self, kind: ConstructKind, label: Option<u32>, name: Option<Name>) {
-        let labelled = label.and_then(|label| self.label_counts.get_mut(&label));
-        let count = labelled.unwrap_or(&mut self.construct_counts[kind as usize]);
+        let label_count = label.and_then(|label| self.label_counts.get_mut(&label));
+        let count = label_count.unwrap_or(&mut self.construct_counts[kind as usize]);
         *count = count.saturating_sub(1);
-        if let Some(open) = name.and_then(|name| self.name_counts.get_mut(&name)) {
-            *open = open.saturating_sub(1);
+        if let Some(name_count) = name.and_then(|name| self.name_counts.get_mut(&name)) {
+            *name_count = name_count.saturating_sub(1);
         }
     }
 }
@@ -65,15 +65,15 @@ impl TreeBuilder {
         let id = self.tree.units.next_idx();
         let parent = self.open_units.last().map(|unit| unit.id);
         self.tree.units.push(Unit { kind, opening, first, last: first, contains: None, parent });
-        let base = self.open_constructs.len();
-        let constructs = [0; CONSTRUCT_KIND_COUNT];
-        let (labels, names) = (FxHashMap::default(), FxHashMap::default());
+        let outer_count = self.open_constructs.len();
+        let construct_counts = [0; CONSTRUCT_KIND_COUNT];
+        let (label_counts, names) = (FxHashMap::default(), FxHashMap::default());
         self.open_units.push(OpenUnit {
             id,
-            outer_construct_count: base,
+            outer_construct_count: outer_count,
             has_executable: false,
-            construct_counts: constructs,
-            label_counts: labels,
+            construct_counts,
+            label_counts,
             name_counts: names,
         });
         id
@@ -143,9 +143,9 @@ impl TreeBuilder {
             let names = bindings.iter().map(|binding| binding.name).collect();
             statement.kind = StatementKind::ModuleProcedure { has_module_keyword: false, names };
         }
-        let single = matches!(&statement.kind, StatementKind::ModuleProcedure { names, .. } if names.len() == 1);
+        let is_single = matches!(&statement.kind, StatementKind::ModuleProcedure { names, .. } if names.len() == 1);
         let in_contains = self.open_units.iter().any(|unit| self.tree.units[unit.id].contains.is_some());
-        if module && single && in_contains && !in_interface {
+        if module && is_single && in_contains && !in_interface {
             return self.open_procedure(id, UnitKind::ModuleProcedure);
         }
         self.ensure_unit(id);
@@ -256,8 +256,11 @@ impl TreeBuilder {
         let unit_name = self.tree.unit_name(unit);
         let same_name = name.is_none() || unit_name.is_none() || unit_name == name;
         if self.unit_end_kind(unit) != end_kind || !same_name {
-            let quoted = name.map_or(String::new(), |name| format!(" '{}'", self.tree.names.text(name)));
-            self.report_unbalanced(id, format!("{}{quoted} ends {}", end_text(end_kind), unit_text(&self.tree, unit)));
+            let quoted_name = name.map_or(String::new(), |name| format!(" '{}'", self.tree.names.text(name)));
+            self.report_unbalanced(
+                id,
+                format!("{}{quoted_name} ends {}", end_text(end_kind), unit_text(&self.tree, unit)),
+            );
         }
     }
 
@@ -285,26 +288,26 @@ impl TreeBuilder {
         }
     }
 
-    /// Closes the innermost unit and its constructs before statement `before`, and reports their missing ends.
+    /// Closes the innermost unit and its constructs before statement `next_statement`, and reports their missing ends.
     ///
     /// A missing END is not reported for a main program without PROGRAM. Statements with neither a header nor an END
     /// are assumed to be a fragment that other files include.
-    fn close_unit_unended(&mut self, before: StatementId) {
+    fn close_unit_unended(&mut self, next_statement: StatementId) {
         while self.innermost_construct().is_some() {
-            self.close_unended(before);
+            self.close_unended(next_statement);
         }
         let Some(unit) = self.open_units.last().map(|unit| unit.id) else { return };
         if let Some(opening) = self.tree.units[unit].opening {
             let text = format!("{} has no {}", unit_text(&self.tree, unit), end_text(self.unit_end_kind(unit)));
             self.report_unbalanced(opening, text);
         }
-        self.close_unit(previous_statement(before));
+        self.close_unit(previous_statement(next_statement));
     }
 
-    /// Closes all open units and constructs before statement `before`.
-    pub(super) fn close_all(&mut self, before: StatementId) {
+    /// Closes all open units and constructs before statement `next_statement`.
+    pub(super) fn close_all(&mut self, next_statement: StatementId) {
         while !self.open_units.is_empty() {
-            self.close_unit_unended(before);
+            self.close_unit_unended(next_statement);
         }
     }
 }

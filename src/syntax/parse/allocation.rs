@@ -16,8 +16,8 @@ enum AllocationItem {
 
 /// Parses R927 allocate-stmt, after the keyword. An object's bounds are stored as its last parenthesised list.
 pub(super) fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    parenthesised(cx, input, |inner| {
-        let (rest, type_spec) = optional_type_spec(cx, inner)?;
+    parenthesised(cx, input, |input| {
+        let (rest, type_spec) = optional_type_spec(cx, input)?;
         let (rest, (objects, options)) = items(cx, rest)?;
         Ok((rest, StatementKind::Allocate { type_spec: type_spec.map(Box::new), objects, options }))
     })
@@ -25,16 +25,16 @@ pub(super) fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 
 /// Parses R941 deallocate-stmt, after the keyword.
 pub(super) fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    parenthesised(cx, input, |inner| {
-        let (rest, (objects, options)) = items(cx, inner)?;
+    parenthesised(cx, input, |input| {
+        let (rest, (objects, options)) = items(cx, input)?;
         Ok((rest, StatementKind::Deallocate { objects, options }))
     })
 }
 
 /// Parses R939 nullify-stmt, after the keyword.
 pub(super) fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    parenthesised(cx, input, |inner| {
-        let (rest, objects) = comma_list(inner, |item| reference(cx, item))?;
+    parenthesised(cx, input, |input| {
+        let (rest, objects) = comma_list(input, |input| reference(cx, input))?;
         Ok((rest, StatementKind::Nullify(objects)))
     })
 }
@@ -42,7 +42,7 @@ pub(super) fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 /// Parses one or more objects, followed by options (R928 alloc-opt, R942 dealloc-opt).
 #[allow(clippy::type_complexity, reason = "the pair is taken apart at once")]
 fn items<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Reference>, Vec<(Identifier, Expression)>)> {
-    let (rest, items) = comma_list(input, |item| allocation_item(cx, item))?;
+    let (rest, items) = comma_list(input, |input| allocation_item(cx, input))?;
     let (mut objects, mut options) = (Vec::new(), Vec::new());
     for item in items {
         match item {

@@ -14,8 +14,8 @@ use crate::ast::statement::{ConcurrentControl, ConcurrentHeader, Statement, Stat
 /// assignment.
 pub(super) fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = reference(cx, input)?;
-    if let Some(after) = rest.strip_prefix(b"=>") {
-        let (rest, value) = expression(cx, after)?;
+    if let Some(after_arrow) = rest.strip_prefix(b"=>") {
+        let (rest, value) = expression(cx, after_arrow)?;
         return Ok((rest, StatementKind::PointerAssignment { target, value }));
     }
     let (rest, ()) = symbol("=", rest)?;
@@ -27,8 +27,8 @@ pub(super) fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
 fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Box<Statement>> {
     let (rest, kind) = if is_assignment(input) {
         assignment(cx, input)?
-    } else if let Some(after) = input.strip_prefix(b"where") {
-        cx.nested(after, |inner| where_statement(cx, inner))?
+    } else if let Some(after_keyword) = input.strip_prefix(b"where") {
+        cx.nested(after_keyword, |input| where_statement(cx, input))?
     } else {
         return fail(input, "an assignment");
     };
@@ -38,7 +38,7 @@ fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 
 /// Parses R1041 where-stmt, R1043 where-construct-stmt, after the keyword.
 pub(super) fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
+    let (rest, mask) = parenthesised(cx, input, |input| expression(cx, input))?;
     if rest.is_empty() {
         return Ok((rest, StatementKind::WhereConstruct(mask)));
     }
@@ -50,7 +50,7 @@ pub(super) fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pa
 pub(super) fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = match input.first() {
         Some(b'(') => {
-            let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
+            let (rest, mask) = parenthesised(cx, input, |input| expression(cx, input))?;
             (rest, Some(mask))
         }
         _ => (input, None),
@@ -81,20 +81,20 @@ pub(super) fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Parses R1125 concurrent-header: `([type ::] controls [, mask])`.
 pub(super) fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentHeader> {
-    parenthesised(cx, input, |inner| {
-        let (mut rest, type_spec) = optional_type_spec(cx, inner)?;
+    parenthesised(cx, input, |input| {
+        let (mut rest, type_spec) = optional_type_spec(cx, input)?;
         let mut controls = Vec::new();
         loop {
             let (next, control) = concurrent_control(cx, rest)?;
             controls.push(control);
-            let Some(after) = next.strip_prefix(b",") else {
+            let Some(after_comma) = next.strip_prefix(b",") else {
                 return Ok((next, ConcurrentHeader { type_spec, controls, mask: None, locality: Vec::new() }));
             };
-            if keyword_length(after).is_none() {
-                let (rest, mask) = expression(cx, after)?;
+            if keyword_length(after_comma).is_none() {
+                let (rest, mask) = expression(cx, after_comma)?;
                 return Ok((rest, ConcurrentHeader { type_spec, controls, mask: Some(mask), locality: Vec::new() }));
             }
-            rest = after;
+            rest = after_comma;
         }
     })
 }
@@ -136,8 +136,8 @@ pub(super) fn optional_expression<'i>(
     separator: &[u8],
 ) -> Parsed<'i, Option<Expression>> {
     match input.strip_prefix(separator) {
-        Some(after) => {
-            let (rest, value) = expression(cx, after)?;
+        Some(rest) => {
+            let (rest, value) = expression(cx, rest)?;
             Ok((rest, Some(value)))
         }
         None => Ok((input, None)),

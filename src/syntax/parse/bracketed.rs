@@ -11,7 +11,7 @@ use crate::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
 /// Parses an expression that begins with `(` and is not an array constructor.
 pub(super) fn parenthesised_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
-    let (rest, kind) = parenthesised(cx, input, |inner| parenthesised_contents(cx, inner))?;
+    let (rest, kind) = parenthesised(cx, input, |input| parenthesised_contents(cx, input))?;
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
 
@@ -29,11 +29,11 @@ fn parenthesised_contents<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
 fn complex_or_implied_do<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let mut items = vec![first];
     let mut rest = input;
-    while let Some(after) = rest.strip_prefix(b",") {
-        if control_ahead(after) {
-            return implied_do_control(cx, after, items);
+    while let Some(after_comma) = rest.strip_prefix(b",") {
+        if control_ahead(after_comma) {
+            return implied_do_control(cx, after_comma, items);
         }
-        let (next, item) = expression(cx, after)?;
+        let (next, item) = expression(cx, after_comma)?;
         items.push(item);
         rest = next;
     }
@@ -66,41 +66,41 @@ fn implied_do_control<'i>(
     let (rest, ()) = symbol(",", rest)?;
     let (rest, upper) = expression(cx, rest)?;
     let (rest, step) = optional_expression(cx, rest, b",")?;
-    let implied = ImpliedDo { items, variable, type_spec: type_spec.map(Box::new), lower, upper, step };
-    Ok((rest, ExpressionKind::ImpliedDo(Box::new(implied))))
+    let implied_do = ImpliedDo { items, variable, type_spec: type_spec.map(Box::new), lower, upper, step };
+    Ok((rest, ExpressionKind::ImpliedDo(Box::new(implied_do))))
 }
 
 /// Parses F2023 R1002 conditional-expr. `input` begins with the `?` after the first condition.
 fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
-    let (mut rest, mut test) = (input, first);
+    let (mut rest, mut condition) = (input, first);
     let mut branches = Vec::new();
-    while let Some(after) = rest.strip_prefix(b"?") {
-        let (next, value) = expression(cx, after)?;
+    while let Some(after_mark) = rest.strip_prefix(b"?") {
+        let (next, value) = expression(cx, after_mark)?;
         let (next, ()) = symbol(":", next)?;
         let (next, alternative) = expression(cx, next)?;
-        branches.push((test, value));
-        (rest, test) = (next, alternative);
+        branches.push((condition, value));
+        (rest, condition) = (next, alternative);
     }
-    Ok((rest, ExpressionKind::Conditional(branches, Box::new(test))))
+    Ok((rest, ExpressionKind::Conditional(branches, Box::new(condition))))
 }
 
-/// Parses R769 array-constructor between `open` and `close`.
+/// Parses R769 array-constructor between `opener` and `closer`.
 pub(super) fn array_constructor<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
-    open: &'static str,
-    close: &'static str,
+    opener: &'static str,
+    closer: &'static str,
 ) -> Parsed<'i, Expression> {
-    let (rest, ()) = symbol(open, input)?;
-    let (rest, kind) = cx.nested(rest, |inner| {
-        let (rest, type_spec) = optional_type_spec(cx, inner)?;
-        let (rest, values) = if rest.starts_with(close.as_bytes()) {
+    let (rest, ()) = symbol(opener, input)?;
+    let (rest, kind) = cx.nested(rest, |input| {
+        let (rest, type_spec) = optional_type_spec(cx, input)?;
+        let (rest, values) = if rest.starts_with(closer.as_bytes()) {
             (rest, Vec::new())
         } else {
             comma_list(rest, |value| expression(cx, value))?
         };
         Ok((rest, ExpressionKind::ArrayConstructor { type_spec: type_spec.map(Box::new), values }))
     })?;
-    let (rest, ()) = symbol(close, rest)?;
+    let (rest, ()) = symbol(closer, rest)?;
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }

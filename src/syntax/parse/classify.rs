@@ -33,7 +33,7 @@ pub fn is_call_or_io(text: &[u8]) -> bool {
     // An IF cannot be the action of another IF (C1143).
     let action = text.starts_with(b"if(").then(|| after_parentheses(text, 2)).flatten();
     let action = action.map_or(text, |end| &text[end..]);
-    BEGINNINGS.iter().any(|beginning| action.starts_with(beginning)) && !is_assignment(action)
+    BEGINNINGS.iter().any(|prefix| action.starts_with(prefix)) && !is_assignment(action)
 }
 
 /// Returns the offset of the `=` or `=>` that directly follows a designator at the beginning of `text`.
@@ -59,9 +59,9 @@ fn designator_end(text: &[u8]) -> Option<usize> {
 pub(crate) fn after_parentheses(text: &[u8], start: usize) -> Option<usize> {
     let mut depth = 0usize;
     // Everything before this offset has been scanned.
-    let mut from = start;
+    let mut position = start;
     loop {
-        let offset = from + text.get(from..)?.iter().position(|&byte| SPECIAL_BYTES[usize::from(byte)])?;
+        let offset = position + text.get(position..)?.iter().position(|&byte| SPECIAL_BYTES[usize::from(byte)])?;
         match text[offset] {
             b'(' | b'[' => depth += 1,
             b')' | b']' => {
@@ -72,21 +72,21 @@ pub(crate) fn after_parentheses(text: &[u8], start: usize) -> Option<usize> {
             }
             _ => {}
         }
-        from = next_position(text, offset);
+        position = next_position(text, offset);
     }
 }
 
 /// The bytes that change the nesting depth or begin a character or Hollerith constant. A scan must step over them with
 /// [`next_position`].
 const SPECIAL_BYTES: [bool; 256] = {
-    let mut signs = [false; 256];
+    let mut table = [false; 256];
     let bytes = b"()[]'\"0123456789";
     let mut index = 0;
     while index < bytes.len() {
-        signs[bytes[index] as usize] = true;
+        table[bytes[index] as usize] = true;
         index += 1;
     }
-    signs
+    table
 };
 
 /// Returns whether there is a comma outside all parentheses.
@@ -99,8 +99,8 @@ pub(crate) fn type_spec_ahead(text: &[u8]) -> bool {
     if !text.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || byte == b'_') {
         return false;
     }
-    let stop = |rest: &[u8]| rest.starts_with(b"::") || matches!(rest[0], b',' | b')' | b']' | b'=');
-    first_at_top_level(text, stop).is_some_and(|offset| text[offset..].starts_with(b"::"))
+    let is_delimiter = |rest: &[u8]| rest.starts_with(b"::") || matches!(rest[0], b',' | b')' | b']' | b'=');
+    first_at_top_level(text, is_delimiter).is_some_and(|offset| text[offset..].starts_with(b"::"))
 }
 
 /// Returns the first offset outside all parentheses at which `predicate` accepts the remaining text. The end of the
@@ -134,8 +134,8 @@ fn next_position(text: &[u8], offset: usize) -> usize {
 
 /// Returns the offset after the Hollerith constant that begins at `offset`, or else after the digits there.
 fn after_number(text: &[u8], offset: usize) -> usize {
-    let digits = text[offset..].iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len() - offset);
-    let rest = offset + digits;
+    let digit_count = text[offset..].iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len() - offset);
+    let rest = offset + digit_count;
     if !matches!(text.get(rest), Some(b'h' | b'H')) {
         return rest;
     }

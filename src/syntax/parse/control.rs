@@ -16,12 +16,12 @@ use crate::ast::statement::StatementKind;
 
 /// Parses R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
 pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
-    if let Some(after) = rest.strip_prefix(b"then") {
+    let (rest, condition) = parenthesised(cx, input, |input| expression(cx, input))?;
+    if let Some(after_then) = rest.strip_prefix(b"then") {
         // A label after THEN is an old mistake that compilers accept.
-        let after = digits(super::lexical::skip_blank(after)).map_or(after, |(rest, _)| rest);
-        if after.is_empty() {
-            return Ok((after, StatementKind::IfThen(condition)));
+        let after_label = digits(super::lexical::skip_blank(after_then)).map_or(after_then, |(rest, _)| rest);
+        if after_label.is_empty() {
+            return Ok((after_label, StatementKind::IfThen(condition)));
         }
     }
     if rest.first().is_some_and(u8::is_ascii_digit) {
@@ -34,13 +34,13 @@ pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
         };
         return Ok((rest, StatementKind::ArithmeticIf(Box::new(condition), targets)));
     }
-    let (rest, action) = cx.nested(rest, |inner| action(cx, inner))?;
+    let (rest, action) = cx.nested(rest, |input| action(cx, input))?;
     Ok((rest, StatementKind::If { condition, action: Box::new(action) }))
 }
 
 /// Parses R1136 else-if-stmt.
 pub(super) fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
+    let (rest, condition) = parenthesised(cx, input, |input| expression(cx, input))?;
     let (rest, ()) = keyword(cx, "then", rest)?;
     let (rest, name) = optional_name(cx, rest)?;
     Ok((rest, StatementKind::ElseIf(condition, name)))
@@ -60,7 +60,7 @@ pub(super) fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
             Ok((rest, StatementKind::GoTo(target)))
         }
         Some(b'(') => {
-            let (rest, labels) = parenthesised(cx, input, |inner| comma_list(inner, label))?;
+            let (rest, labels) = parenthesised(cx, input, |input| comma_list(input, label))?;
             let (rest, _) = optional(",", rest);
             let (rest, selector) = expression(cx, rest)?;
             Ok((rest, StatementKind::ComputedGoTo(labels, Box::new(selector))))
@@ -69,7 +69,7 @@ pub(super) fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
             let (rest, variable) = identifier(cx, input)?;
             let (rest, _) = optional(",", rest);
             let (rest, labels) = match rest.first() {
-                Some(b'(') => parenthesised(cx, rest, |inner| comma_list(inner, label))?,
+                Some(b'(') => parenthesised(cx, rest, |input| comma_list(input, label))?,
                 _ => (rest, Vec::new()),
             };
             Ok((rest, StatementKind::AssignedGoTo(variable, labels)))
@@ -164,11 +164,11 @@ pub(super) fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 
 /// Parses R1103 associate-stmt.
 pub(super) fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, associations) = parenthesised(cx, input, |inner| {
-        if inner.first() == Some(&b')') {
-            return Ok((inner, Vec::new()));
+    let (rest, associations) = parenthesised(cx, input, |input| {
+        if input.first() == Some(&b')') {
+            return Ok((input, Vec::new()));
         }
-        comma_list(inner, |item| association(cx, item))
+        comma_list(input, |input| association(cx, input))
     })?;
     Ok((rest, StatementKind::Associate(associations)))
 }
@@ -191,12 +191,12 @@ fn association<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate:
 /// Parses R811 explicit-coshape-spec in CHANGE TEAM.
 fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::ast::declaration::Coshape> {
     use crate::ast::declaration::{Coshape, DimensionSpec};
-    let (rest, list) = super::reference::image_selector(cx, input)?;
-    let mut dimensions = Vec::with_capacity(list.items.len());
-    for item in list.items {
+    let (rest, cosubscripts) = super::reference::image_selector(cx, input)?;
+    let mut dimensions = Vec::with_capacity(cosubscripts.items.len());
+    for cosubscript in cosubscripts.items {
         use crate::ast::expression::{ArgumentValue, Section};
         let is_star = |value: &crate::ast::expression::Expression| matches!(value.kind, ExpressionKind::Star);
-        dimensions.push(match item.value {
+        dimensions.push(match cosubscript.value {
             ArgumentValue::Expression(value) if is_star(&value) => DimensionSpec::Star(None),
             ArgumentValue::Expression(value) => DimensionSpec::Explicit(None, value),
             ArgumentValue::Section(Section { lower, upper: Some(upper), stride: None }) => {
@@ -211,17 +211,17 @@ fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::ast
 
 /// Parses R1112 change-team-stmt.
 pub(super) fn change_team<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    parenthesised(cx, input, |inner| {
-        let (mut rest, team) = expression(cx, inner)?;
+    parenthesised(cx, input, |input| {
+        let (mut rest, team) = expression(cx, input)?;
         let (mut associations, mut options) = (Vec::new(), Vec::new());
-        while let Some(after) = rest.strip_prefix(b",") {
-            rest = if let Some(length) = super::reference::keyword_length(after) {
-                let (_, name) = identifier(cx, after)?;
-                let (next, value) = expression(cx, &after[length + 1..])?;
+        while let Some(after_comma) = rest.strip_prefix(b",") {
+            rest = if let Some(length) = super::reference::keyword_length(after_comma) {
+                let (_, name) = identifier(cx, after_comma)?;
+                let (next, value) = expression(cx, &after_comma[length + 1..])?;
                 options.push((name, value));
                 next
             } else {
-                let (next, association) = association(cx, after)?;
+                let (next, association) = association(cx, after_comma)?;
                 associations.push(association);
                 next
             };

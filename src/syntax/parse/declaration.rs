@@ -108,21 +108,21 @@ pub(super) fn specification_statement<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
 ) -> Option<Parsed<'i, StatementKind>> {
-    if let Some(parsed) = template_statement(cx, input) {
-        return Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))));
+    if let Some(result) = template_statement(cx, input) {
+        return Some(result.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))));
     }
     let first = *input.first()?;
-    let lead = DECLARATION_KEYWORDS
+    let keyword_entry = DECLARATION_KEYWORDS
         .iter()
-        .filter(|(words, ..)| words.as_bytes()[0] == first)
-        .find(|(words, accepts_rest, _)| keyword(cx, words, input).is_ok_and(|(rest, ())| accepts_rest(rest)));
-    let parsed = match lead {
+        .filter(|(keywords, ..)| keywords.as_bytes()[0] == first)
+        .find(|(keywords, accepts_rest, _)| keyword(cx, keywords, input).is_ok_and(|(rest, ())| accepts_rest(rest)));
+    let result = match keyword_entry {
         Some((_, _, parser)) => parser(cx, input),
         // END may be joined to the next keyword, so it is not a separate word in either form.
         None if end::end_ahead(cx, input).is_some() => end::end_statement(cx, input),
         None => macro_led(cx, input, is_leading_keyword)?,
     };
-    Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))))
+    Some(result.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))))
 }
 
 /// Parses a declaration whose type is a macro. Either the user has configured the macro as a type, or the source is in
@@ -133,7 +133,7 @@ pub(super) fn declaration_by_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) 
 
 /// Returns whether a word is a keyword that begins a specification statement.
 fn is_leading_keyword(word: &[u8]) -> bool {
-    DECLARATION_KEYWORDS.iter().any(|(words, ..)| words.as_bytes() == word)
+    DECLARATION_KEYWORDS.iter().any(|(keywords, ..)| keywords.as_bytes() == word)
 }
 
 /// Parses R801 type-declaration-stmt, R737 data-component-def-stmt, DEC RECORD; or a FUNCTION statement that begins
@@ -146,7 +146,7 @@ fn type_declaration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     // `character*8, name`: a comma after the type is allowed without attributes (R722).
     let (rest, _) = optional(",", rest);
-    let (rest, entities) = comma_list(rest, |item| entity(cx, item))?;
+    let (rest, entities) = comma_list(rest, |input| entity(cx, input))?;
     Ok((rest, StatementKind::TypeDeclaration(Box::new(TypeDeclaration { type_spec, attributes, entities }))))
 }
 
@@ -159,7 +159,7 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
         let (next, entities) = records(cx, next)?;
         declarations.push(TypeDeclaration { type_spec, attributes: Vec::new(), entities });
         rest = match next.strip_prefix(b",") {
-            Some(after) => after,
+            Some(after_comma) => after_comma,
             None if declarations.len() == 1 => {
                 let declaration = declarations.swap_remove(0);
                 return Ok((next, StatementKind::TypeDeclaration(Box::new(declaration))));
@@ -173,8 +173,8 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
 fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
     let (mut rest, first) = plain_entity(cx, input)?;
     let mut entities = vec![first];
-    while let Some(after) = rest.strip_prefix(b",").filter(|after| after.first() != Some(&b'/')) {
-        let (next, entity) = plain_entity(cx, after)?;
+    while let Some(after_comma) = rest.strip_prefix(b",").filter(|rest| rest.first() != Some(&b'/')) {
+        let (next, entity) = plain_entity(cx, after_comma)?;
         entities.push(entity);
         rest = next;
     }
@@ -186,19 +186,19 @@ fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity
 fn attribute_statement<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
-    words: &'static str,
+    keywords: &'static str,
     attribute: Attribute,
 ) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, words, input)?;
+    let (rest, ()) = keyword(cx, keywords, input)?;
     entities_and_blocks(cx, rest, attribute)
 }
 
 /// Parses a DIMENSION (R848) or CODIMENSION (R834) statement. Each shape is stored with its entity, and the attribute's
 /// own shape is empty.
-fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, words: &'static str) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, words, input)?;
+fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, keywords: &'static str) -> Parsed<'i, StatementKind> {
+    let (rest, ()) = keyword(cx, keywords, input)?;
     let empty_span = cx.span(rest, rest);
-    let attribute = if words == "dimension" {
+    let attribute = if keywords == "dimension" {
         Attribute::Dimension(ArraySpec { dimensions: Vec::new(), is_assumed_rank: false, span: empty_span })
     } else {
         Attribute::Codimension(Coshape { dimensions: Vec::new() })
@@ -209,8 +209,8 @@ fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, words: &'static 
 /// Parses R832 bind-stmt.
 fn bind_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "bind", input)?;
-    let (rest, list) = argument_list(cx, rest)?;
-    entities_and_blocks(cx, rest, Attribute::Bind(list))
+    let (rest, arguments) = argument_list(cx, rest)?;
+    entities_and_blocks(cx, rest, Attribute::Bind(arguments))
 }
 
 /// Parses R849 intent-stmt.
@@ -231,13 +231,13 @@ fn pointer_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Parses the text after the keyword of an attribute statement. For SAVE, the text may be empty.
 fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
-    let (mut rest, colons) = optional("::", input);
+    let (mut rest, has_colons) = optional("::", input);
     let (mut entities, mut blocks) = (Vec::new(), ThinVec::new());
-    let may_be_empty = matches!(attribute, Attribute::Save | Attribute::Static | Attribute::Automatic) && !colons;
+    let may_be_empty = matches!(attribute, Attribute::Save | Attribute::Static | Attribute::Automatic) && !has_colons;
     if !(may_be_empty && rest.is_empty()) {
         (rest, ()) = block_or_entity(cx, rest, &mut entities, &mut blocks)?;
-        while let Some(after) = rest.strip_prefix(b",") {
-            (rest, ()) = block_or_entity(cx, after, &mut entities, &mut blocks)?;
+        while let Some(after_comma) = rest.strip_prefix(b",") {
+            (rest, ()) = block_or_entity(cx, after_comma, &mut entities, &mut blocks)?;
         }
     }
     Ok((rest, StatementKind::AttributeStatement { attribute, entities, blocks, generics: ThinVec::new() }))
@@ -250,8 +250,8 @@ fn block_or_entity<'i>(
     entities: &mut Vec<Entity>,
     blocks: &mut ThinVec<Identifier>,
 ) -> Parsed<'i, ()> {
-    if let Some(after) = input.strip_prefix(b"/") {
-        let (rest, name) = identifier(cx, after)?;
+    if let Some(after_slash) = input.strip_prefix(b"/") {
+        let (rest, name) = identifier(cx, after_slash)?;
         let (rest, ()) = symbol("/", rest)?;
         blocks.push(name);
         return Ok((rest, ()));
@@ -265,14 +265,14 @@ fn block_or_entity<'i>(
 fn access_statement<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
-    words: &'static str,
+    keywords: &'static str,
     attribute: Attribute,
 ) -> Parsed<'i, StatementKind> {
-    let (rest, ()) = keyword(cx, words, input)?;
-    let (mut rest, colons) = optional("::", rest);
+    let (rest, ()) = keyword(cx, keywords, input)?;
+    let (mut rest, has_colons) = optional("::", rest);
     let (mut entities, mut generics) = (Vec::new(), ThinVec::new());
-    if colons || !rest.is_empty() {
-        let (next, specs) = comma_list(rest, |item| access_item(cx, item))?;
+    if has_colons || !rest.is_empty() {
+        let (next, specs) = comma_list(rest, |input| access_item(cx, input))?;
         rest = next;
         for (spec, entity) in specs {
             match entity {

@@ -439,7 +439,7 @@ fn an_error_is_reported_at_its_location() {
         [("integer::", 0), ("real x(", 0), ("data x", 0), ("subroutine s(a,b", 0), ("end do 3", 1), ("use m,only a", 1)]
     {
         let result = with_cooked(SourceForm::Free, text, |cx, input| {
-            specification_statement(cx, input).map(|parsed| parsed.err())
+            specification_statement(cx, input).map(|result| result.err())
         });
         match result {
             Some(Some(nom::Err::Error(error) | nom::Err::Failure(error))) => {

@@ -18,7 +18,7 @@ pub(super) fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, name) = identifier(cx, rest)?;
     let (rest, parameters) = match rest.first() {
-        Some(b'(') => parenthesised(cx, rest, |inner| comma_list(inner, |item| identifier(cx, item)))?,
+        Some(b'(') => parenthesised(cx, rest, |input| comma_list(input, |input| identifier(cx, input)))?,
         _ => (rest, Vec::new()),
     };
     Ok((rest, StatementKind::DerivedType { attributes, name, parameters }))
@@ -38,21 +38,21 @@ pub(super) fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 /// context, and turns it into a [`StatementKind::ModuleProcedure`].
 pub(super) fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "procedure", input)?;
-    let bracketed = rest.first() == Some(&b'(');
+    let is_parenthesised = rest.first() == Some(&b'(');
     let (rest, interface) = match rest {
         [b'(', b')', ..] => (&rest[2..], None),
         [b'(', ..] => {
-            let (rest, interface) = parenthesised(cx, rest, |inner| procedure_interface(cx, inner))?;
+            let (rest, interface) = parenthesised(cx, rest, |input| procedure_interface(cx, input))?;
             (rest, Some(interface))
         }
         _ => (rest, None),
     };
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let binding_interface = match interface {
-        None if !bracketed => None,
+        None if !is_parenthesised => None,
         Some(TypeSpecOrName::Name(name)) if attributes.contains(&Attribute::Deferred) => Some(name),
         _ => {
-            let (rest, entities) = comma_list(rest, |item| entity(cx, item))?;
+            let (rest, entities) = comma_list(rest, |input| entity(cx, input))?;
             return Ok((
                 rest,
                 StatementKind::ProcedureDeclaration {
@@ -63,7 +63,7 @@ pub(super) fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
             ));
         }
     };
-    let (rest, bindings) = comma_list(rest, |item| binding(cx, item))?;
+    let (rest, bindings) = comma_list(rest, |input| binding(cx, input))?;
     Ok((rest, StatementKind::TypeBoundProcedure { interface: binding_interface, attributes, bindings }))
 }
 
@@ -80,8 +80,8 @@ fn procedure_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 /// Parses R750 type-bound-proc-decl.
 fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
     let (rest, name) = identifier(cx, input)?;
-    let Some(after) = rest.strip_prefix(b"=>") else { return Ok((rest, Binding { name, target: None })) };
-    let (rest, target) = identifier(cx, after)?;
+    let Some(after_arrow) = rest.strip_prefix(b"=>") else { return Ok((rest, Binding { name, target: None })) };
+    let (rest, target) = identifier(cx, after_arrow)?;
     Ok((rest, Binding { name, target: Some(target) }))
 }
 
@@ -91,7 +91,7 @@ pub(super) fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, spec) = generic_spec(cx, rest)?;
     let (rest, ()) = symbol("=>", rest)?;
-    let (rest, targets) = comma_list(rest, |item| identifier(cx, item))?;
+    let (rest, targets) = comma_list(rest, |input| identifier(cx, input))?;
     Ok((rest, StatementKind::Generic { attributes, spec, targets }))
 }
 
@@ -99,7 +99,7 @@ pub(super) fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 pub(super) fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "final", input)?;
     let (rest, _) = optional("::", rest);
-    let (rest, names) = comma_list(rest, |item| identifier(cx, item))?;
+    let (rest, names) = comma_list(rest, |input| identifier(cx, input))?;
     Ok((rest, StatementKind::Final(names)))
 }
 
@@ -107,8 +107,8 @@ pub(super) fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enum", input)?;
     let (mut rest, mut attributes) = (rest, Vec::new());
-    while let Some(after) = rest.strip_prefix(b",") {
-        let (next, attribute) = super::entity::attribute(cx, after)?;
+    while let Some(after_comma) = rest.strip_prefix(b",") {
+        let (next, attribute) = super::entity::attribute(cx, after_comma)?;
         attributes.push(attribute);
         rest = next;
     }
@@ -124,15 +124,15 @@ pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
 pub(super) fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enumerator", input)?;
     let (rest, _) = optional("::", rest);
-    let (rest, enumerators) = comma_list(rest, |item| enumerator_value(cx, item))?;
+    let (rest, enumerators) = comma_list(rest, |input| enumerator_value(cx, input))?;
     Ok((rest, StatementKind::Enumerator(enumerators)))
 }
 
 /// Parses R762 enumerator.
 fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Option<Expression>)> {
     let (rest, name) = identifier(cx, input)?;
-    let Some(after) = rest.strip_prefix(b"=") else { return Ok((rest, (name, None))) };
-    let (rest, value) = expression(cx, after)?;
+    let Some(after_equals) = rest.strip_prefix(b"=") else { return Ok((rest, (name, None))) };
+    let (rest, value) = expression(cx, after_equals)?;
     Ok((rest, (name, Some(value))))
 }
 
@@ -149,8 +149,8 @@ pub(super) fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> P
 pub(super) fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "structure", input)?;
     let (rest, name) = match rest.strip_prefix(b"/") {
-        Some(after) => {
-            let (rest, name) = identifier(cx, after)?;
+        Some(after_slash) => {
+            let (rest, name) = identifier(cx, after_slash)?;
             let (rest, ()) = symbol("/", rest)?;
             (rest, Some(name))
         }
@@ -158,7 +158,7 @@ pub(super) fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     };
     let (rest, entities) = match rest.is_empty() {
         true => (rest, Vec::new()),
-        false => comma_list(rest, |item| plain_entity(cx, item))?,
+        false => comma_list(rest, |input| plain_entity(cx, input))?,
     };
     Ok((rest, StatementKind::Structure { name, entities }))
 }

@@ -28,7 +28,7 @@ fn loop_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DoCon
         return Ok((input, DoControl::Forever));
     }
     if input.starts_with(b"while(") {
-        let (rest, condition) = parenthesised(cx, &input[b"while".len()..], |inner| expression(cx, inner))?;
+        let (rest, condition) = parenthesised(cx, &input[b"while".len()..], |input| expression(cx, input))?;
         return Ok((rest, DoControl::While(condition)));
     }
     if input.starts_with(b"concurrent(") {
@@ -61,21 +61,21 @@ fn localities<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Loc
 
 /// Parses R1130 locality-spec.
 fn locality<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Locality> {
-    let (rest, word) = identifier(cx, input)?;
+    let (rest, keyword) = identifier(cx, input)?;
     let is_known = [&b"local"[..], b"local_init", b"shared", b"default", b"reduce"]
         .iter()
         .any(|candidate| input[..input.len() - rest.len()] == **candidate);
     if !is_known {
         return fail(input, "LOCAL, LOCAL_INIT, SHARED, DEFAULT or REDUCE");
     }
-    parenthesised(cx, rest, |inner| {
-        let (inner, operation) = if input.starts_with(b"reduce") {
-            let Some(colon) = memchr::memchr(b':', inner) else { return fail(inner, "an operation and a colon") };
-            (&inner[colon + 1..], Some(cx.intern(&inner[..colon])))
+    parenthesised(cx, rest, |contents| {
+        let (contents, operation) = if input.starts_with(b"reduce") {
+            let Some(colon) = memchr::memchr(b':', contents) else { return fail(contents, "an operation and a colon") };
+            (&contents[colon + 1..], Some(cx.intern(&contents[..colon])))
         } else {
-            (inner, None)
+            (contents, None)
         };
-        let (rest, names) = comma_list(inner, |item| identifier(cx, item))?;
-        Ok((rest, Locality { keyword: word, operation, names }))
+        let (rest, names) = comma_list(contents, |input| identifier(cx, input))?;
+        Ok((rest, Locality { keyword, operation, names }))
     })
 }

@@ -70,7 +70,7 @@ pub(crate) fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(
     }
     END_KEYWORDS
         .iter()
-        .find_map(|(words, end_kind)| keyword(cx, words, rest).ok().map(|(rest, ())| (rest, Some(*end_kind))))
+        .find_map(|(keywords, end_kind)| keyword(cx, keywords, rest).ok().map(|(rest, ())| (rest, Some(*end_kind))))
 }
 
 fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {

@@ -17,8 +17,8 @@ use crate::ast::names::Identifier;
 /// Parses R803 entity-decl, R739 component-decl, with the initial values of R805 and the DEC form `/ … /`.
 pub(crate) fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, mut entity) = plain_entity(cx, input)?;
-    let (rest, initial) = initializer(cx, rest)?;
-    entity.initial = initial.map(Box::new);
+    let (rest, initialiser) = initializer(cx, rest)?;
+    entity.initial = initialiser.map(Box::new);
     entity.span = cx.span(input, rest);
     let after_macro = entity.initial.is_none().then(|| skip_initializer_macro(cx, rest)).flatten();
     Ok((after_macro.unwrap_or(rest), entity))
@@ -30,8 +30,8 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
     if !cx.is_preprocessed() || !input.first().is_some_and(|&byte| is_name_byte(byte)) {
         return None;
     }
-    let (rest, word) = identifier(cx, input).ok()?;
-    let spelling = cx.source.texts.bytes(word.span);
+    let (rest, name) = identifier(cx, input).ok()?;
+    let spelling = cx.source.texts.bytes(name.span);
     let is_macro = spelling.contains(&b'_') && !spelling.iter().any(u8::is_ascii_lowercase);
     (is_macro && matches!(rest.first(), None | Some(b','))).then_some(rest)
 }
@@ -40,11 +40,11 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
 /// compilers also allow the length before the shape (`name*8(3)`).
 pub(crate) fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
-    let (rest, leading) = optional_length(cx, rest)?;
+    let (rest, leading_length) = optional_length(cx, rest)?;
     let (rest, shape) = optional_shape(cx, rest)?;
     let (rest, coshape) = optional_coshape(cx, rest)?;
-    let (rest, trailing) = optional_length(cx, rest)?;
-    let (coshape, length) = (coshape.map(Box::new), trailing.or(leading));
+    let (rest, trailing_length) = optional_length(cx, rest)?;
+    let (coshape, length) = (coshape.map(Box::new), trailing_length.or(leading_length));
     Ok((rest, Entity { name, shape, coshape, length, initial: None, span: cx.span(input, rest) }))
 }
 
@@ -61,8 +61,8 @@ fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identi
 /// Parses an optional `*length` after an entity's name (R723 char-length).
 fn optional_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Length>> {
     match input.strip_prefix(b"*") {
-        Some(after) => {
-            let (rest, length) = char_length(cx, after)?;
+        Some(after_star) => {
+            let (rest, length) = char_length(cx, after_star)?;
             Ok((rest, Some(length)))
         }
         None => Ok((input, None)),
@@ -71,11 +71,11 @@ fn optional_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Op
 
 /// Parses R805 initialization, or `/ values /`.
 fn initializer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Initializer>> {
-    let (rest, initial) = if let Some(after) = input.strip_prefix(b"=>") {
-        let (rest, target) = expression(cx, after)?;
+    let (rest, initialiser) = if let Some(after_arrow) = input.strip_prefix(b"=>") {
+        let (rest, target) = expression(cx, after_arrow)?;
         (rest, Initializer::Pointer(target))
-    } else if let Some(after) = input.strip_prefix(b"=") {
-        let (rest, value) = expression(cx, after)?;
+    } else if let Some(after_equals) = input.strip_prefix(b"=") {
+        let (rest, value) = expression(cx, after_equals)?;
         (rest, Initializer::Value(value))
     } else if input.first() == Some(&b'/') {
         let (rest, values) = slashed_values(cx, input)?;
@@ -83,7 +83,7 @@ fn initializer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option
     } else {
         return Ok((input, None));
     };
-    Ok((rest, Some(initial)))
+    Ok((rest, Some(initialiser)))
 }
 
 /// Parses a list of values between slashes, such as `/1, 2*0/` (R838).
@@ -97,8 +97,8 @@ pub(crate) fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Par
 /// Parses R843 data-stmt-value: `[count *] constant`.
 fn data_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, first) = operand(cx, input)?;
-    let Some(after) = rest.strip_prefix(b"*") else { return Ok((rest, first)) };
-    let (rest, value) = operand(cx, after)?;
+    let Some(after_star) = rest.strip_prefix(b"*") else { return Ok((rest, first)) };
+    let (rest, value) = operand(cx, after_star)?;
     let kind = ExpressionKind::Repeat(Box::new(first), Box::new(value));
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
@@ -123,7 +123,7 @@ pub(crate) fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
             ArraySpec { dimensions: Vec::new(), is_assumed_rank: assumed_rank, span: cx.span(input, rest) },
         ));
     }
-    let (rest, dimensions) = parenthesised(cx, input, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
+    let (rest, dimensions) = parenthesised(cx, input, |input| comma_list(input, |input| dimension_spec(cx, input)))?;
     Ok((rest, ArraySpec { dimensions, is_assumed_rank: assumed_rank, span: cx.span(input, rest) }))
 }
 
@@ -138,7 +138,7 @@ fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, O
 /// Parses R809 coarray-spec with its square brackets.
 pub(crate) fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
     let (rest, ()) = symbol("[", input)?;
-    let (rest, dimensions) = cx.nested(rest, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
+    let (rest, dimensions) = cx.nested(rest, |input| comma_list(input, |input| dimension_spec(cx, input)))?;
     let (rest, ()) = symbol("]", rest)?;
     Ok((skip_blank(rest), Coshape { dimensions }))
 }
@@ -166,14 +166,14 @@ fn dimension_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Dim
 /// unknown attribute is taken to be a macro.
 pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
     let (rest, name) = identifier(cx, input)?;
-    let word = &input[..input.iter().position(|byte| !is_name_byte(*byte)).unwrap_or(input.len())];
-    if let Some(attribute) = simple_attribute(word) {
+    let keyword = &input[..input.iter().position(|byte| !is_name_byte(*byte)).unwrap_or(input.len())];
+    if let Some(attribute) = simple_attribute(keyword) {
         return Ok((rest, attribute));
     }
-    match (word, rest.first()) {
+    match (keyword, rest.first()) {
         (b"bind", Some(b'(')) => {
-            let (rest, list) = argument_list(cx, rest)?;
-            Ok((rest, Attribute::Bind(list)))
+            let (rest, arguments) = argument_list(cx, rest)?;
+            Ok((rest, Attribute::Bind(arguments)))
         }
         (b"dimension", Some(b'(')) => {
             let (rest, shape) = array_spec(cx, rest)?;
@@ -184,7 +184,7 @@ pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
             Ok((rest, Attribute::Codimension(coshape)))
         }
         (b"extends", Some(b'(')) => {
-            let (rest, parent) = parenthesised(cx, rest, |inner| identifier(cx, inner))?;
+            let (rest, parent) = parenthesised(cx, rest, |input| identifier(cx, input))?;
             Ok((rest, Attribute::Extends(parent)))
         }
         // An undefined macro may stand for the intent.
@@ -193,12 +193,12 @@ pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
             Ok((rest, Attribute::Intent(intent)))
         }
         (b"pass", Some(b'(')) => {
-            let (rest, argument) = parenthesised(cx, rest, |inner| identifier(cx, inner))?;
+            let (rest, argument) = parenthesised(cx, rest, |input| identifier(cx, input))?;
             Ok((rest, Attribute::Pass(Some(argument))))
         }
         (b"pass", _) => Ok((rest, Attribute::Pass(None))),
         (b"rank", Some(b'(')) => {
-            let (rest, rank) = parenthesised(cx, rest, |inner| expression(cx, inner))?;
+            let (rest, rank) = parenthesised(cx, rest, |input| expression(cx, input))?;
             Ok((rest, Attribute::Rank(Box::new(rank))))
         }
         (_, Some(b'(')) => {
@@ -210,8 +210,8 @@ pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 }
 
 /// Returns the attribute for a keyword that takes no arguments, such as `save`.
-fn simple_attribute(word: &[u8]) -> Option<Attribute> {
-    Some(match word {
+fn simple_attribute(keyword: &[u8]) -> Option<Attribute> {
+    Some(match keyword {
         b"abstract" => Attribute::Abstract,
         b"allocatable" => Attribute::Allocatable,
         b"asynchronous" => Attribute::Asynchronous,
@@ -242,9 +242,12 @@ fn simple_attribute(word: &[u8]) -> Option<Attribute> {
 
 /// Parses R826 intent-spec with its parentheses.
 pub(crate) fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
-    let forms: [(&[u8], Intent); 4] =
+    let spellings: [(&[u8], Intent); 4] =
         [(b"(in)", Intent::In), (b"(out)", Intent::Out), (b"(inout)", Intent::InOut), (b"(in out)", Intent::InOut)];
-    match forms.into_iter().find_map(|(text, intent)| input.strip_prefix(text).map(|rest| (skip_blank(rest), intent))) {
+    match spellings
+        .into_iter()
+        .find_map(|(text, intent)| input.strip_prefix(text).map(|rest| (skip_blank(rest), intent)))
+    {
         Some(parsed_intent) => Ok(parsed_intent),
         None => fail(input, "(in), (out) or (inout)"),
     }
@@ -256,8 +259,8 @@ pub(crate) fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>)
     let mut attributes = Vec::new();
     let mut rest = input;
     let macro_ahead = |rest: Input<'_>| cx.is_preprocessed() && rest.first().is_some_and(|&byte| is_name_byte(byte));
-    let begins = rest.starts_with(b"::") || (rest.starts_with(b",") || macro_ahead(rest)) && has_double_colon(rest);
-    if !begins {
+    let has_colons = rest.starts_with(b"::") || (rest.starts_with(b",") || macro_ahead(rest)) && has_double_colon(rest);
+    if !has_colons {
         return Ok((rest, attributes));
     }
     while rest.starts_with(b",") || macro_ahead(rest) {
@@ -292,13 +295,13 @@ pub(crate) fn has_double_colon(input: Input<'_>) -> bool {
 
 /// Parses R1508 generic-spec.
 pub(crate) fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, GenericSpec> {
-    if let Some(after) = input.strip_prefix(b"operator(") {
-        let length = after.iter().position(|&byte| byte == b')').unwrap_or(0);
+    if let Some(contents) = input.strip_prefix(b"operator(") {
+        let length = contents.iter().position(|&byte| byte == b')').unwrap_or(0);
         if length == 0 {
-            return fail(after, "an operator");
+            return fail(contents, "an operator");
         }
-        let rest = &after[length..];
-        let operator = Identifier { name: cx.intern_between(after, rest), span: cx.span(after, rest) };
+        let rest = &contents[length..];
+        let operator = Identifier { name: cx.intern_between(contents, rest), span: cx.span(contents, rest) };
         return Ok((skip_blank(&rest[1..]), GenericSpec::Operator(operator)));
     }
     if let Some(rest) = input.strip_prefix(b"assignment(=)") {
@@ -306,12 +309,12 @@ pub(crate) fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
         return Ok((skip_blank(rest), GenericSpec::Assignment(sign)));
     }
     let (rest, name) = identifier(cx, input)?;
-    let direction = input.starts_with(b"read(") || input.starts_with(b"write(");
-    if direction {
-        let (rest, form) = parenthesised(cx, rest, |inner| identifier(cx, inner))?;
+    let is_io = input.starts_with(b"read(") || input.starts_with(b"write(");
+    if is_io {
+        let (rest, formatting) = parenthesised(cx, rest, |input| identifier(cx, input))?;
         let text = {
             let names = cx.names.borrow();
-            format!("{}({})", names.text(name.name), names.text(form.name))
+            format!("{}({})", names.text(name.name), names.text(formatting.name))
         };
         let generic_name = Identifier { name: cx.intern(text.as_bytes()), span: cx.span(input, rest) };
         return Ok((rest, GenericSpec::DefinedIo(generic_name)));

@@ -6,12 +6,12 @@ use crate::ast::statement::StatementKind;
 
 /// Parses R1301 format-stmt, after the keyword.
 pub(super) fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (inner, ()) = symbol("(", input)?;
-    let Some(length) = closing_parenthesis(inner) else {
+    let (contents, ()) = symbol("(", input)?;
+    let Some(length) = closing_parenthesis(contents) else {
         return fail(&input[input.len()..], "the closing parenthesis of the format");
     };
-    let text = cx.intern(&inner[..length]);
-    Ok((&inner[length + 1..], StatementKind::Format(text)))
+    let text = cx.intern(&contents[..length]);
+    Ok((&contents[length + 1..], StatementKind::Format(text)))
 }
 
 /// Returns the offset of the parenthesis that closes a format. Quoted strings and Hollerith edit descriptors may
@@ -54,10 +54,10 @@ mod tests {
 
     #[test]
     fn parentheses_count_only_outside_strings() {
-        for inner in
+        for contents in
             ["", "1x,2(i3,3(1x,f4.1,:,',')),/", "'it''s (odd'", "5hABC(D,i3", "2x4hEND),a", "' no newline'$", "1h1//1x"]
         {
-            assert_eq!(text(&format!("({inner})")).as_deref(), Some(inner));
+            assert_eq!(text(&format!("({contents})")).as_deref(), Some(contents));
         }
         for invalid_text in ["(i5", "i5)", "(i5))", "('a)", "(2(i5)"] {
             assert_eq!(text(invalid_text), None, "{invalid_text}");

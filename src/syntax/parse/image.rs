@@ -51,19 +51,19 @@ fn image_control<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     keywords: &str,
-    list: ListPresence,
+    presence: ListPresence,
 ) -> Parsed<'i, StatementKind> {
     let keywords = cx.intern(keywords.as_bytes());
-    let absent = match list {
+    let is_absent = match presence {
         ListPresence::None => true,
         ListPresence::Optional => input.is_empty(),
         ListPresence::Required => false,
     };
-    if absent {
+    if is_absent {
         return Ok((input, StatementKind::ImageControl { keywords, arguments: None }));
     }
     let (rest, arguments) = argument_list(cx, input)?;
-    if arguments.items.is_empty() && matches!(list, ListPresence::Required) {
+    if arguments.items.is_empty() && matches!(presence, ListPresence::Required) {
         return fail(rest, "an argument");
     }
     Ok((rest, StatementKind::ImageControl { keywords, arguments: Some(arguments) }))
@@ -76,7 +76,7 @@ pub(super) fn unlock<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
         return unlock_file(cx, input);
     }
     let (rest, arguments) = argument_list(cx, input)?;
-    let is_number = arguments.items.first().is_some_and(|item| match &item.value {
+    let is_number = arguments.items.first().is_some_and(|argument| match &argument.value {
         ArgumentValue::Expression(value) => {
             matches!(&value.kind, ExpressionKind::Literal(literal) if matches!(literal.kind, LiteralKind::Integer(_)))
         }

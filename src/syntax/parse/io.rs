@@ -96,7 +96,7 @@ fn list_only<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation
 fn list_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     let rest = match rest {
-        [b',', after @ ..] if !after.is_empty() => after,
+        [b',', after_comma @ ..] if !after_comma.is_empty() => after_comma,
         _ => rest,
     };
     let (rest, items) = items(cx, rest)?;
@@ -106,7 +106,7 @@ fn list_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOpe
 /// Parses `(control list) (items)`, as in BUFFER IN.
 fn list_with_range<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
-    let (rest, items) = parenthesised(cx, rest, |inner| items(cx, inner))?;
+    let (rest, items) = parenthesised(cx, rest, |input| items(cx, input))?;
     Ok((rest, statement(operation, control, items)))
 }
 
@@ -127,7 +127,7 @@ fn format_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoO
     let (rest, items) = match rest {
         // A comma without items is a mistake that compilers accept.
         [b','] => (&rest[1..], Vec::new()),
-        [b',', after @ ..] => items(cx, after)?,
+        [b',', after_comma @ ..] => items(cx, after_comma)?,
         _ => (rest, Vec::new()),
     };
     Ok((rest, bare_statement(operation, format, items)))
@@ -147,7 +147,7 @@ fn list_or_unit<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperat
 
 /// Parses a possibly empty list of input items (R1216) or output items (R1217).
 fn items<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
-    if input.is_empty() { Ok((input, Vec::new())) } else { comma_list(input, |item| expression(cx, item)) }
+    if input.is_empty() { Ok((input, Vec::new())) } else { comma_list(input, |input| expression(cx, input)) }
 }
 
 fn star_or_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
@@ -159,13 +159,13 @@ fn star_or_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 
 /// Parses a parenthesised list of specifiers: R1213 io-control-spec, or the equivalent for OPEN and other statements.
 fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, Vec<IoControl>> {
-    parenthesised(cx, input, |inner| {
+    parenthesised(cx, input, |input| {
         let mut controls = Vec::new();
-        let mut rest = inner;
+        let mut rest = input;
         loop {
             rest = control(cx, rest, operation, &mut controls)?.0;
             match rest.strip_prefix(b",") {
-                Some(after) => rest = after,
+                Some(after_comma) => rest = after_comma,
                 None => return Ok((rest, controls)),
             }
         }
@@ -193,9 +193,9 @@ fn control<'i>(
     }
     let (rest, value) = star_or_expression(cx, input)?;
     controls.push(IoControl { keyword: None, value: Some(value) });
-    let Some(after) = rest.strip_prefix(b"'") else { return Ok((rest, ())) };
-    let (next, record) = expression(cx, after)?;
-    let keyword = Identifier { name: cx.intern(b"rec"), span: cx.span(rest, after) };
+    let Some(after_quote) = rest.strip_prefix(b"'") else { return Ok((rest, ())) };
+    let (next, record) = expression(cx, after_quote)?;
+    let keyword = Identifier { name: cx.intern(b"rec"), span: cx.span(rest, after_quote) };
     controls.push(IoControl { keyword: Some(keyword), value: Some(record) });
     Ok((next, ()))
 }
@@ -226,12 +226,12 @@ pub(crate) fn define_file<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
         };
         let (_, unit) = expression(cx, &unit_input[..unit_input.len() - rest.len()])?;
         control.push(IoControl { keyword: None, value: Some(unit) });
-        let (rest, list) = argument_list(cx, rest)?;
-        if list.items.len() != DEFINED_FILE_ITEMS {
+        let (rest, arguments) = argument_list(cx, rest)?;
+        if arguments.items.len() != DEFINED_FILE_ITEMS {
             return fail(rest, "four expressions");
         }
-        for item in list.items {
-            match item.value {
+        for argument in arguments.items {
+            match argument.value {
                 ArgumentValue::Expression(value) => items.push(value),
                 _ => return fail(rest, "four expressions"),
             }

@@ -136,17 +136,17 @@ impl<'a> ParseContext<'a> {
         self.statement_end.get() - input.len() as u32
     }
 
-    /// Returns the source span from the start of `from` to the start of its suffix `to`, excluding a trailing blank.
-    pub fn span(&self, from: Input<'_>, to: Input<'_>) -> Span {
-        let length = from.len() - to.len();
-        let blank = length > 1 && from[length - 1] == b' ';
-        self.source.span(self.offset(from), self.offset(to) - u32::from(blank))
+    /// Returns the source span from the start of `start` to the start of its suffix `end`, excluding a trailing blank.
+    pub fn span(&self, start: Input<'_>, end: Input<'_>) -> Span {
+        let length = start.len() - end.len();
+        let has_blank = length > 1 && start[length - 1] == b' ';
+        self.source.span(self.offset(start), self.offset(end) - u32::from(has_blank))
     }
 
-    /// Interns the text from the beginning of `from` to the beginning of `to`; bytes that are not UTF-8 read as
+    /// Interns the text from the beginning of `start` to the beginning of `end`; bytes that are not UTF-8 read as
     /// Latin-1.
-    pub fn intern_between(&self, from: Input<'_>, to: Input<'_>) -> Name {
-        self.intern(&from[..from.len() - to.len()])
+    pub fn intern_between(&self, start: Input<'_>, end: Input<'_>) -> Name {
+        self.intern(&start[..start.len() - end.len()])
     }
 
     /// Interns bytes; those that are not UTF-8 read as Latin-1.
@@ -154,27 +154,27 @@ impl<'a> ParseContext<'a> {
         if bytes.len() <= MAX_SHORT_NAME_LENGTH {
             return self.intern_short(bytes.iter().copied().fold(0, pack_byte), bytes);
         }
-        let recent = &self.recent_names[cheap_hash(bytes) % RECENT_NAMES];
-        if let Some(name) = recent.get()
+        let slot = &self.recent_names[cheap_hash(bytes) % RECENT_NAMES];
+        if let Some(name) = slot.get()
             && self.names.borrow().text(name).as_bytes() == bytes
         {
             return name;
         }
         let name = self.intern_uncached(bytes);
-        recent.set(Some(name));
+        slot.set(Some(name));
         name
     }
 
     /// Interns a name of at most eight bytes. `text` holds the same bytes as `bytes`, packed into a `u64`.
     fn intern_short(&self, text: u64, bytes: &[u8]) -> Name {
         let slot = text.wrapping_mul(HASH_MULTIPLIER) >> (u64::BITS - RECENT_NAMES.ilog2());
-        let recent = &self.recent_short_names[slot as usize];
-        let ShortName { text: cached_text, length, name } = recent.get();
+        let cache_entry = &self.recent_short_names[slot as usize];
+        let ShortName { text: cached_text, length, name } = cache_entry.get();
         match name {
             Some(name) if cached_text == text && usize::from(length) == bytes.len() => name,
             _ => {
                 let name = self.intern_uncached(bytes);
-                recent.set(ShortName { text, length: bytes.len() as u8, name: Some(name) });
+                cache_entry.set(ShortName { text, length: bytes.len() as u8, name: Some(name) });
                 name
             }
         }
@@ -289,8 +289,8 @@ pub fn word_length(input: &[u8]) -> usize {
 
 /// Parses the longest possible name (R603), and consumes a blank after it.
 pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
-    let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
-    if !starts {
+    let starts_name = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
+    if !starts_name {
         return fail(input, "a name");
     }
     // Compute the name's length and pack its text into a number, in one pass.
@@ -323,29 +323,29 @@ pub fn label(input: Input<'_>) -> Parsed<'_, u32> {
 }
 
 /// Parses one or more items with commas between them.
-pub fn comma_list<'i, T>(input: Input<'i>, mut item: impl FnMut(Input<'i>) -> Parsed<'i, T>) -> Parsed<'i, Vec<T>> {
-    let (mut rest, first) = item(input)?;
+pub fn comma_list<'i, T>(input: Input<'i>, mut parser: impl FnMut(Input<'i>) -> Parsed<'i, T>) -> Parsed<'i, Vec<T>> {
+    let (mut rest, first) = parser(input)?;
     if rest.first() != Some(&b',') {
         return Ok((rest, vec![first]));
     }
     let mut items = Vec::with_capacity(2);
     items.push(first);
-    while let Some(after) = rest.strip_prefix(b",") {
-        let (next, value) = item(after)?;
+    while let Some(after_comma) = rest.strip_prefix(b",") {
+        let (next, value) = parser(after_comma)?;
         items.push(value);
         rest = next;
     }
     Ok((rest, items))
 }
 
-/// Parses `( item )` one nesting level deeper, and consumes a blank after it.
+/// Parses `( parser )` one nesting level deeper, and consumes a blank after it.
 pub fn parenthesised<'i, T>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
-    item: impl FnOnce(Input<'i>) -> Parsed<'i, T>,
+    parser: impl FnOnce(Input<'i>) -> Parsed<'i, T>,
 ) -> Parsed<'i, T> {
     let (rest, ()) = symbol("(", input)?;
-    let (rest, value) = cx.nested(rest, item)?;
+    let (rest, value) = cx.nested(rest, parser)?;
     let (rest, ()) = symbol(")", rest)?;
     Ok((skip_blank(rest), value))
 }

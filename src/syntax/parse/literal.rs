@@ -38,20 +38,20 @@ fn skip_kind_suffix(input: Input<'_>) -> Input<'_> {
 /// kind is a number. `input` begins with a digit, or with a point and a digit.
 pub(super) fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let count = digit_count(input);
-    let after = &input[count..];
-    match after {
+    let after_digits = &input[count..];
+    match after_digits {
         [b'h' | b'H', text @ ..] if count > 0 => return hollerith(cx, input, count, text),
         // Cray's octal constants, `777b`.
         [b'b', rest @ ..] if count > 0 && !rest.first().is_some_and(|&byte| is_name_byte(byte)) => {
             return literal(cx, input, rest, LiteralKind::Boz);
         }
-        [b'_', quote @ (b'\'' | b'"'), ..] => return character_after(cx, input, &after[1..], *quote),
+        [b'_', quote @ (b'\'' | b'"'), ..] => return character_after(cx, input, &after_digits[1..], *quote),
         _ => {}
     }
-    let fraction = skip_fraction(after);
-    let exponent = skip_exponent(fraction);
-    let rest = skip_kind_suffix(exponent);
-    if exponent.len() < after.len() {
+    let after_fraction = skip_fraction(after_digits);
+    let after_exponent = skip_exponent(after_fraction);
+    let rest = skip_kind_suffix(after_exponent);
+    if after_exponent.len() < after_digits.len() {
         return literal(cx, input, rest, LiteralKind::Real);
     }
     let value = std::str::from_utf8(&input[..count]).ok().and_then(|digits| digits.parse().ok());
@@ -72,24 +72,29 @@ fn skip_fraction(input: Input<'_>) -> Input<'_> {
 /// Skips an exponent such as `e5`, `d+01` or `q0` (R717), if there is one, and returns the remaining input. DEC allows
 /// the letter alone for an exponent of 0: `8e`.
 fn skip_exponent(input: Input<'_>) -> Input<'_> {
-    let [b'e' | b'd' | b'q', after @ ..] = input else { return input };
-    let (signed, digits) = match after {
+    let [b'e' | b'd' | b'q', after_letter @ ..] = input else { return input };
+    let (is_signed, digits) = match after_letter {
         [b'+' | b'-', digits @ ..] => (true, digits),
-        _ => (false, after),
+        _ => (false, after_letter),
     };
     let rest = &digits[digit_count(digits)..];
     // In `8e+48e` the sign is an operator.
-    let is_operator = signed && rest.first().is_some_and(u8::is_ascii_alphabetic);
+    let is_operator = is_signed && rest.first().is_some_and(u8::is_ascii_alphabetic);
     match rest.len() < digits.len() && !is_operator {
         true => rest,
-        false if after.first().is_some_and(|&byte| is_name_byte(byte) || byte == b'.') => input,
-        false => after,
+        false if after_letter.first().is_some_and(|&byte| is_name_byte(byte) || byte == b'.') => input,
+        false => after_letter,
     }
 }
 
 /// Parses a Hollerith constant such as `3habc`, in which the leading digits give the number of characters.
-fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: Input<'i>) -> Parsed<'i, Expression> {
-    let length = std::str::from_utf8(&input[..digits]).ok().and_then(|digits| digits.parse::<usize>().ok());
+fn hollerith<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    digit_count: usize,
+    text: Input<'i>,
+) -> Parsed<'i, Expression> {
+    let length = std::str::from_utf8(&input[..digit_count]).ok().and_then(|digits| digits.parse::<usize>().ok());
     match length {
         Some(length) if length <= text.len() => literal(cx, input, &text[length..], LiteralKind::Hollerith),
         _ => fail(text, "as many characters as the Hollerith constant declares"),
@@ -116,25 +121,29 @@ fn character_after<'i>(
         return fail(quoted, "a closing quote");
     };
     let (text, rest) = quoted.split_at(length);
-    let ends = |rest: &[u8]| !rest.first().is_some_and(|&byte| is_name_byte(byte));
+    let ends_word = |rest: &[u8]| !rest.first().is_some_and(|&byte| is_name_byte(byte));
     match rest {
-        [b'b' | b'o' | b'z' | b'x', after @ ..]
-            if ends(after) && text[1..length - 1].iter().all(u8::is_ascii_hexdigit) && input.len() == quoted.len() =>
+        [b'b' | b'o' | b'z' | b'x', after_suffix @ ..]
+            if ends_word(after_suffix)
+                && text[1..length - 1].iter().all(u8::is_ascii_hexdigit)
+                && input.len() == quoted.len() =>
         {
-            literal(cx, input, after, LiteralKind::Boz)
+            literal(cx, input, after_suffix, LiteralKind::Boz)
         }
-        [b'c', after @ ..] if ends(after) => literal(cx, input, after, LiteralKind::Character),
+        [b'c', after_suffix @ ..] if ends_word(after_suffix) => {
+            literal(cx, input, after_suffix, LiteralKind::Character)
+        }
         _ => literal(cx, input, rest, LiteralKind::Character),
     }
 }
 
 /// Returns the length of a quoted string including both quotes, or `None` if the string is not closed. A doubled quote
 /// does not close the string.
-pub(super) fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
+pub(super) fn quoted_length(input: Input<'_>, quote: u8) -> Option<usize> {
     let mut offset = 1;
     loop {
-        offset += memchr::memchr(quote, quoted.get(offset..)?)? + 1;
-        if quoted.get(offset) != Some(&quote) {
+        offset += memchr::memchr(quote, input.get(offset..)?)? + 1;
+        if input.get(offset) != Some(&quote) {
             return Some(offset);
         }
         offset += 1;

@@ -57,9 +57,9 @@ pub(super) fn slash(rest: Input<'_>) -> bool {
 /// Accepts the text after TYPE in a type definition: `type name`, `type :: name` or `type, attributes :: name`. Rejects
 /// `type is (…)` and the DEC output statements `type *, x` and `type 10, x`.
 pub(super) fn type_definition(rest: Input<'_>) -> bool {
-    let guard = rest.strip_prefix(b"is").is_some_and(parenthesis);
+    let is_guard = rest.strip_prefix(b"is").is_some_and(parenthesis);
     let name = rest.first().is_some_and(|byte| byte.is_ascii_alphabetic() || *byte == b'_');
     let length = word_length(rest);
     let nothing_but_parameters = matches!(rest.get(length), None | Some(b'('));
-    rest.starts_with(b"::") || rest.starts_with(b",") || name && nothing_but_parameters && !guard
+    rest.starts_with(b"::") || rest.starts_with(b",") || name && nothing_but_parameters && !is_guard
 }

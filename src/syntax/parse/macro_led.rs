@@ -25,24 +25,24 @@ pub(super) fn macro_led<'i>(
     input: Input<'i>,
     is_keyword: fn(&[u8]) -> bool,
 ) -> Option<Parsed<'i, StatementKind>> {
-    let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || byte == b'_');
-    if !starts || is_keyword(&input[..word_length(input)]) {
+    let starts_name = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || byte == b'_');
+    if !starts_name || is_keyword(&input[..word_length(input)]) {
         return None;
     }
     if has_double_colon(input) {
         return Some(declaration_with_colons(cx, input));
     }
-    let Some((word, after)) = macro_word(cx, input) else { return declaration_with_arguments(cx, input) };
-    if is_keyword(cx.names.borrow().text(word.name).as_bytes()) {
+    let Some((name, after_name)) = macro_word(cx, input) else { return declaration_with_arguments(cx, input) };
+    if is_keyword(cx.names.borrow().text(name.name).as_bytes()) {
         return None;
     }
-    if is_written_as_macro(cx, word) && keyword(cx, "interface", after).is_ok_and(|(rest, ())| rest.is_empty()) {
-        return Some(unit::interface(cx, after));
+    if is_written_as_macro(cx, name) && keyword(cx, "interface", after_name).is_ok_and(|(rest, ())| rest.is_empty()) {
+        return Some(unit::interface(cx, after_name));
     }
-    if unit::header_after_prefix(cx, after_length(after)) {
+    if unit::header_after_prefix(cx, after_length(after_name)) {
         return Some(unit::header(cx, input));
     }
-    may_be_type(cx, word, after).then(|| declaration(cx, word, after))
+    may_be_type(cx, name, after_name).then(|| declaration(cx, name, after_name))
 }
 
 /// Parses a declaration whose type is a macro that the user has configured as a type.
@@ -55,17 +55,17 @@ pub(super) fn declaration_of_named_type<'i>(
         Some(_) => gap_in_name(cx, input, word_length(input)) == Some(length),
         None => false,
     };
-    let mut types = cx.source.type_macros.iter().map(String::as_bytes);
-    let name = types.find(|name| input.starts_with(name) && ends_word(name.len()))?;
+    let mut type_macros = cx.source.type_macros.iter().map(String::as_bytes);
+    let name = type_macros.find(|name| input.starts_with(name) && ends_word(name.len()))?;
     if has_double_colon(input) {
         return Some(declaration_with_colons(cx, input));
     }
     let rest = &input[name.len()..];
-    let word = Identifier { name: cx.intern(name), span: cx.span(input, rest) };
+    let type_name = Identifier { name: cx.intern(name), span: cx.span(input, rest) };
     let rest = skip_blank(rest);
     match unit::header_after_prefix(cx, after_length(rest)) {
         true => Some(unit::header(cx, input)),
-        false => Some(declaration(cx, word, rest)),
+        false => Some(declaration(cx, type_name, rest)),
     }
 }
 
@@ -82,7 +82,7 @@ pub(super) fn macro_led_by_keyword<'i>(
     let (_, rest) = macro_word(cx, input)?;
     let text = &input[..input.len() - rest.len()];
     let is_marked = text.contains(&b'_') && text != b"non_recursive";
-    macro_led(cx, input, is_keyword).filter(|parsed| is_marked && parsed.is_ok())
+    macro_led(cx, input, is_keyword).filter(|result| is_marked && result.is_ok())
 }
 
 /// Skips a leading length such as `*8`.
@@ -91,8 +91,8 @@ fn after_length(input: Input<'_>) -> Input<'_> {
 }
 
 /// Returns whether a word that is not a keyword may be a macro for a type, given the text after the word.
-fn may_be_type(cx: &ParseContext<'_>, word: Identifier, rest: Input<'_>) -> bool {
-    let spelling = cx.source.texts.bytes(word.span);
+fn may_be_type(cx: &ParseContext<'_>, name: Identifier, rest: Input<'_>) -> bool {
+    let spelling = cx.source.texts.bytes(name.span);
     let entities = after_length(rest);
     let names_follow = entities.first().is_some_and(u8::is_ascii_alphabetic);
     // `integer4` is not a typing error, because a digit is typed on purpose.
@@ -104,8 +104,8 @@ fn may_be_type(cx: &ParseContext<'_>, word: Identifier, rest: Input<'_>) -> bool
     // A plain word followed by one name with parentheses is more likely a misspelt CALL.
     let is_call = || entities.get(word_length(entities)) == Some(&b'(') && !entities.contains(&b',');
     let names = cx.names.borrow();
-    let marked = names.text(word.name).bytes().any(|byte| byte.is_ascii_digit() || byte == b'_');
-    has_capitals(cx, word) || spelling.contains(&b'_') || cx.is_preprocessed() && (marked || !is_call())
+    let is_marked = names.text(name.name).bytes().any(|byte| byte.is_ascii_digit() || byte == b'_');
+    has_capitals(cx, name) || spelling.contains(&b'_') || cx.is_preprocessed() && (is_marked || !is_call())
 }
 
 /// Returns whether a word is in capitals and consists of one letter and a type keyword, such as `WREAL` or `ZCOMPLEX`.
@@ -116,34 +116,34 @@ fn is_prefixed_type(spelling: &[u8]) -> bool {
 /// Parses a declaration such as `PetscChar(80) name = ''`. Only a macro can have an argument list before a name.
 fn declaration_with_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     let (rest, type_spec) = macro_type_spec(cx, input).ok()?;
-    let TypeSpecKind::Macro(word, Some(_)) = &type_spec.kind else { return None };
-    let is_macro = is_written_as_macro(cx, *word) && !is_almost_keyword(cx.source.texts.bytes(word.span));
+    let TypeSpecKind::Macro(name, Some(_)) = &type_spec.kind else { return None };
+    let is_macro = is_written_as_macro(cx, *name) && !is_almost_keyword(cx.source.texts.bytes(name.span));
     if !is_macro || !rest.first().is_some_and(u8::is_ascii_alphabetic) {
         return None;
     }
-    let (rest, entities) = comma_list(rest, |item| entity(cx, item)).ok()?;
+    let (rest, entities) = comma_list(rest, |input| entity(cx, input)).ok()?;
     let declaration = TypeDeclaration { type_spec, attributes: Vec::new(), entities };
     end_of_statement(rest).ok()?;
     Some(Ok((rest, StatementKind::TypeDeclaration(Box::new(declaration)))))
 }
 
 /// Returns whether a word looks like a macro: the file is preprocessed and the word has capital letters.
-fn is_written_as_macro(cx: &ParseContext<'_>, word: Identifier) -> bool {
-    cx.is_preprocessed() && has_capitals(cx, word)
+fn is_written_as_macro(cx: &ParseContext<'_>, name: Identifier) -> bool {
+    cx.is_preprocessed() && has_capitals(cx, name)
 }
 
-fn has_capitals(cx: &ParseContext<'_>, word: Identifier) -> bool {
-    cx.source.texts.bytes(word.span).iter().any(u8::is_ascii_uppercase)
+fn has_capitals(cx: &ParseContext<'_>, name: Identifier) -> bool {
+    cx.source.texts.bytes(name.span).iter().any(u8::is_ascii_uppercase)
 }
 
-/// Parses a declaration whose type is the macro `word`, such as `KPP_REAL t, u(3)` or `MYREAL*8 q`.
-fn declaration<'i>(cx: &ParseContext<'_>, word: Identifier, after: Input<'i>) -> Parsed<'i, StatementKind> {
-    let type_spec = TypeSpec { kind: TypeSpecKind::Macro(word, None), span: word.span };
-    let (rest, length): (_, Option<Length>) = match after.strip_prefix(b"*") {
+/// Parses a declaration whose type is the macro `name`, such as `KPP_REAL t, u(3)` or `MYREAL*8 q`.
+fn declaration<'i>(cx: &ParseContext<'_>, name: Identifier, input: Input<'i>) -> Parsed<'i, StatementKind> {
+    let type_spec = TypeSpec { kind: TypeSpecKind::Macro(name, None), span: name.span };
+    let (rest, length): (_, Option<Length>) = match input.strip_prefix(b"*") {
         Some(length) => char_length(cx, length).map(|(rest, length)| (rest, Some(length)))?,
-        None => (after, None),
+        None => (input, None),
     };
-    let (rest, mut entities) = comma_list(rest, |item| entity(cx, item))?;
+    let (rest, mut entities) = comma_list(rest, |input| entity(cx, input))?;
     let (rest, ()) = end_of_statement(rest)?;
     for entity in &mut entities {
         entity.length = entity.length.take().or_else(|| length.clone());
@@ -155,7 +155,7 @@ fn declaration<'i>(cx: &ParseContext<'_>, word: Identifier, after: Input<'i>) ->
 fn declaration_with_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, type_spec) = macro_type_spec(cx, input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
-    let (rest, entities) = comma_list(rest, |item| entity(cx, item))?;
+    let (rest, entities) = comma_list(rest, |input| entity(cx, input))?;
     Ok((rest, StatementKind::TypeDeclaration(Box::new(TypeDeclaration { type_spec, attributes, entities }))))
 }
 

@@ -25,7 +25,7 @@ pub(super) fn gap_in_name(cx: &ParseContext<'_>, input: Input<'_>, length: usize
         return None;
     }
     let offset = cx.offset(input);
-    let gap =
+    let is_gap =
         |position: &u32| cx.source.span(position - 1, *position).end < cx.source.span(*position, position + 1).start;
-    (offset + 1..offset + length as u32).find(gap).map(|position| (position - offset) as usize)
+    (offset + 1..offset + length as u32).find(is_gap).map(|position| (position - offset) as usize)
 }

@@ -20,12 +20,12 @@ pub(crate) fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     let (mut rest, first) = part(cx, input)?;
     let mut parts = smallvec![first];
     loop {
-        let after = match rest {
-            [b'%', after @ ..] => after,
-            [b'.', after @ ..] if is_component_dot(cx, rest) => after,
+        let after_separator = match rest {
+            [b'%', tail @ ..] => tail,
+            [b'.', tail @ ..] if is_component_dot(cx, rest) => tail,
             _ => return Ok((rest, Reference { parts })),
         };
-        let (next, component) = part(cx, after)?;
+        let (next, component) = part(cx, after_separator)?;
         parts.push(component);
         rest = next;
     }
@@ -34,10 +34,10 @@ pub(crate) fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 /// Parses R912 part-ref: a name, followed by optional parenthesised lists and an image selector.
 fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     let (mut rest, mut name) = identifier(cx, input)?;
-    if let Some(after) = after_instantiation(cx, rest) {
+    if let Some(after_braces) = after_instantiation(cx, rest) {
         // Each instance is a separate, unknown procedure, so the braces are part of its name.
-        name = Identifier { name: cx.intern_between(input, after), span: cx.span(input, after) };
-        rest = after;
+        name = Identifier { name: cx.intern_between(input, after_braces), span: cx.span(input, after_braces) };
+        rest = after_braces;
     }
     let mut lists = ThinVec::new();
     while rest.first() == Some(&b'(') {
@@ -51,8 +51,8 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     }
     let mut image = None;
     if rest.first() == Some(&b'[') {
-        let (next, list) = image_selector(cx, rest)?;
-        image = Some(Box::new(list));
+        let (next, cosubscripts) = image_selector(cx, rest)?;
+        image = Some(Box::new(cosubscripts));
         rest = next;
     }
     Ok((skip_blank(rest), Part { name, lists, image }))
@@ -102,16 +102,16 @@ pub(crate) fn argument_list<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
 fn list_between<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
-    open: &'static str,
-    close: &'static str,
+    opener: &'static str,
+    closer: &'static str,
 ) -> Parsed<'i, ArgumentList> {
-    let (rest, ()) = symbol(open, input)?;
-    let (rest, items) = if rest.starts_with(close.as_bytes()) {
+    let (rest, ()) = symbol(opener, input)?;
+    let (rest, items) = if rest.starts_with(closer.as_bytes()) {
         (rest, ThinVec::new())
     } else {
-        cx.nested(rest, |inner| arguments(cx, inner))?
+        cx.nested(rest, |input| arguments(cx, input))?
     };
-    let (rest, ()) = symbol(close, rest)?;
+    let (rest, ()) = symbol(closer, rest)?;
     Ok((skip_blank(rest), ArgumentList { items, span: cx.span(input, rest) }))
 }
 
@@ -122,14 +122,14 @@ fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<
         return Ok((rest, thin_vec![first]));
     }
     let mut items: SmallVec<[Argument; 4]> = smallvec![first];
-    while let Some(after) = rest.strip_prefix(b",") {
-        let (next, item) = argument(cx, after)?;
+    while let Some(after_comma) = rest.strip_prefix(b",") {
+        let (next, item) = argument(cx, after_comma)?;
         items.push(item);
         rest = next;
     }
-    let mut exact = ThinVec::with_capacity(items.len());
-    exact.extend(items);
-    Ok((rest, exact))
+    let mut arguments = ThinVec::with_capacity(items.len());
+    arguments.extend(items);
+    Ok((rest, arguments))
 }
 
 /// Parses R1523 actual-arg-spec, R919 section-subscript.
@@ -155,9 +155,9 @@ pub(crate) fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 /// Returns the length of the keyword if `input` starts with `keyword =`.
 pub(super) fn keyword_length(input: Input<'_>) -> Option<usize> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
-    let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
-    let assigns = matches!(&input[length..], [b'=', next, ..] if !matches!(next, b'=' | b'>'));
-    (starts && assigns).then_some(length)
+    let starts_name = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
+    let has_equals = matches!(&input[length..], [b'=', next, ..] if !matches!(next, b'=' | b'>'));
+    (starts_name && has_equals).then_some(length)
 }
 
 fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentValue> {
@@ -212,7 +212,7 @@ fn section_after<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<
     let (rest, ()) = symbol(":", input)?;
     let (rest, upper) = bound(cx, rest)?;
     let (rest, stride) = match rest.strip_prefix(b":") {
-        Some(after) => bound(cx, after)?,
+        Some(after_colon) => bound(cx, after_colon)?,
         None => (rest, None),
     };
     Ok((rest, Section { lower, upper, stride }))

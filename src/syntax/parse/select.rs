@@ -11,14 +11,14 @@ use crate::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGu
 
 /// Parses R1141 select-case-stmt, after the keywords.
 pub(super) fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, selector) = parenthesised(cx, input, |inner| expression(cx, inner))?;
+    let (rest, selector) = parenthesised(cx, input, |input| expression(cx, input))?;
     Ok((rest, StatementKind::SelectCase(selector)))
 }
 
 /// Parses R1142 case-stmt with R1145 case-selector.
 pub(super) fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ranges) = match input.first() {
-        Some(b'(') => parenthesised(cx, input, |inner| comma_list(inner, |item| case_range(cx, item)))?,
+        Some(b'(') => parenthesised(cx, input, |input| comma_list(input, |input| case_range(cx, input)))?,
         _ => {
             let (rest, ()) = keyword(cx, "default", input)?;
             (rest, Vec::new())
@@ -30,16 +30,16 @@ pub(super) fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 
 /// Parses R1146 case-value-range.
 fn case_range<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, CaseRange> {
-    if let Some(after) = input.strip_prefix(b":") {
-        let (rest, upper) = expression(cx, after)?;
+    if let Some(after_colon) = input.strip_prefix(b":") {
+        let (rest, upper) = expression(cx, after_colon)?;
         return Ok((rest, CaseRange::Range(None, Some(upper))));
     }
     let (rest, lower) = expression(cx, input)?;
-    let Some(after) = rest.strip_prefix(b":") else { return Ok((rest, CaseRange::Value(lower))) };
-    if matches!(after.first(), Some(b',' | b')')) {
-        return Ok((after, CaseRange::Range(Some(lower), None)));
+    let Some(after_colon) = rest.strip_prefix(b":") else { return Ok((rest, CaseRange::Value(lower))) };
+    if matches!(after_colon.first(), Some(b',' | b')')) {
+        return Ok((after_colon, CaseRange::Range(Some(lower), None)));
     }
-    let (rest, upper) = expression(cx, after)?;
+    let (rest, upper) = expression(cx, after_colon)?;
     Ok((rest, CaseRange::Range(Some(lower), Some(upper))))
 }
 
@@ -57,14 +57,14 @@ pub(super) fn select_rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
 
 /// Parses `([name =>] selector)` after SELECT TYPE or SELECT RANK.
 fn selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Selector> {
-    parenthesised(cx, input, |inner| {
-        let length = word_length(inner);
-        let (rest, name) = if inner[length..].starts_with(b"=>") {
-            let (rest, name) = identifier(cx, inner)?;
+    parenthesised(cx, input, |input| {
+        let length = word_length(input);
+        let (rest, name) = if input[length..].starts_with(b"=>") {
+            let (rest, name) = identifier(cx, input)?;
             let (rest, ()) = symbol("=>", rest)?;
             (rest, Some(name))
         } else {
-            (inner, None)
+            (input, None)
         };
         let (rest, selector) = expression(cx, rest)?;
         Ok((rest, Selector { name, selector }))
@@ -73,14 +73,14 @@ fn selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Selector>
 
 /// Parses R1154 type-guard-stmt `type is (…)`.
 pub(super) fn type_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
-    guarded(cx, rest, TypeGuard::TypeIs(guard))
+    let (rest, type_spec) = parenthesised(cx, input, |input| bare_type_spec(cx, input))?;
+    guarded(cx, rest, TypeGuard::TypeIs(type_spec))
 }
 
 /// Parses R1154 type-guard-stmt `class is (…)`.
 pub(super) fn class_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
-    guarded(cx, rest, TypeGuard::ClassIs(guard))
+    let (rest, type_spec) = parenthesised(cx, input, |input| bare_type_spec(cx, input))?;
+    guarded(cx, rest, TypeGuard::ClassIs(type_spec))
 }
 
 /// Parses R1154 type-guard-stmt `class default`.
@@ -98,7 +98,7 @@ pub(super) fn rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     let (rest, case) = if input.starts_with(b"(*)") {
         (super::lexical::skip_blank(&input[3..]), RankCase::Star)
     } else if input.first() == Some(&b'(') {
-        let (rest, rank) = parenthesised(cx, input, |inner| expression(cx, inner))?;
+        let (rest, rank) = parenthesised(cx, input, |input| expression(cx, input))?;
         (rest, RankCase::Rank(rank))
     } else {
         let (rest, ()) = keyword(cx, "default", input)?;

@@ -18,10 +18,10 @@ use crate::ast::statement::{ImplicitRule, StatementKind};
 /// Parses R851 parameter-stmt, or the DEC form without parentheses.
 pub(super) fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "parameter", input)?;
-    let list = |inner| comma_list(inner, |item| named_constant(cx, item));
+    let constant_list = |input| comma_list(input, |input| named_constant(cx, input));
     let (rest, constants) = match rest.first() {
-        Some(b'(') => parenthesised(cx, rest, list)?,
-        _ => list(rest)?,
+        Some(b'(') => parenthesised(cx, rest, constant_list)?,
+        _ => constant_list(rest)?,
     };
     Ok((rest, StatementKind::Parameter(constants)))
 }
@@ -50,7 +50,7 @@ pub(super) fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 
 /// Parses R838 data-stmt-set. Its objects are single operands, because the slash after them is not a division.
 fn data_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DataSet> {
-    let (rest, objects) = comma_list(input, |item| operand(cx, item))?;
+    let (rest, objects) = comma_list(input, |input| operand(cx, input))?;
     let (rest, values) = slashed_values(cx, rest)?;
     Ok((rest, DataSet { objects, values }))
 }
@@ -78,12 +78,12 @@ fn named_groups<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<N
         let (next, first) = plain_entity(cx, next)?;
         let mut entities = vec![first];
         rest = next;
-        while let Some(after) = rest.strip_prefix(b",") {
-            if after.first() == Some(&b'/') {
-                rest = after;
+        while let Some(after_comma) = rest.strip_prefix(b",") {
+            if after_comma.first() == Some(&b'/') {
+                rest = after_comma;
                 break;
             }
-            let (next, entity) = plain_entity(cx, after)?;
+            let (next, entity) = plain_entity(cx, after_comma)?;
             entities.push(entity);
             rest = next;
         }
@@ -100,8 +100,8 @@ fn group_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<
     if let Some(rest) = input.strip_prefix(b"//") {
         return Ok((rest, None));
     }
-    let Some(after) = input.strip_prefix(b"/") else { return Ok((input, None)) };
-    let (rest, name) = identifier(cx, after)?;
+    let Some(after_slash) = input.strip_prefix(b"/") else { return Ok((input, None)) };
+    let (rest, name) = identifier(cx, after_slash)?;
     let (rest, ()) = symbol("/", rest)?;
     Ok((rest, Some(name)))
 }
@@ -109,31 +109,31 @@ fn group_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<
 /// Parses R870 equivalence-stmt.
 pub(super) fn equivalence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "equivalence", input)?;
-    let (rest, sets) = comma_list(rest, |set| equivalence_set(cx, set))?;
+    let (rest, sets) = comma_list(rest, |input| equivalence_set(cx, input))?;
     Ok((rest, StatementKind::Equivalence(sets)))
 }
 
 /// Parses R871 equivalence-set.
 fn equivalence_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, EquivalenceSet> {
-    parenthesised(cx, input, |inner| comma_list(inner, |item| reference(cx, item)))
+    parenthesised(cx, input, |input| comma_list(input, |input| reference(cx, input)))
 }
 
 /// Parses R863 implicit-stmt. The older `implicit undefined (a-z)` means the same as IMPLICIT NONE.
 pub(super) fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "implicit", input)?;
     if let Ok((rest, ())) = keyword(cx, "none", rest) {
-        let (rest, restricted) = match rest {
+        let (rest, specifiers) = match rest {
             [b'(', b')', ..] => (&rest[2..], Vec::new()),
-            [b'(', ..] => parenthesised(cx, rest, |inner| comma_list(inner, |item| identifier(cx, item)))?,
+            [b'(', ..] => parenthesised(cx, rest, |input| comma_list(input, |input| identifier(cx, input)))?,
             _ => (rest, Vec::new()),
         };
-        return Ok((rest, StatementKind::Implicit(ImplicitRule::None(restricted))));
+        return Ok((rest, StatementKind::Implicit(ImplicitRule::None(specifiers))));
     }
     if let Ok((rest, ())) = keyword(cx, "undefined", rest) {
         let (rest, _) = letter_ranges(cx, rest)?;
         return Ok((rest, StatementKind::Implicit(ImplicitRule::None(Vec::new()))));
     }
-    let (rest, types) = comma_list(rest, |item| implicit_spec(cx, item))?;
+    let (rest, types) = comma_list(rest, |input| implicit_spec(cx, input))?;
     Ok((rest, StatementKind::Implicit(ImplicitRule::Types(types))))
 }
 
@@ -145,7 +145,7 @@ fn implicit_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Typ
 }
 
 fn letter_ranges<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<(u8, u8)>> {
-    parenthesised(cx, input, |inner| comma_list(inner, letter_range))
+    parenthesised(cx, input, |input| comma_list(input, letter_range))
 }
 
 /// Parses R865 letter-spec.
@@ -162,21 +162,21 @@ fn letter_range(input: Input<'_>) -> Parsed<'_, (u8, u8)> {
 pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "use", input)?;
     let (rest, nature) = match rest.strip_prefix(b",") {
-        Some(after) => {
-            let (rest, nature) = identifier(cx, after)?;
+        Some(after_comma) => {
+            let (rest, nature) = identifier(cx, after_comma)?;
             let (rest, ()) = symbol("::", rest)?;
             (rest, Some(nature))
         }
         None => (optional("::", rest).0, None),
     };
     let (rest, module) = identifier(cx, rest)?;
-    let (mut rest, comma) = optional(",", rest);
-    let has_only = comma && rest.starts_with(b"only:") && !rest.starts_with(b"only::");
+    let (mut rest, has_comma) = optional(",", rest);
+    let has_only = has_comma && rest.starts_with(b"only:") && !rest.starts_with(b"only::");
     if has_only {
         rest = &rest[b"only:".len()..];
     }
-    let (rest, items) = match comma && !(has_only && rest.is_empty()) {
-        true => comma_list(rest, |item| use_item(cx, item))?,
+    let (rest, items) = match has_comma && !(has_only && rest.is_empty()) {
+        true => comma_list(rest, |input| use_item(cx, input))?,
         false => (rest, Vec::new()),
     };
     Ok((rest, StatementKind::Use { nature, module, has_only, items }))
@@ -185,25 +185,25 @@ pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
 /// Parses R1411 rename, R1412 only.
 fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> {
     let (rest, local) = generic_spec(cx, input)?;
-    let Some(after) = rest.strip_prefix(b"=>") else { return Ok((rest, UseItem { local, remote: None })) };
-    let (rest, remote): (_, GenericSpec) = generic_spec(cx, after)?;
+    let Some(after_arrow) = rest.strip_prefix(b"=>") else { return Ok((rest, UseItem { local, remote: None })) };
+    let (rest, remote): (_, GenericSpec) = generic_spec(cx, after_arrow)?;
     Ok((rest, UseItem { local, remote: Some(remote) }))
 }
 
 /// Parses R867 import-stmt.
 pub(super) fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "import", input)?;
-    let Some(after) = rest.strip_prefix(b",") else {
+    let Some(after_comma) = rest.strip_prefix(b",") else {
         let (rest, _) = optional("::", rest);
         let (rest, names) = match rest.is_empty() {
             true => (rest, Vec::new()),
-            false => comma_list(rest, |item| identifier(cx, item))?,
+            false => comma_list(rest, |input| identifier(cx, input))?,
         };
         return Ok((rest, StatementKind::Import { mode: None, names }));
     };
-    let (rest, mode) = identifier(cx, after)?;
+    let (rest, mode) = identifier(cx, after_comma)?;
     let (rest, names) = match rest.strip_prefix(b":") {
-        Some(after) => comma_list(after, |item| identifier(cx, item))?,
+        Some(after_colon) => comma_list(after_colon, |input| identifier(cx, input))?,
         None => (rest, Vec::new()),
     };
     Ok((rest, StatementKind::Import { mode: Some(mode), names }))
@@ -211,7 +211,7 @@ pub(super) fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Parses the pairs of a Cray POINTER statement, `pointer (p, x), (q, y(10))`, starting at the first parenthesis.
 pub(super) fn cray_pointers<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, pointers) = comma_list(input, |item| parenthesised(cx, item, |inner| cray_pointer(cx, inner)))?;
+    let (rest, pointers) = comma_list(input, |input| parenthesised(cx, input, |input| cray_pointer(cx, input)))?;
     Ok((rest, StatementKind::CrayPointer(pointers)))
 }
 

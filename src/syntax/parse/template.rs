@@ -18,27 +18,28 @@ pub(super) fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
     if cx.is_fixed_form() || !matches!(input.first(), Some(b't' | b'r' | b'i' | b'd' | b'g')) {
         return None;
     }
-    let after = |words| keyword(cx, words, input).ok().map(|(rest, ())| rest);
-    if let Some(rest) = after("template").filter(|rest| begins_name(rest)) {
+    let after_keyword = |keywords| keyword(cx, keywords, input).ok().map(|(rest, ())| rest);
+    if let Some(rest) = after_keyword("template").filter(|rest| begins_name(rest)) {
         return Some(template(cx, rest, false));
     }
-    if let Some(rest) = after("requirement").filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after_keyword("requirement").filter(|rest| begins_name(rest)) {
         return Some(template(cx, rest, true));
     }
-    if let Some(rest) = after("require").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after_keyword("require").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
         return Some(verbatim_statement(cx, rest, StatementKind::Require));
     }
-    if let Some(rest) = after("instantiate").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after_keyword("instantiate").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest))
+    {
         return Some(verbatim_statement(cx, rest, StatementKind::Instantiate));
     }
-    if let Some(rest) = after("deferred").filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after_keyword("deferred").filter(|rest| begins_name(rest)) {
         return Some(verbatim_statement(cx, rest, StatementKind::Deferred));
     }
     if input.starts_with(b"type,") && is_deferred_type(cx, input) {
         return Some(verbatim_statement(cx, input, StatementKind::Deferred));
     }
-    let generic = after("generic").filter(|rest| unit::header_after_prefix(cx, rest));
-    generic.map(|_| unit::header(cx, input))
+    let generic_header = after_keyword("generic").filter(|rest| unit::header_after_prefix(cx, rest));
+    generic_header.map(|_| unit::header(cx, input))
 }
 
 fn begins_name(rest: Input<'_>) -> bool {
@@ -46,15 +47,15 @@ fn begins_name(rest: Input<'_>) -> bool {
 }
 
 /// Parses `template name(parameters)` or `requirement name(parameters)`, after the keyword.
-fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, requirement: bool) -> Parsed<'i, StatementKind> {
+fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, is_requirement: bool) -> Parsed<'i, StatementKind> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, parameters) = match rest {
         [b'(', b')', ..] => (&rest[2..], Vec::new()),
-        [b'(', ..] => parenthesised(cx, rest, |inner| comma_list(inner, |item| identifier(cx, item)))?,
+        [b'(', ..] => parenthesised(cx, rest, |input| comma_list(input, |input| identifier(cx, input)))?,
         _ => (rest, Vec::new()),
     };
     let (rest, ()) = end_of_statement(rest)?;
-    Ok((rest, StatementKind::Template { is_requirement: requirement, name, parameters }))
+    Ok((rest, StatementKind::Template { is_requirement, name, parameters }))
 }
 
 /// Parses a statement whose text after the keyword is stored unchanged.
@@ -68,8 +69,8 @@ fn verbatim_statement<'i>(
 
 /// Returns whether the statement is `type, deferred :: t`, which does not define a type and has no END.
 fn is_deferred_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
-    let parsed = derived_type::derived_type(cx, input);
-    let attributes = match &parsed {
+    let result = derived_type::derived_type(cx, input);
+    let attributes = match &result {
         Ok((_, StatementKind::DerivedType { attributes, .. })) => attributes.as_slice(),
         _ => return memchr::memmem::find(input, b"deferred::").is_some(),
     };

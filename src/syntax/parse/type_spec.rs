@@ -33,7 +33,7 @@ pub(crate) fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
         return Ok(generic);
     }
     let (rest, kind) = match intrinsic_keyword(cx, input) {
-        Some((rest, base)) => intrinsic_after(cx, rest, base)?,
+        Some((rest, base_type)) => intrinsic_after(cx, rest, base_type)?,
         None => derived_type_spec(cx, input)?,
     };
     Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
@@ -88,18 +88,18 @@ pub(crate) fn name_with_arguments<'i>(
 /// Returns whether the text begins with a type, and not merely with a name that starts with a type keyword. This
 /// distinguishes `procedure(real)` from `procedure(realise)`.
 pub(crate) fn type_spec_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
-    let begins = |words| keyword(cx, words, input).is_ok_and(|(rest, ())| rest.first() == Some(&b'('));
-    let intrinsic =
+    let starts_with = |keywords| keyword(cx, keywords, input).is_ok_and(|(rest, ())| rest.first() == Some(&b'('));
+    let is_intrinsic =
         intrinsic_keyword(cx, input).is_some_and(|(rest, _)| !rest.first().is_some_and(|&byte| is_name_byte(byte)));
-    intrinsic || ["type", "class", "typeof", "classof"].into_iter().any(begins)
+    is_intrinsic || ["type", "class", "typeof", "classof"].into_iter().any(starts_with)
 }
 
 fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, IntrinsicType)> {
     let first = input.first()?;
     INTRINSIC_TYPES
         .iter()
-        .filter(|(words, _)| words.as_bytes()[0] == *first)
-        .find_map(|(words, base)| keyword(cx, words, input).ok().map(|(rest, ())| (rest, *base)))
+        .filter(|(keywords, _)| keywords.as_bytes()[0] == *first)
+        .find_map(|(keywords, base)| keyword(cx, keywords, input).ok().map(|(rest, ())| (rest, *base)))
 }
 
 /// Returns whether the parenthesised group that starts here is followed by a second group.
@@ -128,7 +128,7 @@ fn intrinsic_after<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: IntrinsicT
             (rest, Some(KindSelector::Bytes(bytes)))
         }
         Some(b'(') => {
-            let (rest, kind) = parenthesised(cx, input, |inner| kind_value(cx, inner))?;
+            let (rest, kind) = parenthesised(cx, input, |input| kind_value(cx, input))?;
             (rest, Some(kind))
         }
         _ => (input, None),
@@ -159,7 +159,7 @@ fn char_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Opt
             let (rest, length) = char_length(cx, &input[1..])?;
             Ok((rest, (Some(length), None)))
         }
-        Some(b'(') => parenthesised(cx, input, |inner| char_selector_items(cx, inner)),
+        Some(b'(') => parenthesised(cx, input, |input| char_selector_items(cx, input)),
         _ => Ok((input, (None, None))),
     }
 }
@@ -183,7 +183,7 @@ fn char_selector_items<'i>(
             return fail(rest, "one length and one kind");
         }
         match rest.strip_prefix(b",") {
-            Some(after) => rest = after,
+            Some(after_comma) => rest = after_comma,
             None => return Ok((rest, (length, kind))),
         }
     }
@@ -192,7 +192,7 @@ fn char_selector_items<'i>(
 /// Parses R723 char-length: digits, or `( type-param-value )`.
 pub(crate) fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
     match input.first() {
-        Some(b'(') => parenthesised(cx, input, |inner| type_param_value(cx, inner)),
+        Some(b'(') => parenthesised(cx, input, |input| type_param_value(cx, input)),
         Some(b'*') => Ok((skip_blank(&input[1..]), Length::Assumed)),
         _ => {
             let (rest, value) = integer_constant(cx, input)?;
@@ -223,21 +223,21 @@ fn type_param_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, L
 
 /// Parses the types that are not intrinsic: R703, F2023 `typeof` and `classof`, DEC RECORD.
 fn derived_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
-    let begins = |words: &'static str, next: u8| match keyword(cx, words, input) {
+    let after_keyword = |keywords: &'static str, next: u8| match keyword(cx, keywords, input) {
         Ok((rest, ())) if rest.first() == Some(&next) => Some(rest),
         _ => None,
     };
-    if let Some(rest) = begins("type", b'(') {
-        parenthesised(cx, rest, |inner| inside_type(cx, inner))
-    } else if let Some(rest) = begins("class", b'(') {
-        parenthesised(cx, rest, |inner| inside_class(cx, inner))
-    } else if let Some(rest) = begins("typeof", b'(') {
-        let (rest, value) = parenthesised(cx, rest, |inner| expression(cx, inner))?;
+    if let Some(rest) = after_keyword("type", b'(') {
+        parenthesised(cx, rest, |input| inside_type(cx, input))
+    } else if let Some(rest) = after_keyword("class", b'(') {
+        parenthesised(cx, rest, |input| inside_class(cx, input))
+    } else if let Some(rest) = after_keyword("typeof", b'(') {
+        let (rest, value) = parenthesised(cx, rest, |input| expression(cx, input))?;
         Ok((rest, TypeSpecKind::TypeOf(Box::new(value))))
-    } else if let Some(rest) = begins("classof", b'(') {
-        let (rest, value) = parenthesised(cx, rest, |inner| expression(cx, inner))?;
+    } else if let Some(rest) = after_keyword("classof", b'(') {
+        let (rest, value) = parenthesised(cx, rest, |input| expression(cx, input))?;
         Ok((rest, TypeSpecKind::ClassOf(Box::new(value))))
-    } else if let Some(rest) = begins("record", b'/') {
+    } else if let Some(rest) = after_keyword("record", b'/') {
         let (rest, spec) = record_type(cx, rest)?;
         Ok((rest, spec.kind))
     } else {
@@ -259,8 +259,8 @@ fn inside_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSp
         return Ok((rest, TypeSpecKind::TypeStar));
     }
     if type_spec_ahead(cx, input) {
-        let (rest, inner) = type_spec(cx, input)?;
-        return Ok((rest, TypeSpecKind::TypeOfIntrinsic(Box::new(inner))));
+        let (rest, intrinsic_type) = type_spec(cx, input)?;
+        return Ok((rest, TypeSpecKind::TypeOfIntrinsic(Box::new(intrinsic_type))));
     }
     let (rest, (name, parameters)) = name_with_arguments(cx, input)?;
     Ok((rest, TypeSpecKind::Derived(name, parameters)))
@@ -278,15 +278,15 @@ fn inside_class<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeS
 /// Parses a type with several alternatives, for a dummy argument of a generic subprogram: `type(integer, real)` or
 /// `real(kind=sp, dp)`. Returns `None` if there is only one type.
 fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
-    let open = memchr::memchr(b'(', input)?;
-    let has_kinds_only = matches!(&input[..open], b"integer" | b"real" | b"complex" | b"logical");
-    let several_kinds = || has_kinds_only && input[open..].starts_with(b"(kind=");
-    if !(matches!(&input[..open], b"type" | b"class") || several_kinds()) {
+    let start = memchr::memchr(b'(', input)?;
+    let has_kinds_only = matches!(&input[..start], b"integer" | b"real" | b"complex" | b"logical");
+    let several_kinds = || has_kinds_only && input[start..].starts_with(b"(kind=");
+    if !(matches!(&input[..start], b"type" | b"class") || several_kinds()) {
         return None;
     }
-    let after = after_parentheses(input, open)?;
+    let end = after_parentheses(input, start)?;
     let mut depth = 0usize;
-    let is_list = input[open..after].iter().any(|byte| {
+    let is_list = input[start..end].iter().any(|byte| {
         match byte {
             b'(' | b'[' => depth += 1,
             b')' | b']' => depth = depth.saturating_sub(1),
@@ -294,7 +294,7 @@ fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i
         }
         depth == 1 && *byte == b','
     });
-    let rest = &input[after..];
-    let kind = TypeSpecKind::Generic(cx.intern(&input[..after]));
+    let rest = &input[end..];
+    let kind = TypeSpecKind::Generic(cx.intern(&input[..end]));
     (is_list && matches!(rest, [b',' | b':', ..])).then(|| (rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }

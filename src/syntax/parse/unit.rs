@@ -45,15 +45,15 @@ pub(super) fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 /// that prefix.
 pub(super) fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "module", input)?;
-    if let Ok((after, ())) = keyword(cx, "procedure", rest) {
-        let (after, _) = optional("::", after);
-        if !after.is_empty() {
-            let (rest, names) = comma_list(after, |item| identifier(cx, item))?;
+    if let Ok((after_keyword, ())) = keyword(cx, "procedure", rest) {
+        let (after_colons, _) = optional("::", after_keyword);
+        if !after_colons.is_empty() {
+            let (rest, names) = comma_list(after_colons, |input| identifier(cx, input))?;
             return Ok((rest, StatementKind::ModuleProcedure { has_module_keyword: true, names }));
         }
     }
     // `module KPP_REAL function f(x)`; in fixed form no blank shows where the name of a module would end.
-    let is_after_macro = || macro_word(cx, rest).is_some_and(|(_, after)| header_after_prefix(cx, after));
+    let is_after_macro = || macro_word(cx, rest).is_some_and(|(_, rest)| header_after_prefix(cx, rest));
     if header_after_prefix(cx, rest) || !cx.is_fixed_form() && is_after_macro() {
         return header(cx, input);
     }
@@ -64,10 +64,10 @@ pub(super) fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 /// Parses R1417 submodule-stmt.
 pub(super) fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "submodule", input)?;
-    let (rest, (ancestor, parent)) = parenthesised(cx, rest, |inner| {
-        let (rest, ancestor) = identifier(cx, inner)?;
-        let Some(after) = rest.strip_prefix(b":") else { return Ok((rest, (ancestor, None))) };
-        let (rest, parent) = identifier(cx, after)?;
+    let (rest, (ancestor, parent)) = parenthesised(cx, rest, |input| {
+        let (rest, ancestor) = identifier(cx, input)?;
+        let Some(after_colon) = rest.strip_prefix(b":") else { return Ok((rest, (ancestor, None))) };
+        let (rest, parent) = identifier(cx, after_colon)?;
         Ok((rest, (ancestor, Some(parent))))
     })?;
     let (rest, name) = identifier(cx, rest)?;
@@ -121,15 +121,14 @@ pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
         _ => return fail(rest, "FUNCTION or SUBROUTINE"),
     };
     let (rest, name) = identifier(cx, rest)?;
-    let (rest, deferred) = deferred_arguments(cx, rest)?;
+    let (rest, deferred_arguments) = deferred_arguments(cx, rest)?;
     let (rest, length): (_, Option<Length>) = match rest.strip_prefix(b"*") {
-        Some(after) => char_length(cx, after).map(|(rest, length)| (rest, Some(length)))?,
+        Some(after_star) => char_length(cx, after_star).map(|(rest, length)| (rest, Some(length)))?,
         None => (rest, None),
     };
     let (rest, dummies) = dummy_arguments(cx, rest)?;
     let (rest, suffix) = suffix(cx, rest)?;
-    let subprogram =
-        Box::new(Subprogram { prefixes, result_type, name, deferred_arguments: deferred, length, dummies, suffix });
+    let subprogram = Box::new(Subprogram { prefixes, result_type, name, deferred_arguments, length, dummies, suffix });
     let kind = if is_function { StatementKind::Function(subprogram) } else { StatementKind::Subroutine(subprogram) };
     Ok((rest, kind))
 }
@@ -138,7 +137,7 @@ pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 /// any.
 fn deferred_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
     let Some(contents) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
-    let (rest, names) = comma_list(contents, |item| identifier(cx, item))?;
+    let (rest, names) = comma_list(contents, |input| identifier(cx, input))?;
     Ok((symbol("}", rest)?.0, names))
 }
 
@@ -149,26 +148,26 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
     while keyword(cx, "function", rest).is_err() && keyword(cx, "subroutine", rest).is_err() {
         let known_prefix = PREFIXES
             .iter()
-            .find_map(|(words, prefix)| keyword(cx, words, rest).ok().map(|(after, ())| (after, prefix.clone())));
-        if let Some((after, prefix)) = known_prefix {
+            .find_map(|(keywords, prefix)| keyword(cx, keywords, rest).ok().map(|(next, ())| (next, prefix.clone())));
+        if let Some((next, prefix)) = known_prefix {
             prefixes.push(prefix);
-            rest = after;
-        } else if let Ok((after, spec)) = type_spec(cx, rest) {
+            rest = next;
+        } else if let Ok((next, spec)) = type_spec(cx, rest) {
             // A second type is not a macro.
             if result_type.replace(spec).is_some() {
                 return fail(rest, "FUNCTION or SUBROUTINE");
             }
-            rest = after;
-        } else if let Some((name, after)) = macro_word(cx, rest) {
+            rest = next;
+        } else if let Some((name, next)) = macro_word(cx, rest) {
             prefixes.push(Prefix::Other(name, None));
-            rest = match after.strip_prefix(b"*") {
+            rest = match next.strip_prefix(b"*") {
                 Some(length) => char_length(cx, length)?.0,
-                None => after,
+                None => next,
             };
         } else {
-            let (after, (name, arguments)) = name_with_arguments(cx, rest)?;
+            let (next, (name, arguments)) = name_with_arguments(cx, rest)?;
             prefixes.push(Prefix::Other(name, arguments));
-            rest = after;
+            rest = next;
         }
     }
     Ok((rest, (prefixes, result_type)))
@@ -190,9 +189,9 @@ pub(super) fn header_after_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool
 
 fn after_prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Input<'i> {
     let mut rest = input;
-    let prefix = |rest| PREFIXES.iter().find_map(|(words, _)| keyword(cx, words, rest).ok());
-    while let Some((after, ())) = prefix(rest) {
-        rest = after;
+    let prefix = |rest| PREFIXES.iter().find_map(|(keywords, _)| keyword(cx, keywords, rest).ok());
+    while let Some((next, ())) = prefix(rest) {
+        rest = next;
     }
     rest
 }
@@ -215,25 +214,25 @@ fn subprogram_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
 /// optional suffix after it.
 fn dummies_ahead(input: Input<'_>) -> bool {
     let rest = match input.strip_prefix(b"*") {
-        Some(after) => &after[after.iter().take_while(|byte| byte.is_ascii_digit()).count()..],
+        Some(after_star) => &after_star[after_star.iter().take_while(|byte| byte.is_ascii_digit()).count()..],
         None => input,
     };
-    let Some(after) = rest.strip_prefix(b"(") else { return false };
-    let Some(close) = after.iter().position(|&byte| byte == b')') else { return false };
-    let suffix = &after[close + 1..];
-    let mut items = after[..close].split(|&byte| byte == b',');
-    let is_dummy = |item: &[u8]| match item {
+    let Some(contents) = rest.strip_prefix(b"(") else { return false };
+    let Some(end) = contents.iter().position(|&byte| byte == b')') else { return false };
+    let suffix = &contents[end + 1..];
+    let mut dummies = contents[..end].split(|&byte| byte == b',');
+    let is_dummy = |dummy: &[u8]| match dummy {
         [] | [b'*'] => true,
-        [first, ..] => !first.is_ascii_digit() && item.iter().all(|&byte| is_name_byte(byte)),
+        [first, ..] => !first.is_ascii_digit() && dummy.iter().all(|&byte| is_name_byte(byte)),
     };
-    items.all(is_dummy) && (suffix.is_empty() || suffix.starts_with(b"result(") || suffix.starts_with(b"bind("))
+    dummies.all(is_dummy) && (suffix.is_empty() || suffix.starts_with(b"result(") || suffix.starts_with(b"bind("))
 }
 
 /// Parses the dummy arguments of R1530, R1535, R1541 with their parentheses, if there are any.
 fn dummy_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<DummyArgument>> {
     match input {
         [b'(', b')', ..] => Ok((skip_blank(&input[2..]), Vec::new())),
-        [b'(', ..] => parenthesised(cx, input, |inner| comma_list(inner, |item| dummy_argument(cx, item))),
+        [b'(', ..] => parenthesised(cx, input, |input| comma_list(input, |input| dummy_argument(cx, input))),
         _ => Ok((input, Vec::new())),
     }
 }
@@ -251,14 +250,14 @@ fn suffix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Suffix> {
     let mut suffix = Suffix::default();
     let mut rest = input;
     loop {
-        if let Some(after) = rest.strip_prefix(b"result(") {
-            let (next, name) = identifier(cx, after)?;
+        if let Some(contents) = rest.strip_prefix(b"result(") {
+            let (next, name) = identifier(cx, contents)?;
             let (next, ()) = symbol(")", next)?;
             suffix.result = Some(name);
             rest = skip_blank(next);
-        } else if let Some(after) = rest.strip_prefix(b"bind") {
-            let (next, list) = argument_list(cx, after)?;
-            suffix.bind = Some(list);
+        } else if let Some(after_keyword) = rest.strip_prefix(b"bind") {
+            let (next, arguments) = argument_list(cx, after_keyword)?;
+            suffix.bind = Some(arguments);
             rest = next;
         } else {
             return Ok((rest, suffix));

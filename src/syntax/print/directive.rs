@@ -21,8 +21,8 @@ pub(super) fn directive_text(tree: &Tree, directives: &Directives, id: Directive
     }
     let region = directives.regions.binary_search_by_key(&id, |region| region.directive).ok();
     let remark = match (&directive.fault, region.map(|index| &directives.regions[index])) {
-        (Some(DirectiveFault::UnknownName(word)), _) => format!("Not understood: Unknown directive '{word}'"),
-        (Some(DirectiveFault::UnknownClause(word, _)), _) => format!("Not understood: Unknown clause '{word}'"),
+        (Some(DirectiveFault::UnknownName(name)), _) => format!("Not understood: Unknown directive '{name}'"),
+        (Some(DirectiveFault::UnknownClause(name, _)), _) => format!("Not understood: Unknown clause '{name}'"),
         (Some(DirectiveFault::Syntax(reason)), _) => format!("Not understood: {reason}"),
         (None, Some(region)) if !region.is_well_formed => {
             "Not analysed: a region of this nest is improperly nested or has a faulty directive".to_owned()

@@ -27,9 +27,9 @@ impl Writer<'_> {
             Attribute::Allocatable => self.put("allocatable"),
             Attribute::Asynchronous => self.put("asynchronous"),
             Attribute::Automatic => self.put("automatic"),
-            Attribute::Bind(list) => {
+            Attribute::Bind(arguments) => {
                 self.put("bind");
-                self.argument_list(list);
+                self.argument_list(arguments);
             }
             Attribute::Codimension(coshape) => {
                 self.put("codimension");
@@ -80,9 +80,9 @@ impl Writer<'_> {
             Attribute::Target => self.put("target"),
             Attribute::Value => self.put("value"),
             Attribute::Volatile => self.put("volatile"),
-            Attribute::Macro(name, list) => {
+            Attribute::Macro(name, arguments) => {
                 self.identifier(name);
-                self.optional_arguments(list);
+                self.optional_arguments(arguments);
             }
         }
     }
@@ -101,10 +101,10 @@ impl Writer<'_> {
     }
 
     fn dimension(&mut self, dimension: &DimensionSpec) {
-        let mut lower = |lower: &Option<Expression>, mark| {
+        let mut lower = |lower: &Option<Expression>, separator| {
             if let Some(lower) = lower {
                 self.expression(lower);
-                self.put(mark);
+                self.put(separator);
             }
         };
         match dimension {

@@ -21,7 +21,7 @@ impl Writer<'_> {
                 self.expression(parent);
                 self.argument_list(range);
             }
-            ExpressionKind::Parenthesised(inner) => self.parenthesised(inner),
+            ExpressionKind::Parenthesised(operand) => self.parenthesised(operand),
             ExpressionKind::Unary(operator, operand) => self.operation(|writer| {
                 writer.unary_operator(*operator);
                 writer.expression(operand);
@@ -42,11 +42,11 @@ impl Writer<'_> {
                 self.expressions(values);
                 self.put("]");
             }
-            ExpressionKind::ImpliedDo(implied) => self.implied_do(implied),
+            ExpressionKind::ImpliedDo(implied_do) => self.implied_do(implied_do),
             ExpressionKind::Conditional(branches, alternative) => {
                 self.put("(");
-                for (test, value) in branches {
-                    self.expression(test);
+                for (condition, value) in branches {
+                    self.expression(condition);
                     self.put(" ? ");
                     self.expression(value);
                     self.put(" : ");
@@ -85,14 +85,14 @@ impl Writer<'_> {
 
     /// Prints R1001 `( expr )`. The bracketed style prints these source parentheses as `<…>`, to distinguish them from
     /// the parentheses that it adds.
-    fn parenthesised(&mut self, inner: &Expression) {
-        let (open, close) = match self.style {
+    fn parenthesised(&mut self, operand: &Expression) {
+        let (opener, closer) = match self.style {
             Style::Fortran => ("(", ")"),
             Style::Bracketed => ("<", ">"),
         };
-        self.put(open);
-        self.expression(inner);
-        self.put(close);
+        self.put(opener);
+        self.expression(operand);
+        self.put(closer);
     }
 
     /// Prints an operation by calling `write`. The bracketed style encloses it in parentheses.
@@ -144,17 +144,17 @@ impl Writer<'_> {
     }
 
     /// Prints R774 ac-implied-do and the other implied DO forms.
-    fn implied_do(&mut self, implied: &ImpliedDo) {
+    fn implied_do(&mut self, implied_do: &ImpliedDo) {
         self.put("(");
-        self.expressions(&implied.items);
+        self.expressions(&implied_do.items);
         self.put(", ");
-        if let Some(type_spec) = &implied.type_spec {
+        if let Some(type_spec) = &implied_do.type_spec {
             self.bare_type_spec(type_spec);
             self.put(" :: ");
         }
-        self.identifier(&implied.variable);
+        self.identifier(&implied_do.variable);
         self.put(" = ");
-        self.separated([&implied.lower, &implied.upper].into_iter().chain(&implied.step), Self::expression);
+        self.separated([&implied_do.lower, &implied_do.upper].into_iter().chain(&implied_do.step), Self::expression);
         self.put(")");
     }
 
@@ -174,13 +174,13 @@ impl Writer<'_> {
         }
     }
 
-    pub(super) fn argument_list(&mut self, list: &ArgumentList) {
-        self.parenthesised_list(&list.items, Self::argument);
+    pub(super) fn argument_list(&mut self, arguments: &ArgumentList) {
+        self.parenthesised_list(&arguments.items, Self::argument);
     }
 
     /// Prints a parenthesised argument list, if there is one.
-    pub(super) fn optional_arguments(&mut self, list: &Option<ArgumentList>) {
-        list.iter().for_each(|list| self.argument_list(list));
+    pub(super) fn optional_arguments(&mut self, arguments: &Option<ArgumentList>) {
+        arguments.iter().for_each(|arguments| self.argument_list(arguments));
     }
 
     /// Prints R1523 actual-arg-spec, R919 section-subscript.
@@ -201,9 +201,9 @@ impl Writer<'_> {
                 self.number(label);
             }
             ArgumentValue::Omitted => {}
-            ArgumentValue::Multiple(inner) => {
+            ArgumentValue::Multiple(subscript) => {
                 self.put("@");
-                self.argument_value(inner);
+                self.argument_value(subscript);
             }
         }
     }

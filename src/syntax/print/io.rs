@@ -5,12 +5,12 @@ use crate::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoControl, IoOpe
 
 impl Writer<'_> {
     pub(super) fn input_output(&mut self, statement: &InputOutput) {
-        let InputOutput { operation, is_parenthesised: bracketed, control, items } = statement;
+        let InputOutput { operation, is_parenthesised, control, items } = statement;
         self.put(operation.keywords());
         if *operation == IoOperation::DefineFile {
             return self.defined_files(statement);
         }
-        if *bracketed && !control.is_empty() {
+        if *is_parenthesised && !control.is_empty() {
             self.put(" ");
             self.parenthesised_list(control, Self::control);
         } else if !control.is_empty() {

@@ -102,12 +102,12 @@ pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> 
 fn depths(tree: &Tree) -> Vec<usize> {
     let count = tree.statements.len();
     let mut changes = index_vec![0_isize; count + 1];
-    let mut outdented = index_vec![0_isize; count];
+    let mut outdents = index_vec![0_isize; count];
     let mut nest = |first: StatementId, rest: StatementId, headers: &[StatementId]| {
         if first + 1 < rest {
             changes[first + 1] += 1;
             changes[rest] -= 1;
-            headers.iter().filter(|&&header| header > first).for_each(|&header| outdented[header] += 1);
+            headers.iter().filter(|&&header| header > first).for_each(|&header| outdents[header] += 1);
         }
     };
     for construct in &tree.constructs {
@@ -116,15 +116,15 @@ fn depths(tree: &Tree) -> Vec<usize> {
         }
     }
     for unit in tree.units.iter().filter(|unit| unit.opening.is_some()) {
-        let ended = matches!(tree.statements[unit.last].kind, StatementKind::End { .. });
-        nest(unit.first, unit.last + usize::from(!ended), unit.contains.as_slice());
+        let has_end = matches!(tree.statements[unit.last].kind, StatementKind::End { .. });
+        nest(unit.first, unit.last + usize::from(!has_end), unit.contains.as_slice());
     }
     let mut depth = 0;
-    let next_depth = |(change, outdented): (&isize, &isize)| {
+    let next_depth = |(change, outdent): (&isize, &isize)| {
         depth += change;
-        usize::try_from(depth - outdented).unwrap_or_default()
+        usize::try_from(depth - outdent).unwrap_or_default()
     };
-    changes.iter().zip(&outdented).map(next_depth).collect()
+    changes.iter().zip(&outdents).map(next_depth).collect()
 }
 
 /// The output buffer, with the name table.

@@ -65,13 +65,13 @@ impl Writer<'_> {
         });
     }
 
-    pub(super) fn cray_pointers(&mut self, pairs: &[CrayPointer]) {
+    pub(super) fn cray_pointers(&mut self, pointers: &[CrayPointer]) {
         self.put("pointer ");
-        self.separated(pairs, |writer, pair| {
+        self.separated(pointers, |writer, pointer| {
             writer.put("(");
-            writer.identifier(&pair.pointer);
+            writer.identifier(&pointer.pointer);
             writer.put(", ");
-            writer.entity(&pair.pointee);
+            writer.entity(&pointer.pointee);
             writer.put(")");
         });
     }
@@ -126,11 +126,11 @@ impl Writer<'_> {
     /// Prints R863 implicit-stmt.
     pub(super) fn implicit(&mut self, rule: &ImplicitRule) {
         match rule {
-            ImplicitRule::None(restricted) => {
+            ImplicitRule::None(specifiers) => {
                 self.put("implicit none");
-                if !restricted.is_empty() {
+                if !specifiers.is_empty() {
                     self.put(" ");
-                    self.parenthesised_list(restricted, Self::identifier);
+                    self.parenthesised_list(specifiers, Self::identifier);
                 }
             }
             ImplicitRule::Types(types) => {

@@ -61,8 +61,8 @@ impl Writer<'_> {
                 self.declaration_head("enumeration type", attributes);
                 self.identifier(name);
             }
-            Kind::Template { is_requirement: requirement, name, parameters } => {
-                self.put(if *requirement { "requirement " } else { "template " });
+            Kind::Template { is_requirement, name, parameters } => {
+                self.put(if *is_requirement { "requirement " } else { "template " });
                 self.identifier(name);
                 self.parenthesised_list(parameters, Self::identifier);
             }
@@ -75,7 +75,7 @@ impl Writer<'_> {
             Kind::Structure { name, entities } => self.structure(name, entities),
             Kind::Union => self.put("union"),
             Kind::Map => self.put("map"),
-            Kind::CrayPointer(pairs) => self.cray_pointers(pairs),
+            Kind::CrayPointer(pointers) => self.cray_pointers(pointers),
             Kind::Format(text) => {
                 self.put("format (");
                 self.name(*text);

@@ -30,18 +30,18 @@ pub fn tree_text(tree: &Tree) -> String {
         let (_, start, _) = tree.source.texts.locate(statement.span);
         let location = format!("{}:{}", start.line, start.column);
         let indentation = "  ".repeat(depth.min(MAX_DEPTH));
-        let form = form_name(&statement.kind);
+        let variant = form_name(&statement.kind);
         let label = statement.label.map_or(String::new(), |label| format!("{label} "));
         let mut writer = Writer::new(&tree.names, Style::Bracketed);
         writer.construct_name(statement);
         if let StatementKind::Unparsed(_) = statement.kind {
-            let cooked = tree.source.statements.get(id).map_or(&b""[..], |logical| tree.source.text(logical));
-            writer.output.extend_from_slice(cooked);
+            let cooked_text = tree.source.statements.get(id).map_or(&b""[..], |logical| tree.source.text(logical));
+            writer.output.extend_from_slice(cooked_text);
             writer.put(&format!("\n{:<8} {indentation}  ", ""));
         }
         writer.statement(&statement.kind);
         // Writing to a string does not fail.
-        let _ = writeln!(text, "{location:<8} {indentation}{form}  {label}{}", writer.into_text());
+        let _ = writeln!(text, "{location:<8} {indentation}{variant}  {label}{}", writer.into_text());
     }
     write_directives(&mut text, tree.statements.len(), 0);
     text

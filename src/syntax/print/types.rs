@@ -11,13 +11,13 @@ impl Writer<'_> {
     pub(super) fn type_spec(&mut self, spec: &TypeSpec) {
         match &spec.kind {
             TypeSpecKind::Intrinsic { base, kind, length } => self.intrinsic(*base, kind.as_ref(), length.as_ref()),
-            TypeSpecKind::Derived(name, list) => self.named_type("type", name, list),
-            TypeSpecKind::Class(name, list) => self.named_type("class", name, list),
+            TypeSpecKind::Derived(name, parameters) => self.named_type("type", name, parameters),
+            TypeSpecKind::Class(name, parameters) => self.named_type("class", name, parameters),
             TypeSpecKind::ClassStar => self.put("class(*)"),
             TypeSpecKind::TypeStar => self.put("type(*)"),
-            TypeSpecKind::TypeOfIntrinsic(inner) => {
+            TypeSpecKind::TypeOfIntrinsic(intrinsic_type) => {
                 self.put("type");
-                self.parenthesised_list([&**inner], Self::type_spec);
+                self.parenthesised_list([&**intrinsic_type], Self::type_spec);
             }
             TypeSpecKind::TypeOf(value) => {
                 self.put("typeof");
@@ -32,9 +32,9 @@ impl Writer<'_> {
                 self.put("record ");
                 self.structure_name(spec);
             }
-            TypeSpecKind::Macro(name, list) => {
+            TypeSpecKind::Macro(name, arguments) => {
                 self.identifier(name);
-                self.optional_arguments(list);
+                self.optional_arguments(arguments);
             }
         }
     }
@@ -48,9 +48,9 @@ impl Writer<'_> {
     /// Prints R702 type-spec, in which a derived type is written without `type(…)`.
     pub(super) fn bare_type_spec(&mut self, spec: &TypeSpec) {
         match &spec.kind {
-            TypeSpecKind::Derived(name, list) => {
+            TypeSpecKind::Derived(name, parameters) => {
                 self.identifier(name);
-                self.optional_arguments(list);
+                self.optional_arguments(parameters);
             }
             TypeSpecKind::Intrinsic { .. }
             | TypeSpecKind::Class(..)
@@ -65,11 +65,11 @@ impl Writer<'_> {
         }
     }
 
-    fn named_type(&mut self, keyword: &str, name: &Identifier, list: &Option<ArgumentList>) {
+    fn named_type(&mut self, keyword: &str, name: &Identifier, parameters: &Option<ArgumentList>) {
         self.put(keyword);
         self.put("(");
         self.identifier(name);
-        self.optional_arguments(list);
+        self.optional_arguments(parameters);
         self.put(")");
     }
 

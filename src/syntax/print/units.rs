@@ -78,9 +78,9 @@ impl Writer<'_> {
             Prefix::Pure => self.put("pure"),
             Prefix::Recursive => self.put("recursive"),
             Prefix::Simple => self.put("simple"),
-            Prefix::Other(name, list) => {
+            Prefix::Other(name, arguments) => {
                 self.identifier(name);
-                self.optional_arguments(list);
+                self.optional_arguments(arguments);
             }
         }
     }
@@ -98,9 +98,9 @@ impl Writer<'_> {
             self.put(" result");
             self.parenthesised_list([result], Self::identifier);
         }
-        if let Some(bind) = &suffix.bind {
+        if let Some(binding) = &suffix.bind {
             self.put(" bind");
-            self.argument_list(bind);
+            self.argument_list(binding);
         }
     }
 }

@@ -28,9 +28,9 @@ pub(super) fn walk_options<'t, V: StatementVisitor<'t> + ?Sized>(
 }
 
 /// Visits a parenthesised option list: R1165 sync-stat-list of CRITICAL and END TEAM.
-pub(super) fn walk_option_list<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, list: &'t ArgumentList) {
-    for item in &list.items {
-        match (&item.value, item.keyword) {
+pub(super) fn walk_option_list<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, options: &'t ArgumentList) {
+    for option in &options.items {
+        match (&option.value, option.keyword) {
             (ArgumentValue::Expression(value), Some(keyword)) => {
                 let access = status_access(visitor.names().text(keyword.name));
                 visitor.expression(value, access);
@@ -63,9 +63,9 @@ pub(super) fn walk_image_control<'t, V: StatementVisitor<'t> + ?Sized>(
     arguments: &'t ArgumentList,
 ) {
     let operation = visitor.names().text(keywords);
-    for (position, item) in arguments.items.iter().enumerate() {
-        let ArgumentValue::Expression(value) = &item.value else { continue };
-        let access = match (operation, item.keyword) {
+    for (position, argument) in arguments.items.iter().enumerate() {
+        let ArgumentValue::Expression(value) = &argument.value else { continue };
+        let access = match (operation, argument.keyword) {
             (_, Some(keyword)) => status_access(visitor.names().text(keyword.name)),
             ("sync all" | "sync images" | "sync memory" | "sync team", None) => Access::Read,
             // R1175: the number of the team, then the variable.
@@ -77,18 +77,18 @@ pub(super) fn walk_image_control<'t, V: StatementVisitor<'t> + ?Sized>(
     }
 }
 
-pub(super) fn walk_input_output<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, io: &'t InputOutput) {
-    for (position, control) in io.control.iter().enumerate() {
+pub(super) fn walk_input_output<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, statement: &'t InputOutput) {
+    for (position, control) in statement.control.iter().enumerate() {
         if let Some(value) = &control.value {
             let access = match control.keyword {
-                None => positional_access(io.operation, position),
-                Some(keyword) => specifier_access(io.operation, visitor.names().text(keyword.name)),
+                None => positional_access(statement.operation, position),
+                Some(keyword) => specifier_access(statement.operation, visitor.names().text(keyword.name)),
             };
             visitor.expression(value, access);
         }
     }
-    let access = item_access(io.operation);
-    for (position, item) in io.items.iter().enumerate() {
+    let access = item_access(statement.operation);
+    for (position, item) in statement.items.iter().enumerate() {
         // DEFINE FILE unit(records, length, U, variable): the variable has the number of the next record.
         let is_record_number = position % DEFINED_FILE_ITEMS + 1 == DEFINED_FILE_ITEMS;
         let access = if access == Access::Specifier && !is_record_number { Access::Read } else { access };

@@ -20,7 +20,9 @@ pub(super) fn walk_names<'t, V: Visitor<'t> + ?Sized>(
 pub(super) fn walk_subprogram<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, subprogram: &'t Subprogram) {
     for prefix in &subprogram.prefixes {
         match prefix {
-            Prefix::Other(_, list) => list.iter().for_each(|list| walk_list(visitor, list, Access::Read)),
+            Prefix::Other(_, arguments) => {
+                arguments.iter().for_each(|arguments| walk_list(visitor, arguments, Access::Read))
+            }
             Prefix::Elemental
             | Prefix::Generic
             | Prefix::Impure
@@ -52,7 +54,7 @@ pub(super) fn walk_heading<'t, V: Visitor<'t> + ?Sized>(
         }
     }
     walk_names(visitor, &suffix.result, Access::Declared);
-    suffix.bind.iter().for_each(|list| walk_list(visitor, list, Access::Read));
+    suffix.bind.iter().for_each(|arguments| walk_list(visitor, arguments, Access::Read));
 }
 
 pub(super) fn walk_use_item<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, item: &'t UseItem) {
@@ -131,8 +133,10 @@ pub(super) fn walk_attribute<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, attri
     match attribute {
         Attribute::Dimension(shape) => walk_dimensions(visitor, &shape.dimensions),
         Attribute::Codimension(coshape) => walk_dimensions(visitor, &coshape.dimensions),
-        Attribute::Bind(list) => walk_list(visitor, list, Access::Read),
-        Attribute::Macro(_, list) => list.iter().for_each(|list| walk_list(visitor, list, Access::Read)),
+        Attribute::Bind(arguments) => walk_list(visitor, arguments, Access::Read),
+        Attribute::Macro(_, arguments) => {
+            arguments.iter().for_each(|arguments| walk_list(visitor, arguments, Access::Read))
+        }
         Attribute::Rank(rank) => visitor.expression(rank, Access::Read),
         Attribute::Extends(parent) => visitor.name(*parent, Access::Named),
         Attribute::Pass(argument) => walk_names(visitor, argument, Access::Named),

@@ -19,8 +19,8 @@ pub fn walk_expression<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, expression:
             visitor.expression(parent, Access::Read);
             walk_list(visitor, range, Access::Read);
         }
-        ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => {
-            visitor.expression(inner, Access::Read);
+        ExpressionKind::Parenthesised(operand) | ExpressionKind::Unary(_, operand) => {
+            visitor.expression(operand, Access::Read);
         }
         ExpressionKind::Binary(operations) => {
             operations.operands().for_each(|operand| visitor.expression(operand, Access::Read));
@@ -29,10 +29,10 @@ pub fn walk_expression<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, expression:
             type_spec.iter().for_each(|type_spec| walk_type_spec(visitor, type_spec));
             values.iter().for_each(|value| visitor.expression(value, Access::Read));
         }
-        ExpressionKind::ImpliedDo(implied) => walk_implied_do(visitor, implied, access),
+        ExpressionKind::ImpliedDo(implied_do) => walk_implied_do(visitor, implied_do, access),
         ExpressionKind::Conditional(branches, alternative) => {
-            for (test, value) in branches {
-                visitor.expression(test, Access::Read);
+            for (condition, value) in branches {
+                visitor.expression(condition, Access::Read);
                 visitor.expression(value, access);
             }
             visitor.expression(alternative, access);
@@ -45,13 +45,13 @@ pub fn walk_expression<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, expression:
     }
 }
 
-fn walk_implied_do<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, implied: &'t ImpliedDo, access: Access) {
-    implied.items.iter().for_each(|item| visitor.expression(item, access));
-    implied.type_spec.iter().for_each(|type_spec| walk_type_spec(visitor, type_spec));
+fn walk_implied_do<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, implied_do: &'t ImpliedDo, access: Access) {
+    implied_do.items.iter().for_each(|item| visitor.expression(item, access));
+    implied_do.type_spec.iter().for_each(|type_spec| walk_type_spec(visitor, type_spec));
     let is_in_io_list = matches!(access, Access::Input | Access::Output);
     let variable = if is_in_io_list { Access::DoVariable } else { Access::Index };
-    visitor.name(implied.variable, variable);
-    let bounds = [&implied.lower, &implied.upper].into_iter().chain(&implied.step);
+    visitor.name(implied_do.variable, variable);
+    let bounds = [&implied_do.lower, &implied_do.upper].into_iter().chain(&implied_do.step);
     bounds.for_each(|bound| visitor.expression(bound, Access::Read));
 }
 
@@ -60,16 +60,16 @@ fn walk_implied_do<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, implied: &'t Im
 pub fn walk_reference<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, reference: &'t Reference, access: Access) {
     let last = reference.parts.len().saturating_sub(1);
     for (position, part) in reference.parts.iter().enumerate() {
-        let inner = if position == last && access == Access::Called { Access::Argument } else { Access::Read };
-        part.lists.iter().for_each(|list| walk_list(visitor, list, inner));
+        let list_access = if position == last && access == Access::Called { Access::Argument } else { Access::Read };
+        part.lists.iter().for_each(|list| walk_list(visitor, list, list_access));
         part.image.iter().for_each(|image| walk_list(visitor, image, Access::Read));
     }
 }
 
 /// Visits the items of a parenthesised list, giving each the mode `access`. The bounds of array sections are always
 /// visited as reads.
-pub fn walk_list<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, list: &'t ArgumentList, access: Access) {
-    list.items.iter().for_each(|item| walk_argument(visitor, item, access));
+pub fn walk_list<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, arguments: &'t ArgumentList, access: Access) {
+    arguments.items.iter().for_each(|argument| walk_argument(visitor, argument, access));
 }
 
 /// Visits one subscript or actual argument, giving it the mode `access`.
@@ -81,7 +81,7 @@ fn walk_argument_value<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, value: &'t 
     match value {
         ArgumentValue::Expression(value) => visitor.expression(value, access),
         ArgumentValue::Section(section) => walk_section(visitor, section),
-        ArgumentValue::Multiple(inner) => walk_argument_value(visitor, inner, Access::Read),
+        ArgumentValue::Multiple(subscript) => walk_argument_value(visitor, subscript, Access::Read),
         ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => {}
     }
 }
@@ -101,11 +101,13 @@ pub fn walk_type_spec<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, type_spec: &
                 Some(KindSelector::Bytes(_)) | None => {}
             }
         }
-        TypeSpecKind::Derived(name, list) | TypeSpecKind::Class(name, list) | TypeSpecKind::Macro(name, list) => {
+        TypeSpecKind::Derived(name, parameters)
+        | TypeSpecKind::Class(name, parameters)
+        | TypeSpecKind::Macro(name, parameters) => {
             visitor.name(*name, Access::Named);
-            list.iter().for_each(|list| walk_list(visitor, list, Access::Read));
+            parameters.iter().for_each(|parameters| walk_list(visitor, parameters, Access::Read));
         }
-        TypeSpecKind::TypeOfIntrinsic(inner) => walk_type_spec(visitor, inner),
+        TypeSpecKind::TypeOfIntrinsic(intrinsic_type) => walk_type_spec(visitor, intrinsic_type),
         TypeSpecKind::TypeOf(value) | TypeSpecKind::ClassOf(value) => visitor.expression(value, Access::Read),
         TypeSpecKind::Record(name) => visitor.name(*name, Access::Named),
         TypeSpecKind::ClassStar | TypeSpecKind::TypeStar | TypeSpecKind::Generic(_) => {}

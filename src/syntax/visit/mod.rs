@@ -60,9 +60,9 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
         Kind::Stop { is_error_stop: _, code, quiet } => {
             code.iter().chain(quiet).for_each(|value| visitor.expression(value, Access::Read));
         }
-        Kind::InputOutput(io) => walk_input_output(visitor, io),
+        Kind::InputOutput(statement) => walk_input_output(visitor, statement),
         Kind::ImageControl { keywords, arguments } => {
-            arguments.iter().for_each(|list| walk_image_control(visitor, *keywords, list));
+            arguments.iter().for_each(|arguments| walk_image_control(visitor, *keywords, arguments));
         }
         Kind::If { condition, action } | Kind::Where { mask: condition, action } => {
             visitor.expression(condition, Access::Read);
@@ -194,10 +194,10 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
             walk_names(visitor, name, Access::Declared);
             walk_entities(visitor, entities, Access::Declared);
         }
-        Kind::CrayPointer(pairs) => {
-            for pair in pairs {
-                visitor.name(pair.pointer, Access::Declared);
-                walk_entity(visitor, &pair.pointee, Access::Declared);
+        Kind::CrayPointer(pointers) => {
+            for pointer in pointers {
+                visitor.name(pointer.pointer, Access::Declared);
+                walk_entity(visitor, &pointer.pointee, Access::Declared);
             }
         }
     }

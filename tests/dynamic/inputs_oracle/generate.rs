@@ -73,8 +73,8 @@ impl Generator<'_> {
             0 => format!("if ({condition}) then\n{}end if", self.block(depth)),
             1 => format!("if ({condition}) then\n{}else\n{}end if", self.block(depth), self.block(depth)),
             2 => {
-                let [low, high] = [self.block(depth), self.block(depth)];
-                format!("select case ({variable})\ncase (:0)\n{low}case (2, 3)\n{high}end select")
+                let [first_block, second_block] = [self.block(depth), self.block(depth)];
+                format!("select case ({variable})\ncase (:0)\n{first_block}case (2, 3)\n{second_block}end select")
             }
             3 => format!(
                 "do j = 1, 2\nif (j == {variable}) then\n{}\ngo to {label}\nend if\nend do\n{}{label} continue",
@@ -84,8 +84,8 @@ impl Generator<'_> {
             4 | 5 => self.do_construct(label, &format!("i{label} = 1, min({variable}, 3)"), depth),
             6 => self.do_construct(label, &format!("while ({condition})\nread (10, *) {variable}"), depth),
             7 => {
-                let rounds = self.do_construct(label, &format!("\nread (10, *, end={label}) {variable}"), depth);
-                format!("{rounds}\n{label} continue")
+                let read_loop = self.do_construct(label, &format!("\nread (10, *, end={label}) {variable}"), depth);
+                format!("{read_loop}\n{label} continue")
             }
             8 => format!("{label} read (10, *) {variable}\n{}if ({condition}) go to {label}", self.block(depth)),
             _ => {
@@ -112,8 +112,8 @@ impl Generator<'_> {
         let items = self.random.pick(&["k", "l", "m", "n", "k, m", "n, l", "v", "(v(j), j = 1, min(n, 2))"]);
         match (self.random.below(8), self.ahead.last()) {
             (0, _) => {
-                let test = self.random.pick(&["/=", "<", ">"]);
-                format!("read (10, *, iostat=ios) {items}\nif (ios {test} 0) {}", self.jump())
+                let relation = self.random.pick(&["/=", "<", ">"]);
+                format!("read (10, *, iostat=ios) {items}\nif (ios {relation} 0) {}", self.jump())
             }
             (1, Some(label)) => format!("read (10, *, {}={label}) {items}", self.random.pick(&["end", "err"])),
             (2, _) => format!("read (10, '(i1, 1x, i1)') {items}"),

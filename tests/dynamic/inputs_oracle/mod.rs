@@ -16,10 +16,10 @@ use crate::data_random::Random;
 const DATA_FILES: usize = 6;
 
 pub fn errors_in_data_make_random_programs_fail() {
-    let (first, programs) =
+    let (first, program_count) =
         (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_INPUTS").unwrap_or(round_size(100)));
-    let (mut passing_runs, mut failing, mut detected_failures, mut false_alarms) = (0, 0, 0, Vec::new());
-    for seed in first..first + programs {
+    let (mut passing_runs, mut failing_runs, mut detected_failures, mut false_alarms) = (0, 0, 0, Vec::new());
+    for seed in first..first + program_count {
         let mut random = Random::new(seed);
         let source = generate::program(&mut random);
         let folder = Folder::with(&[("main.f90", &source)]);
@@ -35,25 +35,25 @@ pub fn errors_in_data_make_random_programs_fail() {
                 lines.truncate(lengths.partition_point(|&length| fails_on(&lines[..length])));
             }
             let has_failed = fails_on(&lines);
-            let checked = folder.run(&["inputs", "-v", "--format=concise", "--check=data", "main.f90"]);
-            let has_errors = checked.status == 1;
+            let outcome = folder.run(&["inputs", "-v", "--format=concise", "--check=data", "main.f90"]);
+            let has_errors = outcome.status == 1;
             passing_runs += usize::from(!has_failed);
-            failing += usize::from(has_failed);
+            failing_runs += usize::from(has_failed);
             detected_failures += usize::from(has_failed && has_errors);
-            let report = checked.output + &checked.notes;
+            let report = outcome.output + &outcome.notes;
             if !has_failed && (has_errors || report.contains("I004")) || report.contains("internal error") {
                 false_alarms.push(format!("== seed {seed}\n{source}--\n{}--\n{report}", lines.concat()));
                 break;
             }
         }
     }
-    eprintln!("{passing_runs} runs pass, {failing} fail; {detected_failures} of these are found");
+    eprintln!("{passing_runs} runs pass, {failing_runs} fail; {detected_failures} of these are found");
     assert!(
         false_alarms.is_empty(),
         "{} programs with errors that are none\n{}",
         false_alarms.len(),
         false_alarms.concat()
     );
-    assert!(passing_runs >= failing / 2, "only {passing_runs} runs pass: they say little");
-    assert!(detected_failures * 2 >= failing, "only {detected_failures} of {failing} failures are found");
+    assert!(passing_runs >= failing_runs / 2, "only {passing_runs} runs pass: they say little");
+    assert!(detected_failures * 2 >= failing_runs, "only {detected_failures} of {failing_runs} failures are found");
 }

@@ -49,16 +49,17 @@ fn css_class(mark: &Mark) -> &'static str {
 
 /// Returns the source excerpts of a finding, one per file, starting with the file of the finding.
 pub(super) fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> Vec<FileExcerpt> {
-    let unlabelled = |location: &Location| Mark { location: location.clone(), label: String::new(), is_primary: true };
+    let unlabelled_mark =
+        |location: &Location| Mark { location: location.clone(), label: String::new(), is_primary: true };
     let mut marks = finding.marks.clone();
     if !marks.iter().any(|mark| mark.is_primary) {
-        marks.push(unlabelled(&finding.location));
+        marks.push(unlabelled_mark(&finding.location));
     }
-    marks.extend(finding.repeats.iter().take(MAX_REPEATS_SHOWN).map(unlabelled));
+    marks.extend(finding.repeats.iter().take(MAX_REPEATS_SHOWN).map(unlabelled_mark));
     // Where marks overlap, the first one decides the style.
     marks.sort_by_key(|mark| !mark.is_primary);
     let finding_location = &finding.location;
-    let mut seen = HashSet::new();
+    let mut seen_paths = HashSet::new();
     let files =
         std::iter::once(finding_location).chain(marks.iter().map(|mark| &mark.location)).map(|location| &location.path);
     let excerpt = |text: &SourceText| {
@@ -72,7 +73,7 @@ pub(super) fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> V
             lines: numbers.iter().map(|&number| excerpt_line(text, number, follows_gap(number), &marks)).collect(),
         }
     };
-    files.filter(|&path| seen.insert(path)).filter_map(|path| texts.find_by_path(path)).map(excerpt).collect()
+    files.filter(|&path| seen_paths.insert(path)).filter_map(|path| texts.find_by_path(path)).map(excerpt).collect()
 }
 
 fn lines_around(text: &SourceText, location: &Location) -> std::ops::RangeInclusive<u32> {
@@ -96,6 +97,6 @@ fn excerpt_line(text: &SourceText, number: u32, follows_gap: bool, marks: &[&Mar
         let indentation = (mark.location.start.column.saturating_sub(1) as usize).min(MAX_LINE_LENGTH);
         StyledText { text: format!("{:indentation$}└ {}", "", printable(&mark.label)), class: css_class(mark) }
     };
-    let labelled = marks.iter().filter(|mark| mark.location.start.line == number && !mark.label.is_empty());
-    ExcerptLine { number, follows_gap, segments, labels: labelled.map(label).collect() }
+    let labelled_marks = marks.iter().filter(|mark| mark.location.start.line == number && !mark.label.is_empty());
+    ExcerptLine { number, follows_gap, segments, labels: labelled_marks.map(label).collect() }
 }

@@ -21,27 +21,28 @@ use crate::{ComparisonSide, Finding, Rule, StatementComparison, paths};
 /// The text before the first finding.
 pub(super) const HEAD: &str = include_str!("head.html");
 
-/// Renders the findings of one file that have the `selected` indices. Paths are shown relative to `root`.
+/// Renders the findings of one file that have the `selection` indices. Paths are shown relative to `root`.
 pub(super) fn render_findings(
     root: &Path,
     texts: Option<&SourceTexts>,
     findings: &[Finding],
-    selected: &[usize],
+    selection: &[usize],
 ) -> Vec<Piece> {
-    let contexts = selected.iter().map(|&index| finding_context(root, texts, &findings[index]));
-    let rendered = render(include_str!("finding.html"), contexts);
-    selected.iter().zip(rendered).map(|(&index, text)| Piece::for_finding(index, text)).collect()
+    let contexts = selection.iter().map(|&index| finding_context(root, texts, &findings[index]));
+    let fragments = render(include_str!("finding.html"), contexts);
+    selection.iter().zip(fragments).map(|(&index, text)| Piece::for_finding(index, text)).collect()
 }
 
-/// Returns the text after the last finding: the explanations of the `rules`, the run's `closing` lines and the script.
-pub(super) fn tail(rules: &BTreeSet<&'static Rule>, closing: &str) -> String {
+/// Returns the text after the last finding: the explanations of the `rules`, the run's `closing_text` lines and the
+/// script.
+pub(super) fn tail(rules: &BTreeSet<&'static Rule>, closing_text: &str) -> String {
     let rule = |rule: &&Rule| {
         let paragraphs: Vec<Vec<Value>> = rule.explanation.split("\n\n").map(styled_parts).collect();
         context! { code => rule.code, name => rule.name, paragraphs => paragraphs }
     };
     let context = context! {
         rules => rules.iter().map(rule).collect::<Vec<_>>(),
-        closing => closing.lines().map(str::to_owned).collect::<Vec<_>>(),
+        closing => closing_text.lines().map(str::to_owned).collect::<Vec<_>>(),
         version => env!("CARGO_PKG_VERSION"),
     };
     render(include_str!("tail.html"), std::iter::once(context)).concat()
@@ -49,16 +50,16 @@ pub(super) fn tail(rules: &BTreeSet<&'static Rule>, closing: &str) -> String {
 
 /// Splits a paragraph of an explanation at the only Markdown that it uses: code spans and bold text.
 fn styled_parts(paragraph: &'static str) -> Vec<Value> {
-    let mut parts = Vec::new();
-    for (part, is_code) in paragraph.split('`').zip([false, true].into_iter().cycle()) {
+    let mut spans = Vec::new();
+    for (segment, is_code) in paragraph.split('`').zip([false, true].into_iter().cycle()) {
         if is_code {
-            parts.push(context! { text => part, tag => "code" });
+            spans.push(context! { text => segment, tag => "code" });
         } else {
-            let pieces = part.split("**").zip(["span", "b"].into_iter().cycle());
-            parts.extend(pieces.map(|(text, tag)| context! { text => text, tag => tag }));
+            let pieces = segment.split("**").zip(["span", "b"].into_iter().cycle());
+            spans.extend(pieces.map(|(text, tag)| context! { text => text, tag => tag }));
         }
     }
-    parts
+    spans
 }
 
 /// Renders a template once for each context.

@@ -28,18 +28,18 @@ pub(super) fn undecided_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
         is_macro && definitions.all(|definition| definition.split('=').next() != Some(word))
     };
     let text = view.texts().root();
-    let (mut branches, mut enclosing) = (Vec::new(), Vec::<(u32, String)>::new());
+    let (mut branches, mut open_branches) = (Vec::new(), Vec::<(u32, String)>::new());
     for number in 1..=text.line_count() {
         let Some(directive) = text.line(number).trim_ascii().strip_prefix(b"#") else { continue };
         let directive = String::from_utf8_lossy(directive);
         let directive = directive.split("/*").next().unwrap_or_default().trim();
         if directive.starts_with("if") {
-            enclosing.push((number, directive.to_owned()));
+            open_branches.push((number, directive.to_owned()));
         } else if (directive.starts_with("el") || directive.starts_with("endif"))
-            && let Some((first, directives)) = enclosing.pop()
+            && let Some((first, directives)) = open_branches.pop()
         {
             if directive.starts_with("el") {
-                enclosing.push((number, format!("{directives} {directive}")));
+                open_branches.push((number, format!("{directives} {directive}")));
             }
             if directives.split(|character: char| !character.is_alphanumeric() && character != '_').any(is_undecided) {
                 branches.push(BuildBranch { lines: first..number, directives });

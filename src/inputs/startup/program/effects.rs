@@ -54,25 +54,25 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         let (program, code) = (self.program, self.program.code(procedure));
         let NodeKind::Call(call) = &code.nodes[node].kind else { return changed_variables(&code.nodes[node].kind) };
         let callees = program.callees(procedure, node);
-        let mut changed: Vec<DataVariableId> = call.result.into_iter().collect();
+        let mut variables: Vec<DataVariableId> = call.result.into_iter().collect();
         if callees.is_empty() && is_broadcast(call) {
-            return changed;
+            return variables;
         }
         let effects: Option<Vec<Rc<DirectChanges>>> =
             callees.iter().map(|callee| self.direct_changes(callee.procedure).filter(|_| !callee.is_entry)).collect();
         let Some(effects) = effects.filter(|effects| !effects.is_empty()) else {
-            return [changed, call.changed_variables.clone()].concat();
+            return [variables, call.changed_variables.clone()].concat();
         };
         let is_changed = |position: usize| effects.iter().any(|changes| changes.arguments.contains(&position));
         let has_positions = !call.arguments.is_empty() && call.presence.1 == Presence::Absent;
         if !has_positions && effects.iter().any(|changes| !changes.arguments.is_empty()) {
-            changed.extend(&call.changed_variables);
+            variables.extend(&call.changed_variables);
         }
         for (_, argument) in call.arguments.iter().enumerate().filter(|(position, _)| is_changed(*position)) {
             let ActualArgument::Variable(owner, path) = argument else {
-                changed.extend(&call.partly_passed_variables);
+                variables.extend(&call.partly_passed_variables);
                 if let ActualArgument::Value(reference) = argument {
-                    changed.extend(base_variable(reference));
+                    variables.extend(base_variable(reference));
                 }
                 continue;
             };
@@ -81,10 +81,10 @@ impl<'p, 'f> EffectTable<'p, 'f> {
                 let rest = declaration.path.strip_prefix(path);
                 declaration.owner == *owner && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['%', '(']))
             };
-            changed.extend(call.changed_variables.iter().filter(is_part));
+            variables.extend(call.changed_variables.iter().filter(is_part));
         }
-        changed.extend(self.changed_by_host_association(procedure, node));
-        changed
+        variables.extend(self.changed_by_host_association(procedure, node));
+        variables
     }
 
     /// Returns the dummy arguments of a procedure that a call of one of its internal procedures may change. The
@@ -152,7 +152,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         }
         // A change through a pointer is not seen as a change of the pointer.
         let variables = code.variables.iter().zip(is_changed);
-        for (variable, _) in variables.filter(|(variable, changed)| *changed || variable.variable.is_opaque) {
+        for (variable, _) in variables.filter(|(variable, is_changed)| *is_changed || variable.variable.is_opaque) {
             if let Owner::Dummy(position) = variable.owner {
                 effects.arguments.insert(position);
             } else if variable.is_shared {

@@ -72,9 +72,9 @@ impl FlowTable {
         let is_end = |node: &CodeNodeId| {
             matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Unmodelled)
         };
-        let alive =
+        let surviving_nodes =
             nodes_reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|node| !is_fatal_call[node]);
-        let always_fails: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
+        let always_fails: Vec<bool> = (0..code.nodes.len()).map(|node| !surviving_nodes.contains(&node)).collect();
         let loops = find_loops(&code.nodes, &order, (&rank, &predecessors), &always_fails);
         let is_placeholder = always_fails[code.entry] && program.is_placeholder(procedure);
         let flow = Rc::new(ProcedureFlow { rank, always_fails, is_placeholder, loops });
@@ -106,12 +106,12 @@ fn find_loops(
     let mut loops: FxHashMap<CodeNodeId, LoopBody> = FxHashMap::default();
     // Inner loops come first.
     for &head in order.iter().rev() {
-        let ends: Vec<CodeNodeId> =
+        let latches: Vec<CodeNodeId> =
             predecessors[head].iter().copied().filter(|&predecessor| rank[predecessor] >= rank[head]).collect();
-        if ends.is_empty() && !matches!(graph[head].kind, NodeKind::Do(_)) {
+        if latches.is_empty() && !matches!(graph[head].kind, NodeKind::Do(_)) {
             continue;
         }
-        let mut members = nodes_reaching(predecessors, ends, &|node| rank[node] > rank[head]);
+        let mut members = nodes_reaching(predecessors, latches, &|node| rank[node] > rank[head]);
         members.insert(head);
         let mut positions: Vec<usize> = members.iter().map(|&node| rank[node]).collect();
         positions.sort_unstable();

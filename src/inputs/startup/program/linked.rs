@@ -109,7 +109,7 @@ impl<'f> LinkedProgram<'f> {
         // A module may have only the interface of an external procedure.
         let paths = callee.name().into_iter().flat_map(|name| &caller.externals[name]);
         let externals = || paths.filter_map(|path| find(path, None)).collect();
-        find(&callee.file, callee.module.as_deref()).map_or_else(externals, |linked| vec![linked])
+        find(&callee.file, callee.module.as_deref()).map_or_else(externals, |procedure| vec![procedure])
     }
 
     /// Returns whether a module procedure can fail, while the procedure of the same name in another copy of the module
@@ -117,9 +117,12 @@ impl<'f> LinkedProgram<'f> {
     pub(crate) fn is_placeholder(&self, procedure: ProcedureNumber) -> bool {
         let can_fail = |code: &ProcedureCode| code.nodes.iter().any(|node| matches!(node.kind, NodeKind::Fail(_)));
         let code = self.code(procedure);
-        let replaces =
-            |other: &ProcedureCode| other.name == code.name && other.module == code.module && !can_fail(other);
-        code.module.is_some() && can_fail(code) && self.procedures.iter().any(|(_, other)| replaces(other))
+        let is_replacement = |candidate: &ProcedureCode| {
+            candidate.name == code.name && candidate.module == code.module && !can_fail(candidate)
+        };
+        code.module.is_some()
+            && can_fail(code)
+            && self.procedures.iter().any(|(_, candidate)| is_replacement(candidate))
     }
 
     pub(crate) fn procedure_count(&self) -> usize {
@@ -201,7 +204,7 @@ impl<'f> LinkedProgram<'f> {
     /// Formats a line of a procedure as `file:line`.
     pub(crate) fn location_text(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
         let code = self.code(procedure);
-        let included = code.paths.get(site.file as usize).filter(|_| site.file > 0);
-        format!("{}:{}", included.unwrap_or(&code.path), site.line)
+        let include_path = code.paths.get(site.file as usize).filter(|_| site.file > 0);
+        format!("{}:{}", include_path.unwrap_or(&code.path), site.line)
     }
 }

@@ -91,7 +91,7 @@ impl<'f> SlotTable<'f> {
         let is_part = move |candidate: &SlotNumber| {
             self.get(*candidate).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']))
         };
-        let family = root.and_then(|root| self.components.get(root)).into_iter().flatten();
-        std::iter::once(slot).chain(family.copied().filter(is_part))
+        let components = root.and_then(|root| self.components.get(root)).into_iter().flatten();
+        std::iter::once(slot).chain(components.copied().filter(is_part))
     }
 }

@@ -37,7 +37,7 @@ impl SymbolicExecutor<'_, '_> {
             }
             // Only one of the operands of MERGE need be valid.
             DataExpression::Call(name, _) if name == "merge" => {}
-            _ => expression.for_each_operand(&mut |part| self.check_references(state, part, site)),
+            _ => expression.for_each_operand(&mut |operand| self.check_references(state, operand, site)),
         }
     }
 
@@ -93,12 +93,12 @@ impl SymbolicExecutor<'_, '_> {
         site: CodeLine,
     ) {
         let bounds: Vec<SymbolicValue> = bounds.iter().flatten().map(|bound| self.evaluate(state, bound)).collect();
-        for pair in bounds.chunks_exact(2) {
+        for dimension in bounds.chunks_exact(2) {
             let builder = self.builder();
-            let is_input = matches!(builder.graph.parts(pair[1]), Some((ValueOperation::Input(_), _)));
-            if is_input && builder.as_integer(pair[0]) == Some(1) {
+            let is_input = matches!(builder.graph.parts(dimension[1]), Some((ValueOperation::Input(_), _)));
+            if is_input && builder.as_integer(dimension[0]) == Some(1) {
                 let zero = builder.integer(0);
-                let condition = builder.binary(DataOperator::Less, pair[1], zero);
+                let condition = builder.binary(DataOperator::Less, dimension[1], zero);
                 let name = &self.declaration(array).variable.name;
                 self.record_failure(state, condition, (site, name), Consequence::NegativeExtent);
             }

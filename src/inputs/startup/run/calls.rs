@@ -77,12 +77,12 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         (node, call): (CodeNodeId, &'f Invocation),
         callee: ProcedureNumber,
     ) -> Option<PathState> {
-        let (site, copied) = (self.frame().code.nodes[node].site, self.copied_arguments(&state, call));
+        let (site, copies) = (self.frame().code.nodes[node].site, self.copied_arguments(&state, call));
         let (start, dummies) = (self.trace.steps, self.program.code(callee).dummy_count);
         let aliases = (0..dummies).map(|position| self.alias(call.arguments.get(position)?)).collect();
         let presence = (0..dummies).map(|position| self.presence(call, callee, position)).collect();
         self.enter(callee, aliases, presence, (site, &call.message));
-        let slots: Vec<Option<SlotNumber>> = copied.iter().map(|argument| self.copy_in(&mut state, argument)).collect();
+        let slots: Vec<Option<SlotNumber>> = copies.iter().map(|argument| self.copy_in(&mut state, argument)).collect();
         let mut state = self.run_from(self.frame().code.entry, state);
         let mut results = Vec::new();
         if let Some(state) = &mut state {
@@ -93,7 +93,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         self.frames.pop();
         *self.steps_by_procedure.entry(callee).or_default() += self.trace.steps - start;
         let mut state = state?;
-        self.copy_out(&mut state, (node, call), &copied, &results);
+        self.copy_out(&mut state, (node, call), &copies, &results);
         Some(state)
     }
 
@@ -136,12 +136,12 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     }
 
     fn copied_arguments(&mut self, state: &PathState, call: &'f Invocation) -> Vec<CopiedArgument<'f>> {
-        let mut copied = Vec::new();
+        let mut copies = Vec::new();
         for (position, argument) in call.arguments.iter().enumerate() {
             let ActualArgument::Value(expression) = argument else { continue };
-            copied.push(CopiedArgument { position, expression, value: self.evaluate(state, expression) });
+            copies.push(CopiedArgument { position, expression, value: self.evaluate(state, expression) });
         }
-        copied
+        copies
     }
 
     /// Copies an actual argument into a dummy argument of the current procedure. Returns the dummy argument's storage
@@ -187,18 +187,18 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         &mut self,
         state: &mut PathState,
         (node, call): (CodeNodeId, &Invocation),
-        copied: &[CopiedArgument<'_>],
+        copies: &[CopiedArgument<'_>],
         results: &[Option<SymbolicValue>],
     ) {
         let caller = self.frame().procedure;
-        let mut unknown = self.effects.changed_by_host_association(caller, node);
+        let mut unknown_variables = self.effects.changed_by_host_association(caller, node);
         // The callee's changes to an argument that is not represented are lost.
         let is_lost = |(argument, presence): (&ActualArgument, &Presence)| {
             *argument == ActualArgument::None && *presence != Presence::Absent
         };
         let mut is_inexact =
             call.arguments.iter().zip(&call.presence.0).any(is_lost) || call.presence.1 != Presence::Absent;
-        for (argument, result) in copied.iter().zip(results) {
+        for (argument, result) in copies.iter().zip(results) {
             match result {
                 Some(value) if *value != argument.value => self.store(state, argument.expression, *value),
                 Some(_) => {}
@@ -206,10 +206,11 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             }
         }
         if is_inexact {
-            let changed = self.effects.changed_variables(caller, node);
-            unknown.extend(changed.into_iter().filter(|variable| call.partly_passed_variables.contains(variable)));
+            let variables = self.effects.changed_variables(caller, node);
+            unknown_variables
+                .extend(variables.into_iter().filter(|variable| call.partly_passed_variables.contains(variable)));
         }
-        self.forget_variables(state, &unknown, false);
+        self.forget_variables(state, &unknown_variables, false);
         if let Some(variable) = call.result {
             let value = results.last().copied().flatten().unwrap_or_else(|| self.builder().unknown());
             self.store_converted(state, &DataExpression::Variable(variable), value);

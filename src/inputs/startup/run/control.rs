@@ -35,20 +35,20 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         let start = self.outer_tests.len();
         self.outer_tests.append(&mut state.path);
         let LivePaths(mut paths) = run(self, state);
-        let entry = self.outer_tests.split_off(start);
-        paths.iter_mut().for_each(|(_, state)| drop(state.path.splice(0..0, entry.iter().cloned())));
+        let entry_tests = self.outer_tests.split_off(start);
+        paths.iter_mut().for_each(|(_, state)| drop(state.path.splice(0..0, entry_tests.iter().cloned())));
         paths
     }
 
     /// Executes the current procedure from a node to its end. Returns the state on return, or `None` if every path
     /// fails.
     pub(super) fn run_from(&mut self, node: CodeNodeId, state: PathState) -> Option<PathState> {
-        let returned = self.in_region(state, &mut |machine, state| {
+        let returning_paths = self.in_region(state, &mut |executor, state| {
             let mut paths = LivePaths(vec![(node, state)]);
-            machine.advance(&mut paths, &|node| node != RETURNED);
-            LivePaths(paths.take_merged(RETURNED, machine).map(|state| (RETURNED, state)).into_iter().collect())
+            executor.advance(&mut paths, &|node| node != RETURNED);
+            LivePaths(paths.take_merged(RETURNED, executor).map(|state| (RETURNED, state)).into_iter().collect())
         });
-        returned.into_iter().next().map(|(_, state)| state)
+        returning_paths.into_iter().next().map(|(_, state)| state)
     }
 
     /// Executes the paths until each has reached a node for which `is_inside` returns false.
@@ -80,9 +80,9 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         for (next, state) in next {
             let always_fails = &self.frame().flow.always_fails;
             if next != RETURNED && always_fails[next] && !always_fails[node] {
-                let outer = std::mem::replace(&mut self.is_failing, true);
+                let was_failing = std::mem::replace(&mut self.is_failing, true);
                 self.run_from(next, state);
-                self.is_failing = outer;
+                self.is_failing = was_failing;
             } else {
                 paths.0.push((next, state));
             }
@@ -104,9 +104,9 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             let branch = *self.branch_conditions.entry(directives).or_insert_with(|| self.trace.builder.unknown());
             is_compiled = self.builder().and(is_compiled, branch);
         }
-        let [compiled, skipped] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
-        let mut next = compiled.map_or(Vec::new(), |state| self.execute(node, state));
-        next.extend(successors(&code_node.kind).first().copied().zip(skipped));
+        let [compiled_state, skipped_state] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
+        let mut next = compiled_state.map_or(Vec::new(), |state| self.execute(node, state));
+        next.extend(successors(&code_node.kind).first().copied().zip(skipped_state));
         next
     }
 
@@ -158,9 +158,9 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     ) -> Vec<(CodeNodeId, PathState)> {
         let (code, condition) = (self.frame().code, self.evaluate(&state, condition));
         // The first node is the END statement, which is not an early return.
-        let returns = |target: CodeNodeId| target > 0 && code.nodes[target].kind == NodeKind::Return;
+        let is_return = |target: CodeNodeId| target > 0 && code.nodes[target].kind == NodeKind::Return;
         let roles = [targets[1], targets[0]]
-            .map(|other_target| if returns(other_target) { LiteralRole::Likely } else { LiteralRole::Test });
+            .map(|other_target| if is_return(other_target) { LiteralRole::Likely } else { LiteralRole::Test });
         for side in [true, false] {
             let Some(message) = code.messages.get(&(node, side)) else { continue };
             let mut guard = if side { condition } else { self.builder().not(condition) };
@@ -185,18 +185,18 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     pub(super) fn skip_nodes(&mut self, state: &mut PathState, nodes: &[CodeNodeId]) {
         let (program, procedure, code) = (self.program, self.frame().procedure, self.frame().code);
         self.trace.steps += nodes.len();
-        let mut skipped = Vec::new();
+        let mut skipped_callees = Vec::new();
         for &node in nodes {
-            let changed = self.effects.changed_variables(procedure, node);
+            let variables = self.effects.changed_variables(procedure, node);
             let may_allocate = matches!(code.nodes[node].kind, NodeKind::Allocate(..) | NodeKind::Call(_));
-            self.forget_variables(state, &changed, may_allocate);
+            self.forget_variables(state, &variables, may_allocate);
             self.effects.group_slots(procedure, node).into_iter().for_each(|slot| self.forget(state, slot, false));
             if self.effects.is_doubtful(procedure, node) {
                 self.add_doubt(state);
             }
             for callee in program.callees(procedure, node).iter().map(|callee| callee.procedure) {
-                if !skipped.contains(&callee) {
-                    skipped.push(callee);
+                if !skipped_callees.contains(&callee) {
+                    skipped_callees.push(callee);
                     let summary = self.effects.summary(callee);
                     self.apply_summary(state, &summary);
                 }

@@ -19,11 +19,11 @@ impl MergeContext for SymbolicExecutor<'_, '_> {
         let declaration = self.effects.slots.get(slot).declaration;
         // Only a main program starts with the declared values. A named constant always has its value.
         let is_start = self.frames[0].code.is_main;
-        let declared = self.program.initial_value(declaration).filter(|_| is_start || !declaration.is_shared);
-        let value = match (declared, declaration.variable.data_type) {
+        let initialiser = self.program.initial_value(declaration).filter(|_| is_start || !declaration.is_shared);
+        let value = match (initialiser, declaration.variable.data_type) {
             _ if slot % 2 == 1 && is_start => SymbolicValue::OMITTED,
-            (Some(declared), Some(data_type)) if slot.is_multiple_of(2) => {
-                let value = self.evaluate(&PathState::default(), declared);
+            (Some(initialiser), Some(data_type)) if slot.is_multiple_of(2) => {
+                let value = self.evaluate(&PathState::default(), initialiser);
                 let value = self.converted(value, data_type);
                 match self.constant_bounds(&declaration.variable) {
                     _ if declaration.variable.bounds.is_empty() => value,
@@ -104,7 +104,7 @@ impl SymbolicExecutor<'_, '_> {
                     DataSubscript::Index(index) => operands.push(self.evaluate(state, index)),
                     DataSubscript::Range(first, last, step) => {
                         ranges |= 1 << dimension;
-                        operands.extend([first, last, step].map(|part| self.evaluate_optional(state, part.as_ref())));
+                        operands.extend([first, last, step].map(|bound| self.evaluate_optional(state, bound.as_ref())));
                     }
                 }
             }
@@ -131,21 +131,22 @@ impl SymbolicExecutor<'_, '_> {
                 let (ranges, operands) = self.selection_arguments(state, *array, expression);
                 (ValueOperation::Select(ranges), operands)
             }
-            DataExpression::Substring(text, from, to) => {
-                let (text, from) = (self.evaluate(state, text), self.evaluate(state, from));
-                (ValueOperation::Substring, vec![text, from, self.evaluate_optional(state, to.as_deref())])
+            DataExpression::Substring(text, start, end) => {
+                let (text, start) = (self.evaluate(state, text), self.evaluate(state, start));
+                (ValueOperation::Substring, vec![text, start, self.evaluate_optional(state, end.as_deref())])
             }
             DataExpression::Not(operand) => {
                 let operand = self.evaluate(state, operand);
                 return self.builder().not(operand);
             }
-            DataExpression::And(parts) => {
-                let parts = self.evaluate_all(state, parts);
-                return self.builder().conjunction(parts);
+            DataExpression::And(conjuncts) => {
+                let conjuncts = self.evaluate_all(state, conjuncts);
+                return self.builder().conjunction(conjuncts);
             }
-            DataExpression::Or(parts) => {
-                let parts = self.evaluate_all(state, parts).into_iter();
-                return parts.fold(SymbolicValue::FALSE, |disjunction, part| self.builder().or(disjunction, part));
+            DataExpression::Or(disjuncts) => {
+                let disjuncts = self.evaluate_all(state, disjuncts).into_iter();
+                return disjuncts
+                    .fold(SymbolicValue::FALSE, |disjunction, disjunct| self.builder().or(disjunction, disjunct));
             }
             DataExpression::Negate(operand) => (ValueOperation::Negate, vec![self.evaluate(state, operand)]),
             DataExpression::Binary(operator, left, right) => {
@@ -153,7 +154,7 @@ impl SymbolicExecutor<'_, '_> {
                 return self.builder().binary(*operator, left, right);
             }
             DataExpression::Call(name, arguments) => return self.evaluate_intrinsic(state, name, arguments),
-            DataExpression::Array(parts) => (ValueOperation::Array, self.evaluate_all(state, parts)),
+            DataExpression::Array(elements) => (ValueOperation::Array, self.evaluate_all(state, elements)),
             DataExpression::All { .. } | DataExpression::FromText(_) | DataExpression::Unknown => {
                 return self.builder().unknown();
             }
@@ -180,11 +181,11 @@ impl SymbolicExecutor<'_, '_> {
         }
     }
 
-    /// Converts a value to the type `to`, as an assignment does.
-    fn converted(&mut self, value: SymbolicValue, to: DataType) -> SymbolicValue {
-        match to {
+    /// Converts a value to the type `target_type`, as an assignment does.
+    fn converted(&mut self, value: SymbolicValue, target_type: DataType) -> SymbolicValue {
+        match target_type {
             DataType::Logical(_) => value,
-            _ => self.builder().operation(ValueOperation::Convert(to), vec![value]),
+            _ => self.builder().operation(ValueOperation::Convert(target_type), vec![value]),
         }
     }
 
@@ -204,10 +205,12 @@ impl SymbolicExecutor<'_, '_> {
 
     pub(super) fn assign(&mut self, state: &mut PathState, target: &DataExpression, expression: &DataExpression) {
         let value = self.evaluate(state, expression);
-        let to = base_variable(target).and_then(|variable| self.declaration(variable).variable.data_type);
-        let is_copy = base_variable(expression).is_some_and(|source| self.declaration(source).variable.data_type == to);
-        let is_representable = matches!(to, Some(DataType::Integer(4..))) && self.is_default_integer(expression);
-        if is_representable || is_copy && to != Some(DataType::Character(None)) {
+        let target_type = base_variable(target).and_then(|variable| self.declaration(variable).variable.data_type);
+        let is_copy =
+            base_variable(expression).is_some_and(|source| self.declaration(source).variable.data_type == target_type);
+        let is_representable =
+            matches!(target_type, Some(DataType::Integer(4..))) && self.is_default_integer(expression);
+        if is_representable || is_copy && target_type != Some(DataType::Character(None)) {
             self.store(state, target, value);
         } else {
             self.store_converted(state, target, value);
@@ -221,7 +224,7 @@ impl SymbolicExecutor<'_, '_> {
         // The actual argument has the length of a string.
         let slot = self.slot(variable);
         let value = match self.effects.slots.get(slot).declaration.variable.data_type {
-            Some(to) => self.converted(value, to),
+            Some(target_type) => self.converted(value, target_type),
             None => self.builder().unknown(),
         };
         self.store(state, target, value);

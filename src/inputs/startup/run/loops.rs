@@ -24,29 +24,29 @@ impl SymbolicExecutor<'_, '_> {
     pub(super) fn run_loop(&mut self, head: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (flow, code) = (Rc::clone(&self.frame().flow), self.frame().code);
         let body = &flow.loops[&head];
-        let enclosing = self.loop_entry;
-        self.loop_entry = enclosing.or(Some(self.outer_tests.len() + state.path.len()));
-        let exits = self.in_region(state, &mut |machine, state| {
+        let outer_entry = self.loop_entry;
+        self.loop_entry = outer_entry.or(Some(self.outer_tests.len() + state.path.len()));
+        let exits = self.in_region(state, &mut |executor, state| {
             let mut paths = LivePaths::default();
             if let NodeKind::Do(do_loop) = &code.nodes[head].kind {
-                machine.run_counted(do_loop, (head, body), state, &mut paths);
+                executor.run_counted(do_loop, (head, body), state, &mut paths);
             } else {
-                let first = machine.step(head, state);
-                if let Some(state) = machine.iterate(first, (head, body), &mut paths)
-                    && let Some(mut state) = machine.retest_condition(state, (head, body), &mut paths)
+                let first = executor.step(head, state);
+                if let Some(state) = executor.iterate(first, (head, body), &mut paths)
+                    && let Some(mut state) = executor.retest_condition(state, (head, body), &mut paths)
                 {
-                    machine.skip_iterations(&mut state, body);
-                    machine.add_exit_paths(state, body, &mut paths);
+                    executor.skip_iterations(&mut state, body);
+                    executor.add_exit_paths(state, body, &mut paths);
                 }
             }
             let exits: Vec<CodeNodeId> = paths.0.iter().map(|(node, _)| *node).collect();
             for exit in exits {
-                let merged = paths.take_merged(exit, machine);
-                paths.0.extend(merged.map(|state| (exit, state)));
+                let merged_state = paths.take_merged(exit, executor);
+                paths.0.extend(merged_state.map(|state| (exit, state)));
             }
             paths
         });
-        self.loop_entry = enclosing;
+        self.loop_entry = outer_entry;
         exits
     }
 
@@ -58,16 +58,19 @@ impl SymbolicExecutor<'_, '_> {
         (head, body): (CodeNodeId, &LoopBody),
         paths: &mut LivePaths,
     ) -> Option<PathState> {
-        let NodeKind::Branch(condition, _, after) = &self.frame().code.nodes[head].kind else { return Some(state) };
-        let repeats = self.evaluate(&state, condition);
-        let ends = self.builder().not(repeats);
+        let NodeKind::Branch(condition, _, exit) = &self.frame().code.nodes[head].kind else { return Some(state) };
+        let repeat_condition = self.evaluate(&state, condition);
+        let exit_condition = self.builder().not(repeat_condition);
         // A time loop also depends on the input, but a run of one step is not worth a second value for every variable.
-        if body.contains(*after) || self.trace.builder.has_input(ends) || !self.trace.builder.can_hold(ends) {
+        if body.contains(*exit)
+            || self.trace.builder.has_input(exit_condition)
+            || !self.trace.builder.can_hold(exit_condition)
+        {
             return Some(state);
         }
-        let [ended, repeating] = self.fork(state, ends, [LiteralRole::Test; 2]);
-        self.continue_from(head, ended.map(|state| (*after, state)).into_iter().collect(), paths);
-        repeating
+        let [exit_state, repeat_state] = self.fork(state, exit_condition, [LiteralRole::Test; 2]);
+        self.continue_from(head, exit_state.map(|state| (*exit, state)).into_iter().collect(), paths);
+        repeat_state
     }
 
     /// Executes one iteration. Returns the path that reaches the head again, and adds the paths that exit the loop to
@@ -93,30 +96,30 @@ impl SymbolicExecutor<'_, '_> {
         let variable = DataExpression::Variable(do_loop.variable);
         let (lower, upper) = (self.evaluate(&state, &do_loop.lower), self.evaluate(&state, &do_loop.upper));
         if let Some((first, step, trips)) = self.unrolling(do_loop, [lower, upper], body) {
-            let outer = self.unrolled_trips;
+            let outer_trips = self.unrolled_trips;
             self.unrolled_trips *= trips.max(1);
-            for round in 0..=trips {
-                let value = self.builder().integer(first + round * step);
+            for iteration in 0..=trips {
+                let value = self.builder().integer(first + iteration * step);
                 self.store(&mut state, &variable, value);
-                if round == trips {
+                if iteration == trips {
                     self.continue_from(head, vec![(do_loop.after, state)], paths);
                     break;
                 }
                 let Some(next) = self.iterate(vec![(do_loop.body, state)], (head, body), paths) else { break };
                 state = next;
             }
-            self.unrolled_trips = outer;
+            self.unrolled_trips = outer_trips;
             return;
         }
-        let runs = match do_loop.step {
+        let entry_condition = match do_loop.step {
             Some(1..) => self.builder().binary(DataOperator::LessEqual, lower, upper),
             Some(_) => self.builder().binary(DataOperator::GreaterEqual, lower, upper),
             None => self.builder().unknown(),
         };
         self.store(&mut state, &variable, lower);
-        let [entered, skipped] = self.fork(state, runs, [LiteralRole::Likely, LiteralRole::Test]);
-        paths.0.extend(skipped.map(|state| (do_loop.after, state)));
-        let first = entered.map(|state| (do_loop.body, state)).into_iter().collect();
+        let [entry_state, bypass_state] = self.fork(state, entry_condition, [LiteralRole::Likely, LiteralRole::Test]);
+        paths.0.extend(bypass_state.map(|state| (do_loop.after, state)));
+        let first = entry_state.map(|state| (do_loop.body, state)).into_iter().collect();
         let Some(mut state) = self.iterate(first, (head, body), paths) else { return };
         self.skip_iterations(&mut state, body);
         if body.exits == [do_loop.after] && matches!(do_loop.step, Some(1 | -1)) && !self.has_early_exit(do_loop, body)
@@ -144,8 +147,8 @@ impl SymbolicExecutor<'_, '_> {
 
     /// Returns whether a statement in the body of a DO loop may leave the loop, other than by a failure.
     fn has_early_exit(&self, do_loop: &DoLoop, body: &LoopBody) -> bool {
-        let leaves = |&node: &CodeNodeId| successors(&self.frame().code.nodes[node].kind).contains(&do_loop.after);
-        body.exits.len() > 1 || body.nodes[1..].iter().any(leaves)
+        let is_exit = |&node: &CodeNodeId| successors(&self.frame().code.nodes[node].kind).contains(&do_loop.after);
+        body.exits.len() > 1 || body.nodes[1..].iter().any(is_exit)
     }
 
     /// Checks the subscripts of the statements that the last iteration executes before its first branch.
@@ -166,12 +169,18 @@ impl SymbolicExecutor<'_, '_> {
     fn skip_iterations(&mut self, state: &mut PathState, body: &LoopBody) {
         let mut monotonic_values = Vec::new();
         for (variable, change) in self.monotonic_variables(body) {
-            let (slot, repeats) = (self.slot(variable), self.builder().unknown());
-            let before = self.load(state, slot);
+            let (slot, repeat_condition) = (self.slot(variable), self.builder().unknown());
+            let old_value = self.load(state, slot);
             monotonic_values.push(match change {
-                MonotonicChange::Increment => (slot, self.builder().operation(ValueOperation::AtLeast, vec![before])),
-                MonotonicChange::Set(true) => (slot, self.builder().choice(repeats, SymbolicValue::TRUE, before)),
-                MonotonicChange::Set(false) => (slot, self.builder().choice(repeats, SymbolicValue::FALSE, before)),
+                MonotonicChange::Increment => {
+                    (slot, self.builder().operation(ValueOperation::AtLeast, vec![old_value]))
+                }
+                MonotonicChange::Set(true) => {
+                    (slot, self.builder().choice(repeat_condition, SymbolicValue::TRUE, old_value))
+                }
+                MonotonicChange::Set(false) => {
+                    (slot, self.builder().choice(repeat_condition, SymbolicValue::FALSE, old_value))
+                }
             });
         }
         self.skip_nodes(state, &body.nodes);
@@ -202,13 +211,13 @@ impl SymbolicExecutor<'_, '_> {
 
     /// Adds a path to `paths` for each exit of a loop, because the exit that is taken is unknown.
     fn add_exit_paths(&mut self, state: PathState, body: &LoopBody, paths: &mut LivePaths) {
-        let mut remaining = Some(state);
+        let mut remaining_state = Some(state);
         for (index, &exit) in body.exits.iter().enumerate() {
-            let Some(state) = remaining else { return };
+            let Some(state) = remaining_state else { return };
             let is_taken = if index + 1 == body.exits.len() { SymbolicValue::TRUE } else { self.builder().unknown() };
             let [exit_state, rest] = self.fork(state, is_taken, [LiteralRole::Test; 2]);
             paths.0.extend(exit_state.map(|state| (exit, state)));
-            remaining = rest;
+            remaining_state = rest;
         }
     }
 }
@@ -227,11 +236,11 @@ impl MonotonicChange {
         let NodeKind::Assign(target, value, _) = kind else { return None };
         match value {
             DataExpression::Constant(Value::Logical(value)) => Some(MonotonicChange::Set(*value)),
-            DataExpression::Or(parts) if parts.contains(target) => Some(MonotonicChange::Set(true)),
-            DataExpression::And(parts) if parts.contains(target) => Some(MonotonicChange::Set(false)),
-            DataExpression::Call(name, parts) if name == CONCATENATE => {
-                let trimmed = DataExpression::Call("trim".to_owned(), vec![target.clone()]);
-                (parts.first() == Some(&trimmed)).then_some(MonotonicChange::Increment)
+            DataExpression::Or(disjuncts) if disjuncts.contains(target) => Some(MonotonicChange::Set(true)),
+            DataExpression::And(conjuncts) if conjuncts.contains(target) => Some(MonotonicChange::Set(false)),
+            DataExpression::Call(name, arguments) if name == CONCATENATE => {
+                let trim_call = DataExpression::Call("trim".to_owned(), vec![target.clone()]);
+                (arguments.first() == Some(&trim_call)).then_some(MonotonicChange::Increment)
             }
             _ => {
                 let constant = |operand: &DataExpression| match operand {

@@ -166,8 +166,8 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
         self.frame().slots[variable.index()].unwrap_or_else(|| {
             let declaration = self.declaration(variable);
             let slot = self.effects.slots.slot(self.key(&declaration.owner, &declaration.path), declaration);
-            let innermost = self.frames.len() - 1;
-            self.frames[innermost].slots[variable.index()] = Some(slot);
+            let top_index = self.frames.len() - 1;
+            self.frames[top_index].slots[variable.index()] = Some(slot);
             slot
         })
     }
@@ -215,11 +215,11 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
             SymbolicValue::FALSE => [None, Some(state)],
             _ => {
                 let [mut then_state, mut else_state] = [state.clone(), state];
-                let opposite = self.trace.builder.not(condition);
+                let negation = self.trace.builder.not(condition);
                 self.branch_count += 1;
                 let (depth, branch) = (self.frames.len(), self.branch_count);
                 then_state.path.push(PathLiteral::new(condition, roles[0], depth, (branch, true)));
-                else_state.path.push(PathLiteral::new(opposite, roles[1], depth, (branch, false)));
+                else_state.path.push(PathLiteral::new(negation, roles[1], depth, (branch, false)));
                 [Some(then_state), Some(else_state)]
             }
         }

@@ -97,8 +97,8 @@ impl PathState {
 
     /// Replaces the tests in which two paths differ by their disjunction. Returns the condition that selects this path.
     fn merge_tests(&mut self, other: &mut PathState, builder: &mut ValueBuilder) -> SymbolicValue {
-        let shared = self.shared_test_count(other);
-        let (own_tests, other_tests) = (self.path.split_off(shared), other.path.split_off(shared));
+        let shared_count = self.shared_test_count(other);
+        let (own_tests, other_tests) = (self.path.split_off(shared_count), other.path.split_off(shared_count));
         let mut conjunction = |tests: &[PathLiteral]| builder.conjunction(tests.iter().map(|test| test.condition));
         let are_complementary = |left: &PathLiteral, right: &PathLiteral| {
             left.sides.len() == 1 && right.sides.len() == 1 && left.is_opposed_by(right)
@@ -109,8 +109,11 @@ impl PathState {
                 (first.condition, builder.choice(first.condition, own_condition, other_condition))
             }
             _ => {
-                let (own, other) = (conjunction(&own_tests), conjunction(&other_tests));
-                (if own == SymbolicValue::TRUE { builder.not(other) } else { own }, builder.or(own, other))
+                let (own_condition, other_condition) = (conjunction(&own_tests), conjunction(&other_tests));
+                (
+                    if own_condition == SymbolicValue::TRUE { builder.not(other_condition) } else { own_condition },
+                    builder.or(own_condition, other_condition),
+                )
             }
         };
         if disjunction != SymbolicValue::TRUE {
@@ -139,15 +142,15 @@ impl LivePaths {
     /// first, which restores the nesting of the source.
     pub(super) fn take_merged(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
         loop {
-            let waiting: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
-            waiting.iter().for_each(|&index| self.drop_unopposed_tests(index));
+            let arrivals: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
+            arrivals.iter().for_each(|&index| self.drop_unopposed_tests(index));
             let pairs =
-                (0..waiting.len()).flat_map(|first| (first + 1..waiting.len()).map(move |second| (first, second)));
-            let pairs = pairs.map(|(first, second)| (waiting[first], waiting[second]));
+                (0..arrivals.len()).flat_map(|first| (first + 1..arrivals.len()).map(move |second| (first, second)));
+            let pairs = pairs.map(|(first, second)| (arrivals[first], arrivals[second]));
             let Some((first, second)) =
                 pairs.max_by_key(|&(left, right)| self.0[left].1.shared_test_count(&self.0[right].1))
             else {
-                return waiting.first().map(|&index| self.0.remove(index).1);
+                return arrivals.first().map(|&index| self.0.remove(index).1);
             };
             let (_, second_state) = self.0.remove(second);
             self.0[first].1.merge(second_state, values);
@@ -158,8 +161,8 @@ impl LivePaths {
     /// opposite branch.
     fn drop_unopposed_tests(&mut self, index: usize) {
         while let Some(last) = self.0[index].1.path.last() {
-            let mut others = self.0.iter().enumerate().filter(|(other, _)| *other != index);
-            if others.any(|(_, (_, state))| state.path.iter().rev().any(|test| last.is_opposed_by(test))) {
+            let mut other_paths = self.0.iter().enumerate().filter(|(other_index, _)| *other_index != index);
+            if other_paths.any(|(_, (_, state))| state.path.iter().rev().any(|test| last.is_opposed_by(test))) {
                 return;
             }
             self.0[index].1.path.pop();

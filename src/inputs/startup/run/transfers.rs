@@ -43,17 +43,17 @@ impl<'f> SymbolicExecutor<'_, 'f> {
                 vec![(read.on_end_of_file, self.builder().unknown()), (read.on_error, self.builder().unknown())]
             }
         };
-        let (mut paths, mut succeeding) = (Vec::new(), Some(state));
-        for (handler, succeeds) in handlers {
+        let (mut paths, mut success_state) = (Vec::new(), Some(state));
+        for (handler, success_condition) in handlers {
             if let Some(handler) = handler
-                && let Some(state) = succeeding.take()
+                && let Some(state) = success_state.take()
             {
-                let [success, failure] = self.fork(state, succeeds, [LiteralRole::Test; 2]);
+                let [success, failure] = self.fork(state, success_condition, [LiteralRole::Test; 2]);
                 paths.extend(failure.map(|state| (handler, state)));
-                succeeding = success;
+                success_state = success;
             }
         }
-        paths.extend(succeeding.map(|state| (read.next, state)));
+        paths.extend(success_state.map(|state| (read.next, state)));
         paths
     }
 
@@ -107,12 +107,12 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         self.trace.reads.push(ExecutedRead { group: group.to_owned(), file, location, path_condition, loop_entry });
         for (name, member) in members {
             let slot = self.effects.slots.slot(self.key(&member.owner, &member.path), member);
-            let (previous, input) = (self.load(state, slot), self.trace.inputs.len() as u32);
+            let (old_value, input) = (self.load(state, slot), self.trace.inputs.len() as u32);
             let is_array = !member.variable.bounds.is_empty();
             // A later iteration may allocate the array again, for example because it was too small for the data.
             let allocation = (is_array && self.loop_entry.is_none()).then(|| self.load(state, slot + 1));
             self.trace.inputs.push(InputVariable { read: index, name: name.to_owned(), is_array, allocation });
-            state.set(slot, Some(self.builder().operation(ValueOperation::Input(input), vec![previous])));
+            state.set(slot, Some(self.builder().operation(ValueOperation::Input(input), vec![old_value])));
         }
         self.builder().operation(ValueOperation::GroupFound(index), Vec::new())
     }

@@ -57,14 +57,14 @@ impl ValueBuilder {
         self.scalar(Value::Integer(value))
     }
 
-    fn constant(&mut self, data: Data) -> SymbolicValue {
-        let key = postcard::to_stdvec(&data).ok().filter(|_| data != Data::Scalar(None));
+    fn constant(&mut self, value: Data) -> SymbolicValue {
+        let key = postcard::to_stdvec(&value).ok().filter(|_| value != Data::Scalar(None));
         let Some(key) = key else { return self.unknown() };
         if let Some(&existing_value) = self.by_constant.get(&key) {
             return existing_value;
         }
         let operation = ValueOperation::Constant(self.graph.constants.len() as u32);
-        self.graph.constants.push(data);
+        self.graph.constants.push(value);
         let value = self.add(operation, Vec::new(), Influence { can_evaluate_to: [true; 2], ..Influence::default() });
         self.by_constant.insert(key, value);
         value
@@ -175,11 +175,11 @@ impl ValueBuilder {
     fn connective(
         &mut self,
         operation: ValueOperation,
-        decisive: SymbolicValue,
+        deciding_value: SymbolicValue,
         operands: [SymbolicValue; 2],
     ) -> SymbolicValue {
         match operands {
-            _ if operands.contains(&decisive) => decisive,
+            _ if operands.contains(&deciding_value) => deciding_value,
             [SymbolicValue::FALSE | SymbolicValue::TRUE, operand]
             | [operand, SymbolicValue::FALSE | SymbolicValue::TRUE] => operand,
             [left, right] if left == right => left,
@@ -203,7 +203,7 @@ impl ValueBuilder {
             (_, SymbolicValue::TRUE, SymbolicValue::FALSE) => condition,
             (_, SymbolicValue::FALSE, SymbolicValue::TRUE) => self.not(condition),
             _ => match self.negated_operand(condition) {
-                Some(opposite) => self.choice(opposite, else_value, then_value),
+                Some(operand) => self.choice(operand, else_value, then_value),
                 None => self.operation(ValueOperation::Choice, vec![condition, then_value, else_value]),
             },
         }
@@ -211,8 +211,8 @@ impl ValueBuilder {
 
     /// Returns the value that results from applying an operation to operands.
     pub(crate) fn operation(&mut self, operation: ValueOperation, operands: Vec<SymbolicValue>) -> SymbolicValue {
-        if let Some(data) = self.folded(operation, &operands) {
-            return self.constant(data);
+        if let Some(result) = self.folded(operation, &operands) {
+            return self.constant(result);
         }
         let influence_of =
             |index: usize| operands.get(index).map_or(Influence::default(), |&operand| self.influence(operand));
@@ -259,14 +259,14 @@ impl ValueBuilder {
             return None;
         }
         let unknown = Data::Scalar(None);
-        let mut data = Vec::new();
+        let mut values = Vec::new();
         for (index, &operand) in operands.iter().enumerate() {
             let is_overwritten = matches!(operation, ValueOperation::Store(_)) && index == 1 && operand.is_unknown();
-            data.push(if is_overwritten { unknown.clone() } else { self.constant_data(operand)? });
+            values.push(if is_overwritten { unknown.clone() } else { self.constant_data(operand)? });
         }
         // A string that is cut to an unknown length keeps its node, which shows that the string is not blank.
         let is_cut = operation == ValueOperation::Convert(DataType::Character(None));
-        Some(apply(&self.graph, operation, &data.iter().collect::<Vec<_>>()))
+        Some(apply(&self.graph, operation, &values.iter().collect::<Vec<_>>()))
             .filter(|result| !is_cut || *result != unknown)
     }
 

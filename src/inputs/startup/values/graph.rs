@@ -117,21 +117,21 @@ impl ValueGraph {
     /// Returns the part of the graph on which the given values depend, and updates these values to refer to the new
     /// graph.
     pub(crate) fn subgraph(&self, values: Vec<&mut SymbolicValue>) -> ValueGraph {
-        let fixed = [SymbolicValue::FALSE, SymbolicValue::TRUE, SymbolicValue::OMITTED];
-        let roots: Vec<SymbolicValue> = values.iter().map(|value| **value).chain(fixed).collect();
+        let fixed_values = [SymbolicValue::FALSE, SymbolicValue::TRUE, SymbolicValue::OMITTED];
+        let roots: Vec<SymbolicValue> = values.iter().map(|value| **value).chain(fixed_values).collect();
         let mut graph = ValueGraph { functions: self.functions.clone(), ..ValueGraph::default() };
-        let mut numbers: FxHashMap<SymbolicValue, SymbolicValue> = FxHashMap::default();
+        let mut renumbering: FxHashMap<SymbolicValue, SymbolicValue> = FxHashMap::default();
         for value in self.dependencies(&roots) {
             let mut node = self.nodes[value.0 as usize].clone();
-            node.operands.iter_mut().for_each(|operand| *operand = *numbers.get(operand).unwrap_or(operand));
-            if let Some(data) = self.constant(value) {
+            node.operands.iter_mut().for_each(|operand| *operand = *renumbering.get(operand).unwrap_or(operand));
+            if let Some(constant) = self.constant(value) {
                 node.operation = ValueOperation::Constant(graph.constants.len() as u32);
-                graph.constants.push(data.clone());
+                graph.constants.push(constant.clone());
             }
-            numbers.insert(value, SymbolicValue(graph.nodes.len() as u32));
+            renumbering.insert(value, SymbolicValue(graph.nodes.len() as u32));
             graph.nodes.push(node);
         }
-        values.into_iter().for_each(|value| *value = *numbers.get(value).unwrap_or(value));
+        values.into_iter().for_each(|value| *value = *renumbering.get(value).unwrap_or(value));
         graph
     }
 }

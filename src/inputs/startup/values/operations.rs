@@ -36,13 +36,15 @@ pub(crate) fn apply(graph: &ValueGraph, operation: ValueOperation, operands: &[&
         (ValueOperation::Function(name), _) => {
             call_intrinsic(graph.function_name(name), operands.iter().map(|&operand| operand.clone()).collect())
         }
-        (ValueOperation::Convert(to), &[operand]) => map_elements(operand.clone(), &|value| assigned_value(value, to)),
+        (ValueOperation::Convert(target_type), &[operand]) => {
+            map_elements(operand.clone(), &|value| assigned_value(value, target_type))
+        }
         (ValueOperation::Array, _) => {
             Data::Array(operands.iter().flat_map(|operand| elements(operand)).cloned().collect())
         }
-        (ValueOperation::Substring, &[Data::Scalar(Some(text)), from, to]) => {
-            let range = integer(from).zip(if is_omitted(to) { Some(None) } else { integer(to).map(Some) });
-            Data::Scalar(range.and_then(|(from, to)| substring(text, from, to)))
+        (ValueOperation::Substring, &[Data::Scalar(Some(text)), start, end]) => {
+            let range = integer(start).zip(if is_omitted(end) { Some(None) } else { integer(end).map(Some) });
+            Data::Scalar(range.and_then(|(start, end)| substring(text, start, end)))
         }
         (ValueOperation::Select(ranges), [array, bounds, subscripts @ ..]) => {
             select(array, bounds, ranges, subscripts).unwrap_or(UNKNOWN)
@@ -55,35 +57,35 @@ pub(crate) fn apply(graph: &ValueGraph, operation: ValueOperation, operands: &[&
 }
 
 /// Returns the value of a logical scalar, if it is known.
-pub(crate) fn truth(data: &Data) -> Option<bool> {
-    if let Data::Scalar(Some(value)) = data { logical(value) } else { None }
+pub(crate) fn truth(operand: &Data) -> Option<bool> {
+    if let Data::Scalar(Some(value)) = operand { logical(value) } else { None }
 }
 
 fn logical(value: &Value) -> Option<bool> {
     if let Value::Logical(value) = value { Some(*value) } else { None }
 }
 
-fn integer(data: &Data) -> Option<i128> {
-    if let Data::Scalar(Some(Value::Integer(value))) = data { Some(*value) } else { None }
+fn integer(operand: &Data) -> Option<i128> {
+    if let Data::Scalar(Some(Value::Integer(value))) = operand { Some(*value) } else { None }
 }
 
-fn is_omitted(data: &Data) -> bool {
-    matches!(data, Data::Array(elements) if elements.is_empty())
+fn is_omitted(operand: &Data) -> bool {
+    matches!(operand, Data::Array(elements) if elements.is_empty())
 }
 
 /// Evaluates `left .and. right` if `deciding_value` is false, and `left .or. right` if it is true, element by element.
 fn evaluate_connective(left: &Data, right: &Data, deciding_value: bool) -> Data {
-    let pair = |left: &Option<Value>, right: &Option<Value>| {
-        let decided = Some(Value::Logical(deciding_value));
-        if *left == decided || *right == decided { decided } else { left.as_ref().and(right.clone()) }
+    let combine = |left: &Option<Value>, right: &Option<Value>| {
+        let decision = Some(Value::Logical(deciding_value));
+        if *left == decision || *right == decision { decision } else { left.as_ref().and(right.clone()) }
     };
     match (left, right) {
-        (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(pair(left, right)),
+        (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(combine(left, right)),
         (Data::Array(array), Data::Scalar(scalar)) | (Data::Scalar(scalar), Data::Array(array)) => {
-            Data::Array(array.iter().map(|element| pair(element, scalar)).collect())
+            Data::Array(array.iter().map(|element| combine(element, scalar)).collect())
         }
         (Data::Array(left), Data::Array(right)) => {
-            Data::Array(left.iter().zip(right).map(|(a, b)| pair(a, b)).collect())
+            Data::Array(left.iter().zip(right).map(|(left, right)| combine(left, right)).collect())
         }
     }
 }
@@ -101,15 +103,15 @@ fn select(array: &Data, bounds: &Data, ranges: u16, subscripts: &[&Data]) -> Opt
 }
 
 fn store(array: &Data, positions: &[usize], value: &Data) -> Option<Data> {
-    let mut stored = elements(array).to_vec();
+    let mut new_elements = elements(array).to_vec();
     for (index, &position) in positions.iter().enumerate() {
-        stored.resize(stored.len().max(position + 1), None);
-        stored[position] = match value {
+        new_elements.resize(new_elements.len().max(position + 1), None);
+        new_elements[position] = match value {
             Data::Scalar(value) => value.clone(),
             Data::Array(values) => values.get(index)?.clone(),
         };
     }
-    Some(Data::Array(stored))
+    Some(Data::Array(new_elements))
 }
 
 /// Returns the lower and upper bound of each dimension, from the value that holds the bounds of an array.

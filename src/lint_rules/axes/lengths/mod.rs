@@ -32,8 +32,8 @@ pub(super) fn length_facts(sites: &FileSites) -> Vec<LengthFact> {
         let sections = operands.iter().filter(|operand| operand.variable != operand.extent);
         facts.extend(sections.map(|operand| (LengthUse::Range, unit.index(), [operand.variable; 2])));
         let variables = comparable_pairs(operands).map(|pair| pair.map(|operand| operand.variable));
-        let ordered = variables.filter(|[left, right]| left < right);
-        facts.extend(ordered.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
+        let ordered_pairs = variables.filter(|[left, right]| left < right);
+        facts.extend(ordered_pairs.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
     }
     facts.extend(loop_prefixes(sites));
     facts.sort_unstable();
@@ -130,9 +130,9 @@ fn fullness_tests(tree: &Tree, unit: UnitId) -> FxHashSet<[&str; 2]> {
     let mut tests = FxHashSet::default();
     for statement in &tree.statements.raw[tree.units[unit].first.index()..=tree.units[unit].last.index()] {
         walk_expressions(&tree.names, &statement.kind, &mut |expression| {
-            if let ExpressionKind::Binary(test) = &expression.kind
-                && let [(operator, second)] = &test.rest[..]
-                && let Some((left, right)) = name(&test.first).zip(name(second))
+            if let ExpressionKind::Binary(comparison) = &expression.kind
+                && let [(operator, second)] = &comparison.rest[..]
+                && let Some((left, right)) = name(&comparison.first).zip(name(second))
             {
                 tests.extend(matches!(operator, Equal | NotEqual | Less | GreaterEqual).then_some([left, right]));
                 tests.extend(matches!(operator, Equal | NotEqual | Greater | LessEqual).then_some([right, left]));

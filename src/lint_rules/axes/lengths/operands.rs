@@ -113,9 +113,9 @@ impl IndexReader<'_> {
     fn shape(&mut self, expression: &Expression) -> OperandShape {
         match &expression.kind {
             ExpressionKind::Reference(reference) => self.reference_shape(reference),
-            ExpressionKind::Parenthesised(inner)
-            | ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus | UnaryOperator::Not, inner) => {
-                self.shape(inner)
+            ExpressionKind::Parenthesised(operand)
+            | ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus | UnaryOperator::Not, operand) => {
+                self.shape(operand)
             }
             ExpressionKind::Binary(chain) if !matches!(chain.rest.first(), Some((BinaryOperator::Defined(_), _))) => {
                 chain.operands().map(|operand| self.shape(operand)).fold(Vec::new(), combine_shapes)
@@ -174,8 +174,8 @@ impl IndexReader<'_> {
     fn part_shape(&mut self, reference: &Reference, position: usize, class: PartClass) -> Option<OperandShape> {
         let PartClass::Array { rank } = class else { return None };
         let (part, statement) = (reference.parts.get(position)?, self.statement);
-        let items = part.lists.first().map_or(&[][..], |list| &list.items[..]);
-        if !items.is_empty() && items.iter().all(|item| item.expression().is_some()) {
+        let subscripts = part.lists.first().map_or(&[][..], |list| &list.items[..]);
+        if !subscripts.is_empty() && subscripts.iter().all(|subscript| subscript.expression().is_some()) {
             return None;
         }
         let entity = *self.identities.entities_of_parts(statement, &reference.parts).get(position)?;
@@ -184,7 +184,7 @@ impl IndexReader<'_> {
         self.operands.insert(array);
         let mut shape = Vec::new();
         for dimension in 0..rank as usize {
-            let section = match items.get(dimension).map(|item| &item.value) {
+            let section = match subscripts.get(dimension).map(|subscript| &subscript.value) {
                 None => &Section { lower: None, upper: None, stride: None },
                 Some(ArgumentValue::Section(section)) => section,
                 Some(ArgumentValue::Expression(index))
@@ -209,10 +209,11 @@ impl IndexReader<'_> {
 
     /// Returns the length of a range as a variable and an offset. An omitted lower bound is taken to be 1.
     fn range_length(&mut self, lower: Option<&Expression>, upper: &Expression) -> Option<(usize, i64)> {
-        let skipped = lower
+        let skipped_count = lower
             .map_or(Some(0), |lower| ShiftedExpression::new(lower).distance_from(ShiftedExpression::literal(1)))?;
         let term = terms(upper).first()?.1;
-        let offset = ShiftedExpression::new(upper).distance_from(ShiftedExpression::new(term))?.checked_sub(skipped)?;
+        let offset =
+            ShiftedExpression::new(upper).distance_from(ShiftedExpression::new(term))?.checked_sub(skipped_count)?;
         Some((self.designated_variable(as_reference(term)?)?, offset))
     }
 }

@@ -61,8 +61,8 @@ impl ProgramLengths {
     ) -> Self {
         let mut first = FxHashMap::default();
         let names = variables.iter().map(|variable| spelling(&variable.key));
-        let namesakes = names.enumerate().map(|(index, name)| *first.entry(name).or_insert(index)).collect();
-        let mut lengths = ProgramLengths { sources, namesakes, ..ProgramLengths::default() };
+        let name_ids = names.enumerate().map(|(index, name)| *first.entry(name).or_insert(index)).collect();
+        let mut lengths = ProgramLengths { sources, namesakes: name_ids, ..ProgramLengths::default() };
         lengths.sizes = (0..variables.len()).map(|variable| lengths.size(variables, variable)).collect();
         let (mut ranges, mut mixtures) = (FxHashMap::<_, FxHashSet<_>>::default(), FxHashSet::default());
         for &(kind, procedure, [count_variable, capacity_variable]) in facts {
@@ -139,13 +139,13 @@ impl ProgramLengths {
             |variables: &[usize]| variables.iter().map(|&variable| self.namesakes[variable]).collect::<FxHashSet<_>>();
         let capacities = names(&self.ancestors(capacity, &|_| true)?);
         let is_unshared = |variable: usize| !capacities.contains(&self.namesakes[variable]);
-        let (unshared, common): (Vec<_>, Vec<_>) =
+        let (unshared, common_sources): (Vec<_>, Vec<_>) =
             self.ancestors(count, &is_unshared)?.into_iter().partition(|&ancestor| is_unshared(ancestor));
-        let may_differ = common.is_empty()
+        let may_differ = common_sources.is_empty()
             || unshared.iter().any(|&ancestor| self.sources[ancestor].first().is_none_or(Option::is_none));
         let keys =
             names(&unshared).into_iter().flat_map(|count| capacities.iter().map(move |&capacity| [count, capacity]));
-        may_differ.then(|| (keys.filter(|key| self.pairs.contains_key(key)).collect(), !common.is_empty()))
+        may_differ.then(|| (keys.filter(|key| self.pairs.contains_key(key)).collect(), !common_sources.is_empty()))
     }
 
     /// Returns the evidence that `count` is the number of used elements in arrays of size `capacity`, if it suffices.
@@ -154,7 +154,7 @@ impl ProgramLengths {
         let doubt_count = |usage: &PairUsage| usage.mixing_procedures.len().saturating_sub(1) + usize::from(is_related);
         let threshold = |usage: &PairUsage| MIN_CONSISTENT + CONSISTENT_PER_DOUBT * doubt_count(usage);
         let usages = keys.iter().map(|key| &self.pairs[key]);
-        let sufficient = usages.filter(|usage| usage.consistent_procedures.len() >= threshold(usage));
-        sufficient.max_by_key(|usage| (usage.is_deliberate, usage.consistent_procedures.len()))
+        let candidates = usages.filter(|usage| usage.consistent_procedures.len() >= threshold(usage));
+        candidates.max_by_key(|usage| (usage.is_deliberate, usage.consistent_procedures.len()))
     }
 }

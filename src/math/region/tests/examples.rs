@@ -62,7 +62,7 @@ fn stars_and_squares() {
     assert_eq!(inferred(&points(&[[0, -2], [0, -1], [1, -1], [-1, -1]])), "PB2o + C1B1o");
     let sobel: Vec<_> = (-1..=1).flat_map(|i| (-1..=1).map(move |j| [i, j])).filter(|point| *point != [0, 0]).collect();
     assert_eq!(inferred(&points(&sobel)), "C1C1o + C1oC1");
-    let cube: Vec<_> = (0..27).map(|n| [n % 3 - 1, n / 3 % 3 - 1, n / 9 - 1]).collect();
+    let cube: Vec<_> = (0..27).map(|index| [index % 3 - 1, index / 3 % 3 - 1, index / 9 - 1]).collect();
     assert_eq!(inferred(&points(&cube)), "C1C1C1");
     let seven: Vec<_> =
         cube.iter().copied().filter(|point| point.iter().filter(|offset| **offset != 0).count() < 2).collect();
@@ -92,13 +92,13 @@ fn depth_and_rank_cost_nothing() {
     assert_eq!(inferred(&[fifteen]), "P".repeat(15));
     let thousand: Vec<i64> = (0..1000).collect();
     assert_eq!(one_dimension(&thousand), "F999");
-    let axes = |axis: usize, offset: i64| {
+    let axial_read = |axis: usize, offset: i64| {
         read(&std::array::from_fn::<_, 15, _>(|dimension| Some(if dimension == axis { offset } else { 0 })))
     };
-    let star: Vec<_> = (0..15).flat_map(|axis| [-1, 0, 1].map(|offset| axes(axis, offset))).collect();
+    let star: Vec<_> = (0..15).flat_map(|axis| [-1, 0, 1].map(|offset| axial_read(axis, offset))).collect();
     assert_eq!(inferred(&star).split(" + ").count(), 15);
     let seven: Vec<_> = (0..2187i64)
-        .map(|n| std::array::from_fn::<_, 7, _>(|dimension| n / 3i64.pow(dimension as u32) % 3 - 1))
+        .map(|index| std::array::from_fn::<_, 7, _>(|dimension| index / 3i64.pow(dimension as u32) % 3 - 1))
         .collect();
     assert_eq!(inferred(&points(&seven)), "C1".repeat(7));
     assert!(start.elapsed() < Duration::from_secs(20), "{:?}", start.elapsed());
@@ -133,9 +133,10 @@ fn pseudo_random(seed: u64) -> impl FnMut(u64) -> i64 {
 fn irregular_reads_take_bounded_time() {
     let _limit = super::timeout::time_limit();
     for (rank, count, reach) in [(1, 3000, 5000), (2, 64, 4), (4, 64, 1), (4, 64, 3), (7, 500, 1), (15, 200, 2)] {
-        for free in [0, 4] {
-            let mut next = pseudo_random(rank as u64 * 31 + count as u64 + free);
-            let mut offset = || if next(20) < free as i64 { None } else { Some(next(2 * reach + 1) - reach as i64) };
+        for absolute_share in [0, 4] {
+            let mut next = pseudo_random(rank as u64 * 31 + count as u64 + absolute_share);
+            let mut offset =
+                || if next(20) < absolute_share as i64 { None } else { Some(next(2 * reach + 1) - reach as i64) };
             let reads: Vec<_> = (0..count).map(|_| read(&(0..rank).map(|_| offset()).collect::<Vec<_>>())).collect();
             let start = Instant::now();
             let inferred = infer_regions(&reads, RegionLanguage::Paper);

@@ -102,10 +102,10 @@ fn a_set_that_needs_too_many_constants_gets_bounds() {
     let transposed_reads: Vec<_> = irregular.iter().map(|offset| [along(2, *offset)]).chain([[usual(-1)]]).collect();
     let transposed_reads: Vec<&[Option<DecodedIndex>]> = transposed_reads.iter().map(|read| read.as_slice()).collect();
     assert_eq!(inferred(&reads_from_indices(&transposed_reads)), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
-    let fixed: Vec<_> = irregular.iter().map(|index| [Some(Fixed(*index))]).chain([[usual(-1)]]).collect();
-    let fixed: Vec<&[Option<DecodedIndex>]> = fixed.iter().map(|read| read.as_slice()).collect();
-    assert_eq!(inferred(&reads_from_indices(&fixed)), "B1o <= B1o + X?");
-    assert_eq!(inferred(&reads_from_indices(&fixed[..24])).split(" + ").count(), 24);
+    let fixed_reads: Vec<_> = irregular.iter().map(|index| [Some(Fixed(*index))]).chain([[usual(-1)]]).collect();
+    let fixed_reads: Vec<&[Option<DecodedIndex>]> = fixed_reads.iter().map(|read| read.as_slice()).collect();
+    assert_eq!(inferred(&reads_from_indices(&fixed_reads)), "B1o <= B1o + X?");
+    assert_eq!(inferred(&reads_from_indices(&fixed_reads[..24])).split(" + ").count(), 24);
 }
 
 #[test]
@@ -179,8 +179,8 @@ fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<SubscriptSc
 /// of these vectors.
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
-    let fixed = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), UnknownFixed].map(Some);
-    let codes: Vec<i64> = offsets.chain(fixed).filter_map(|index| index?.encode()).collect();
+    let fixed_indices = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), UnknownFixed].map(Some);
+    let codes: Vec<i64> = offsets.chain(fixed_indices).filter_map(|index| index?.encode()).collect();
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
         points = points
@@ -198,27 +198,27 @@ fn is_same_set<A: Extent, B: Extent>(left: &UnionNormalForm<A>, right: &UnionNor
 /// Returns all intervals that these tests can produce and that one region constant denotes.
 fn printable_intervals() -> Vec<Interval> {
     let origin_bounds = (0..=3i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
-    let origin_intervals =
-        origin_bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero)));
-    let shifted = [(2, 0), (2, 1), (3, 0)].into_iter();
-    let shifted =
-        shifted.flat_map(|(offset, depth)| [Interval::shifted(offset, depth), Interval::shifted(-offset, depth)]);
-    let offsets: Vec<Interval> = origin_intervals.chain(shifted).flatten().collect();
+    let origin_intervals = origin_bounds
+        .flat_map(|(lower, upper)| [true, false].map(|contains_zero| Interval::new(lower, upper, contains_zero)));
+    let shifts = [(2, 0), (2, 1), (3, 0)].into_iter();
+    let shifted_intervals =
+        shifts.flat_map(|(offset, depth)| [Interval::shifted(offset, depth), Interval::shifted(-offset, depth)]);
+    let offsets: Vec<Interval> = origin_intervals.chain(shifted_intervals).flatten().collect();
     let directions = [Direction::Usual, Direction::Along(2), Direction::Free];
-    let directed = directions
+    let directed_intervals = directions
         .iter()
         .flat_map(|direction| offsets.iter().filter_map(|interval| interval.with_direction(*direction)));
-    directed.chain([Fixed(1), Fixed(2), UnknownFixed].map(Interval::from_index)).collect()
+    directed_intervals.chain([Fixed(1), Fixed(2), UnknownFixed].map(Interval::from_index)).collect()
 }
 
 fn interval() -> impl Strategy<Value = Interval> {
     prop::sample::select(printable_intervals())
 }
 
-fn specification(rank: usize, terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
+fn specification(rank: usize, max_terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
     let component = prop_oneof![1 => Just(Component::Unconstrained), 4 => interval().prop_map(Component::Within)];
     let product = prop::collection::vec(component, rank).prop_map(Scheme::new);
-    prop::collection::vec(product, 1..=terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
+    prop::collection::vec(product, 1..=max_terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
 }
 
 /// Returns the maximal products of printable intervals inside a set.
@@ -266,10 +266,10 @@ proptest! {
                 let products = products_inside(&regions);
                 let points: Vec<_> = window(rank).into_iter().filter(|point| regions.contains(point)).collect();
                 let count = regions.schemes().len();
-                let constants = regions.schemes().iter().map(IntervalScheme::constant_count).sum();
+                let constant_count = regions.schemes().iter().map(IntervalScheme::constant_count).sum();
                 let fewest = |count| fewest_constants(&points, &products, count);
                 prop_assert_eq!(fewest(count - 1), None, "{} is too long", text(&regions));
-                prop_assert_eq!(fewest(count), Some(constants), "{}", text(&regions));
+                prop_assert_eq!(fewest(count), Some(constant_count), "{}", text(&regions));
             }
             InferredRegions::Nothing => prop_assert!(reads.iter().any(Scheme::is_unconstrained)),
             result => prop_assert!(false, "{:?}", result),
@@ -282,10 +282,10 @@ proptest! {
 
     #[test]
     fn regions_that_the_paper_can_express_use_its_constants(reads in (1usize..=3).prop_flat_map(|rank| super::laws::reads(rank, 9))) {
-        let paper = infer_regions(&reads, RegionLanguage::Paper);
-        let extended = infer_regions(&reads, RegionLanguage::Extended);
-        let has_bounds = matches!(paper, InferredRegions::Bounds { .. });
-        prop_assert!(has_bounds || paper == extended);
+        let paper_regions = infer_regions(&reads, RegionLanguage::Paper);
+        let extended_regions = infer_regions(&reads, RegionLanguage::Extended);
+        let has_bounds = matches!(paper_regions, InferredRegions::Bounds { .. });
+        prop_assert!(has_bounds || paper_regions == extended_regions);
     }
 
     #[test]
@@ -319,10 +319,10 @@ proptest! {
     #[test]
     fn shortest_keeps_the_set(union in prop_oneof![specification(1, 5), specification(2, 4)]) {
         match shortest_cover(&union) {
-            Some(best) => {
-                prop_assert!(is_same_set(&best, &union));
-                prop_assert!(best.schemes().len() <= union.schemes().len());
-                prop_assert_eq!(shortest_cover(&best), Some(best));
+            Some(cover) => {
+                prop_assert!(is_same_set(&cover, &union));
+                prop_assert!(cover.schemes().len() <= union.schemes().len());
+                prop_assert_eq!(shortest_cover(&cover), Some(cover));
             }
             None => prop_assert!(false, "{}", text(&union)),
         }
@@ -334,23 +334,23 @@ proptest! {
         prop_assert!(is_same_set(&union, &union.clone().drop_subsumed()));
         prop_assert!(is_same_set(&union, &join(union.clone())));
         prop_assert!(is_same_set(&union, &coalesce(union.to_index())));
-        let parts = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
-        prop_assert!(is_same_set(&union, &parts));
-        prop_assert!(super::laws::all_printable(&parts));
+        let split_union = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
+        prop_assert!(is_same_set(&union, &split_union));
+        prop_assert!(super::laws::all_printable(&split_union));
     }
 
     #[test]
     fn intervals_form_a_lattice_with_their_sets((left, right) in (interval(), interval())) {
-        let [a, b] = [left, right].map(|interval| interval.to_integers());
-        prop_assert_eq!(left.is_subset(&right), a.is_subset(&b));
-        prop_assert_eq!(left.intersection(&right).map(|common| common.to_integers()), a.intersection(&b));
-        prop_assert_eq!(left == right, a == b);
+        let [left_set, right_set] = [left, right].map(|interval| interval.to_integers());
+        prop_assert_eq!(left.is_subset(&right), left_set.is_subset(&right_set));
+        prop_assert_eq!(left.intersection(&right).map(|common| common.to_integers()), left_set.intersection(&right_set));
+        prop_assert_eq!(left == right, left_set == right_set);
         if let Some(hull) = left.hull(&right) {
-            prop_assert_eq!(hull.to_integers(), a.union(&b));
+            prop_assert_eq!(hull.to_integers(), left_set.union(&right_set));
             prop_assert_eq!(right.hull(&left), Some(hull));
         }
         for point in window(1) {
-            prop_assert_eq!(left.contains_value(point[0]), a.contains(point[0]));
+            prop_assert_eq!(left.contains_value(point[0]), left_set.contains(point[0]));
         }
     }
 }

@@ -11,9 +11,9 @@ use proptest::prelude::*;
 pub(crate) fn window(rank: usize, reach: i64) -> Vec<Vec<i64>> {
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
-        let longer =
+        let longer_points =
             points.iter().flat_map(|point| (-reach..=reach).map(move |last| [point.as_slice(), &[last]].concat()));
-        points = longer.collect();
+        points = longer_points.collect();
     }
     points
 }
@@ -23,8 +23,8 @@ fn printable_interval() -> impl Strategy<Value = Interval> {
     let constant = (sides, 1i64..=2, any::<bool>());
     prop_oneof![
         1 => Just(Interval::ORIGIN),
-        3 => constant.prop_map(|((below, above), depth, zero)| {
-            Interval::new(-below * depth, above * depth, zero).expect("depth is at least 1")
+        3 => constant.prop_map(|((below, above), depth, contains_zero)| {
+            Interval::new(-below * depth, above * depth, contains_zero).expect("depth is at least 1")
         }),
     ]
 }
@@ -35,8 +35,8 @@ fn product(rank: usize) -> impl Strategy<Value = IntervalScheme> {
     prop::collection::vec(component, rank).prop_map(Scheme::new)
 }
 
-pub(crate) fn specification(rank: usize, terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
-    prop::collection::vec(product(rank), 1..=terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
+pub(crate) fn specification(rank: usize, max_terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
+    prop::collection::vec(product(rank), 1..=max_terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
 }
 
 pub(crate) fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
@@ -89,8 +89,9 @@ pub(crate) fn all_printable(union: &UnionNormalForm<Interval>) -> bool {
 /// most 2 denotes.
 fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<IntervalScheme> {
     let bounds = (0..=2i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
-    let intervals =
-        bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero))).flatten();
+    let intervals = bounds
+        .flat_map(|(lower, upper)| [true, false].map(|contains_zero| Interval::new(lower, upper, contains_zero)))
+        .flatten();
     let components: Vec<_> = intervals.map(Component::Within).chain([Component::Unconstrained]).collect();
     let mut products = vec![Vec::new()];
     for _ in 0..rank {
@@ -151,15 +152,15 @@ proptest! {
     #[test]
     fn difference_is_exact((a, b) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 4), reads(rank, 8)))) {
         let (left, right) = (a.to_index(), UnionNormalForm::new(a.rank(), b).to_index());
-        for (minuend, two) in [(&left, &right), (&right, &left), (&left, &left)] {
-            let rest = minuend.difference(two, &mut Budget::new(1_000_000)).expect("small");
+        for (minuend, subtrahend) in [(&left, &right), (&right, &left), (&left, &left)] {
+            let rest = minuend.difference(subtrahend, &mut Budget::new(1_000_000)).expect("small");
             for point in window(a.rank(), 3) {
-                prop_assert_eq!(rest.contains(&point), minuend.contains(&point) && !two.contains(&point));
+                prop_assert_eq!(rest.contains(&point), minuend.contains(&point) && !subtrahend.contains(&point));
                 prop_assert!(rest.schemes().iter().filter(|part| part.contains(&point)).count() <= minuend.schemes().len());
             }
-            let uncovered = minuend.find_uncovered(two, &mut Budget::new(1_000_000)).expect("small");
+            let uncovered = minuend.find_uncovered(subtrahend, &mut Budget::new(1_000_000)).expect("small");
             prop_assert_eq!(uncovered.is_none(), rest.is_empty());
-            prop_assert_eq!(uncovered.is_none(), is_subset(minuend, two));
+            prop_assert_eq!(uncovered.is_none(), is_subset(minuend, subtrahend));
         }
     }
 
@@ -169,8 +170,8 @@ proptest! {
         prop_assert!(is_same_set(&union, &union.clone().drop_subsumed()));
         prop_assert!(is_same_set(&union, &join(union.clone())));
         prop_assert!(is_same_set(&union, &coalesce(union.to_index())));
-        let parts = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
-        prop_assert!(is_same_set(&union, &parts) && all_printable(&parts));
+        let split_union = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
+        prop_assert!(is_same_set(&union, &split_union) && all_printable(&split_union));
         prop_assert!(coalesce(union.to_index()).schemes().len() <= union.schemes().len());
     }
 
@@ -211,26 +212,26 @@ proptest! {
     fn inference_is_sound_tight_and_minimal(reads in prop_oneof![reads(1, 6), reads(2, 9)]) {
         let rank = reads[0].rank();
         let code = UnionNormalForm::new(rank, reads.clone());
-        let parts = match infer_regions(&reads, RegionLanguage::Paper) {
+        let unions = match infer_regions(&reads, RegionLanguage::Paper) {
             InferredRegions::Exact(regions) => {
                 prop_assert!(is_same_set(&regions, &code));
                 vec![regions]
             }
             InferredRegions::Bounds { at_least, at_most } => {
-                let below = at_least.unwrap_or(UnionNormalForm::empty(rank));
-                prop_assert!(is_subset(&below, &code) && is_subset(&code, &at_most) && !is_same_set(&below, &at_most));
+                let lower_bound = at_least.unwrap_or(UnionNormalForm::empty(rank));
+                prop_assert!(is_subset(&lower_bound, &code) && is_subset(&code, &at_most) && !is_same_set(&lower_bound, &at_most));
                 // The bounds are tight. The lower bound contains every printable product inside the code, and the upper
                 // bound is the union of the elongated reads.
-                prop_assert!(products_inside(rank, |point| code.contains(point)).iter().all(|product| is_subset(&UnionNormalForm::new(rank, [product.clone()]), &below)));
+                prop_assert!(products_inside(rank, |point| code.contains(point)).iter().all(|product| is_subset(&UnionNormalForm::new(rank, [product.clone()]), &lower_bound)));
                 prop_assert!(is_same_set(&at_most, &UnionNormalForm::new(rank, reads.iter().map(elongate))));
-                vec![below, at_most]
+                vec![lower_bound, at_most]
             }
             InferredRegions::Nothing => {
                 prop_assert!(reads.iter().any(Scheme::is_unconstrained));
                 vec![]
             }
         };
-        for regions in parts {
+        for regions in unions {
             prop_assert!(all_printable(&regions));
             let products = products_inside(rank, |point| regions.contains(point));
             let points: Vec<_> = window(rank, 3).into_iter().filter(|point| regions.contains(point)).collect();

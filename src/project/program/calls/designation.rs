@@ -196,22 +196,22 @@ impl<'f, 't> SiteFinder<'f, 't> {
         operands: &[Option<&'t Expression>],
         span: Span,
     ) -> Option<DesignatedSite<'t>> {
-        let mut structures = [None; 2];
-        for (structure, operand) in structures.iter_mut().zip(operands) {
-            *structure = operand.and_then(|operand| context.derived_type(operand));
+        let mut operand_types = [None; 2];
+        for (type_, operand) in operand_types.iter_mut().zip(operands) {
+            *type_ = operand.and_then(|operand| context.derived_type(operand));
         }
         let site = |name| {
             let arguments = operands.iter().map(|operand| operand_argument(operand.map(Cow::Borrowed))).collect();
             new_site(context.statement, CallForm::Operation, name, span, arguments)
         };
         match operator {
-            OperatorName::Intrinsic(_) if structures == [None, None] => None,
+            OperatorName::Intrinsic(_) if operand_types == [None, None] => None,
             OperatorName::Intrinsic(spellings) => {
-                self.resolve_operator(context, site(spellings[0]), spellings, &structures)
+                self.resolve_operator(context, site(spellings[0]), spellings, &operand_types)
             }
             OperatorName::Defined(name) => {
                 let name = context.tree.names.text(name);
-                self.resolve_operator(context, site(name), &[&format!(".{name}.")], &structures)
+                self.resolve_operator(context, site(name), &[&format!(".{name}.")], &operand_types)
             }
         }
     }
@@ -222,26 +222,26 @@ impl<'f, 't> SiteFinder<'f, 't> {
         target: &Reference,
         value: &'t Expression,
     ) -> Option<DesignatedSite<'t>> {
-        let structures =
+        let operand_types =
             [context.declared_type(target).filter(|type_| type_.derived().is_some()), context.derived_type(value)];
-        if structures == [None, None] || is_statement_function(context.resolved, context.statement, target) {
+        if operand_types == [None, None] || is_statement_function(context.resolved, context.statement, target) {
             return None;
         }
         let target = designator(target.clone());
         let span = Span { end: value.span.end.max(target.span.end), ..target.span };
         let arguments = vec![operand_argument(Some(Cow::Owned(target))), operand_argument(Some(Cow::Borrowed(value)))];
         let site = new_site(context.statement, CallForm::Assignment, "=", span, arguments);
-        self.resolve_operator(context, site, &["="], &structures)
+        self.resolve_operator(context, site, &["="], &operand_types)
     }
 
     /// Finds the procedures that may define an operation or an assignment. Returns `None` if no procedure of the
-    /// project can. `structures` has the derived type of each operand.
+    /// project can. `operand_types` has the derived type of each operand.
     fn resolve_operator(
         &mut self,
         context: ExpressionContext<'t>,
         site: CallSite<'t>,
         spellings: &[&str],
-        structures: &[Option<SymbolType>],
+        operand_types: &[Option<SymbolType>],
     ) -> Option<DesignatedSite<'t>> {
         let mut overloads = Vec::new();
         let is_typed =
@@ -253,7 +253,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
             let specifics = self.specifics(context, name);
             is_closed &= specifics.is_complete;
             overloads.extend(specifics.procedures.iter().map(Overload::from_procedure));
-            for (position, type_) in structures.iter().enumerate() {
+            for (position, type_) in operand_types.iter().enumerate() {
                 let bindings = type_.iter().flat_map(|type_| context.resolved.specific_bindings(*type_, name));
                 overloads
                     .extend(bindings.map(Overload::from_binding).filter(|overload| passes_operand(overload, position)));
@@ -274,19 +274,19 @@ impl<'f, 't> SiteFinder<'f, 't> {
         object: Option<&Expression>,
         is_closed: bool,
     ) -> DesignatedSite<'t> {
-        let fit = |overload: &Overload<'t>| {
+        let fit_of = |overload: &Overload<'t>| {
             let mut arguments = Cow::Borrowed(site.arguments.as_slice());
             if let Some(object) = object.and_then(|object| passed_object(object, overload.passed_object)) {
                 arguments.to_mut().push(object);
             }
             overload.interface().map_or(ArgumentFit::Maybe, |interface| overload::fit(context, &arguments, interface))
         };
-        let fits: Vec<ArgumentFit> = overloads.iter().map(fit).collect();
-        let best = fits.iter().copied().max().unwrap_or(ArgumentFit::No);
+        let overload_fits: Vec<ArgumentFit> = overloads.iter().map(fit_of).collect();
+        let best_fit = overload_fits.iter().copied().max().unwrap_or(ArgumentFit::No);
         // If nothing fits, a type here differs from the compiler's, and every overload remains possible.
-        let minimum_fit = best.min(ArgumentFit::Maybe);
-        let fitting = overloads.iter().zip(fits).filter(|(_, fit)| *fit >= minimum_fit);
-        let candidates: Vec<_> = fitting.map(|(overload, _)| overload).collect();
+        let minimum_fit = best_fit.min(ArgumentFit::Maybe);
+        let fitting_overloads = overloads.iter().zip(overload_fits).filter(|(_, fit)| *fit >= minimum_fit);
+        let candidates: Vec<_> = fitting_overloads.map(|(overload, _)| overload).collect();
         let Some(first) = candidates.first() else { return (site, Vec::new()) };
         if let Some(object) = object {
             if candidates.iter().any(|overload| overload.passed_object != first.passed_object) {
@@ -300,7 +300,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
             procedure.map_or(Designation::Unknown, |procedure| designate_specific(self.procedures, procedure))
         };
         let mut designations: Vec<_> = procedures.map(designation).collect();
-        let is_certain = is_closed || best == ArgumentFit::Yes;
+        let is_certain = is_closed || best_fit == ArgumentFit::Yes;
         if !is_certain || candidates.iter().any(|overload| overload.procedures.is_empty()) {
             designations.push(Designation::Unknown);
         }
@@ -310,8 +310,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
 
     fn specifics(&mut self, context: ExpressionContext<'t>, name: &str) -> Rc<Specifics<'t>> {
         let scope = context.resolved.scope_of(context.statement);
-        let find = || Rc::new(context.resolved.specifics(context.tree, scope, name));
-        Rc::clone(self.generics.entry((scope, name.to_owned())).or_insert_with(find))
+        let find_specifics = || Rc::new(context.resolved.specifics(context.tree, scope, name));
+        Rc::clone(self.generics.entry((scope, name.to_owned())).or_insert_with(find_specifics))
     }
 }
 

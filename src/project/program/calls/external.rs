@@ -67,12 +67,12 @@ impl ExternalProcedures {
         is_named: impl Fn(&Path) -> bool,
     ) -> Self {
         let mut by_name: FxHashMap<String, Vec<LocatedDefinition>> = FxHashMap::default();
-        for located in definitions {
-            by_name.entry(located.1.name.clone()).or_default().push(located);
+        for located_definition in definitions {
+            by_name.entry(located_definition.1.name.clone()).or_default().push(located_definition);
         }
-        for namesakes in by_name.values_mut() {
-            if namesakes.iter().any(|(file, definition)| is_named(file) && !definition.is_beside_program) {
-                namesakes.retain(|(file, _)| is_named(file));
+        for same_name_definitions in by_name.values_mut() {
+            if same_name_definitions.iter().any(|(file, definition)| is_named(file) && !definition.is_beside_program) {
+                same_name_definitions.retain(|(file, _)| is_named(file));
             }
         }
         ExternalProcedures { by_name, layout }
@@ -103,23 +103,26 @@ impl ExternalProcedures {
 
     /// Returns whether the project has several procedures of this name that are not copies of each other.
     pub fn has_namesakes(&self, name: &str) -> bool {
-        self.definitions_named(name).windows(2).any(|pair| pair[0].1.fingerprint != pair[1].1.fingerprint)
+        self.definitions_named(name)
+            .windows(2)
+            .any(|neighbours| neighbours[0].1.fingerprint != neighbours[1].1.fingerprint)
     }
 
     /// Like `has_namesakes`, but ignores procedures in files that have a main program.
     pub(super) fn has_shared_namesakes(&self, name: &str) -> bool {
-        let shared = self.definitions_named(name).iter().filter(|(_, definition)| !definition.is_beside_program);
-        let mut shared = shared.map(|(_, definition)| definition.fingerprint);
-        shared.next().is_some_and(|first| shared.any(|fingerprint| fingerprint != first))
+        let definitions = self.definitions_named(name).iter().filter(|(_, definition)| !definition.is_beside_program);
+        let mut fingerprints = definitions.map(|(_, definition)| definition.fingerprint);
+        fingerprints.next().is_some_and(|first| fingerprints.any(|fingerprint| fingerprint != first))
     }
 
-    /// Returns the files that define the procedure to which `name` may refer in the file `user`. The result has several
-    /// files only if different procedures of that name are equally near to `user` in the directory tree.
-    pub fn defining_files(&self, name: &str, user: &Tree) -> Vec<&Path> {
-        self.nearest_definitions(name, user, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
+    /// Returns the files that define the procedure to which `name` may refer in the file `caller`. The result has
+    /// several files only if different procedures of that name are equally near to `caller` in the directory tree.
+    pub fn defining_files(&self, name: &str, caller: &Tree) -> Vec<&Path> {
+        self.nearest_definitions(name, caller, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
     }
 
-    /// Chooses among the external procedures of a given name, considering only the definitions that `suitable` accepts.
+    /// Chooses among the external procedures of a given name, considering only the definitions that `is_suitable`
+    /// accepts.
     ///
     /// A procedure in the same file as a main program belongs to that program, so it is chosen last, and never for
     /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. If that one is
@@ -128,31 +131,35 @@ impl ExternalProcedures {
     pub(super) fn nearest_definitions(
         &self,
         name: &str,
-        user: &Tree,
-        suitable: &dyn Fn(&ExternalDefinition) -> bool,
+        caller: &Tree,
+        is_suitable: &dyn Fn(&ExternalDefinition) -> bool,
     ) -> Vec<&LocatedDefinition> {
-        let path = &user.source.texts.root().path;
+        let path = &caller.source.texts.root().path;
         let is_foreign = |(file, definition): &&LocatedDefinition| definition.is_beside_program && file != path;
         let namesakes = self.definitions_named(name).iter();
-        let suitable =
-            namesakes.filter(|(file, definition)| suitable(definition) && !self.layout.is_foreign(file, path));
-        let (foreign, mut chosen): (Vec<_>, Vec<_>) = suitable.partition(is_foreign);
-        if chosen.len() > 1 {
-            let files: Vec<&Path> = chosen.iter().map(|(file, _)| file.as_path()).collect();
-            chosen = nearest_files(&files, path).into_iter().map(|index| chosen[index]).collect();
+        let candidates =
+            namesakes.filter(|(file, definition)| is_suitable(definition) && !self.layout.is_foreign(file, path));
+        let (foreign_definitions, mut nearest): (Vec<_>, Vec<_>) = candidates.partition(is_foreign);
+        if nearest.len() > 1 {
+            let files: Vec<&Path> = nearest.iter().map(|(file, _)| file.as_path()).collect();
+            nearest = nearest_files(&files, path).into_iter().map(|index| nearest[index]).collect();
         }
         let is_neighbour =
             |(file, _): &&LocatedDefinition| paths::normalised(file).parent() == paths::normalised(path).parent();
-        if !foreign.is_empty() && !chosen.iter().any(is_neighbour) && !user.has_main_program() {
-            let is_last_resort = chosen.is_empty();
-            chosen.extend(foreign.into_iter().filter(|candidate| is_last_resort || is_neighbour(candidate)));
+        if !foreign_definitions.is_empty() && !nearest.iter().any(is_neighbour) && !caller.has_main_program() {
+            let is_last_resort = nearest.is_empty();
+            nearest
+                .extend(foreign_definitions.into_iter().filter(|candidate| is_last_resort || is_neighbour(candidate)));
         }
-        let mut distinct: Vec<&LocatedDefinition> = Vec::new();
-        for candidate in chosen {
-            if distinct.iter().all(|earlier| earlier.1.fingerprint != candidate.1.fingerprint) {
-                distinct.push(candidate);
+        let mut distinct_definitions: Vec<&LocatedDefinition> = Vec::new();
+        for candidate in nearest {
+            if distinct_definitions
+                .iter()
+                .all(|kept_definition| kept_definition.1.fingerprint != candidate.1.fingerprint)
+            {
+                distinct_definitions.push(candidate);
             }
         }
-        distinct
+        distinct_definitions
     }
 }

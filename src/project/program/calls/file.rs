@@ -119,9 +119,9 @@ impl<'t> FileCalls<'t> {
         let mut callees = Vec::new();
         for site in self.sites(statement) {
             let names = site.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
-            let passed = names
+            let procedure_arguments = names
                 .filter_map(|name| self.named_procedure(self.procedures.resolved.symbol_at(statement, name.name)?));
-            let locations = site.candidates().into_iter().flatten().chain(passed);
+            let locations = site.candidates().into_iter().flatten().chain(procedure_arguments);
             callees.extend(locations.filter_map(ProcedureLocation::unit_in_this_file));
         }
         callees
@@ -206,10 +206,11 @@ impl<'t> FileCalls<'t> {
     /// Returns the library procedure that a call invokes, given that no procedure of the project was found for it.
     fn library_procedure(&self, site: &CallSite<'t>) -> Option<LibraryProcedure> {
         let is_named = matches!(site.form, CallForm::Direct | CallForm::Undeclared);
-        let listed = library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
+        let library_entry =
+            library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
         let is_in_c = matches!(site.form, CallForm::Direct | CallForm::Generic)
             && site.interface.is_some_and(ProcedureInterface::changes_arguments_only);
-        listed.or(is_in_c.then_some(LibraryProcedure::ChangesAnyArgument))
+        library_entry.or(is_in_c.then_some(LibraryProcedure::ChangesAnyArgument))
     }
 
     /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands

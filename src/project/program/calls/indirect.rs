@@ -141,7 +141,7 @@ impl FlowCollector<'_, '_> {
         if site.resolution == CallResolution::Intrinsic || site.reference.is_none() {
             return;
         }
-        let (mut passed, mut untracked) = (Vec::new(), 0);
+        let (mut procedure_arguments, mut untracked_positions) = (Vec::new(), 0);
         for (argument, position) in site.arguments.iter().zip(site.positions()) {
             let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
             let symbol = argument.expression().and_then(|actual| self.symbol(site.statement, actual));
@@ -150,12 +150,14 @@ impl FlowCollector<'_, '_> {
             }
             match (symbol.map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol)), position) {
                 _ if dummy.is_some_and(|dummy| !dummy.is_procedure) => {}
-                (_, None) => untracked = u64::MAX,
-                (ProcedureValue::Unknown, Some(position)) => untracked |= position_bit(position),
-                (value, Some(position)) => passed.push((value, position)),
+                (_, None) => untracked_positions = u64::MAX,
+                (ProcedureValue::Unknown, Some(position)) => untracked_positions |= position_bit(position),
+                (value, Some(position)) => procedure_arguments.push((value, position)),
             }
         }
-        if !matches!(site.form, CallForm::Direct | CallForm::Generic) || passed.is_empty() && untracked == 0 {
+        if !matches!(site.form, CallForm::Direct | CallForm::Generic)
+            || procedure_arguments.is_empty() && untracked_positions == 0
+        {
             return;
         }
         let procedures = self.procedures;
@@ -163,8 +165,8 @@ impl FlowCollector<'_, '_> {
             let flow = |(value, position): &(ProcedureValue, usize)| {
                 (value.clone(), ProcedureVariable::Dummy(callee.clone(), *position))
             };
-            self.flows.flows.extend(passed.iter().map(flow));
-            self.mark_untracked(callee, untracked);
+            self.flows.flows.extend(procedure_arguments.iter().map(flow));
+            self.mark_untracked(callee, untracked_positions);
         }
     }
 
@@ -292,12 +294,13 @@ impl IndirectTargets {
         }
         sources.retain(|variable, _| match variable {
             ProcedureVariable::Dummy(procedure, position) => {
-                untracked.get(procedure).is_none_or(|bits| bits & position_bit(*position) == 0)
+                untracked.get(procedure).is_none_or(|positions| positions & position_bit(*position) == 0)
             }
             ProcedureVariable::Pointer { .. } => true,
         });
-        let known = sources.keys().filter_map(|&variable| Some((variable.clone(), targets(variable, &sources)?)));
-        IndirectTargets(known.collect())
+        let variable_targets =
+            sources.keys().filter_map(|&variable| Some((variable.clone(), targets(variable, &sources)?)));
+        IndirectTargets(variable_targets.collect())
     }
 
     /// Returns the procedures that a procedure pointer or dummy procedure may denote, if all of them are known.

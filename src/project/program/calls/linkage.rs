@@ -53,9 +53,9 @@ impl ProgramCalls {
     /// Combines the contributions of all files of a project.
     pub fn solve(files: &[(&Path, &FileLinkage)], project: &Project) -> Self {
         let named_files: FxHashSet<&Path> = project.paths().iter().map(PathBuf::as_path).collect();
-        let (mut definitions, mut seen) = (Vec::new(), FxHashSet::default());
+        let (mut definitions, mut seen_paths) = (Vec::new(), FxHashSet::default());
         // Summaries describe the first configuration of a file, so the later ones define nothing.
-        for (path, file) in files.iter().filter(|(path, _)| seen.insert(*path)) {
+        for (path, file) in files.iter().filter(|(path, _)| seen_paths.insert(*path)) {
             definitions.extend(file.externals.iter().map(|definition| (path.to_path_buf(), definition.clone())));
         }
         let externals =

@@ -59,14 +59,14 @@ fn argument_fit(
     dummy: &InterfaceDummy,
     is_elemental: bool,
 ) -> ArgumentFit {
-    let (intrinsic, derived) = (context.type_of(actual), context.derived_type(actual));
-    let is_typed = intrinsic.is_some() || derived.is_some();
+    let (intrinsic_type, derived_type) = (context.type_of(actual), context.derived_type(actual));
+    let is_typed = intrinsic_type.is_some() || derived_type.is_some();
     let has_type = match dummy.type_.filter(|_| is_typed) {
         None | Some(SymbolType { base: BaseType::Byte | BaseType::Unknown, .. }) => None,
         Some(SymbolType { base: BaseType::Unlimited, .. }) => Some(true),
         Some(dummy) => match dummy.intrinsic() {
-            Some(dummy) => Some(intrinsic.is_some_and(|actual| accepts(dummy, actual))),
-            None => derived.map_or(Some(false), |actual| accepts_derived(context.resolved, dummy, actual)),
+            Some(dummy) => Some(intrinsic_type.is_some_and(|actual| accepts(dummy, actual))),
+            None => derived_type.map_or(Some(false), |actual| accepts_derived(context.resolved, dummy, actual)),
         },
     };
     // The rank of an expression whose type is not known is a guess.
@@ -75,7 +75,7 @@ fn argument_fit(
         _ if is_elemental => Some(true),
         // An assumed rank.
         Some(0) => Some(true),
-        declared => context.rank(actual).filter(|_| is_ranked).map(|rank| rank == declared.unwrap_or(0)),
+        declared_rank => context.rank(actual).filter(|_| is_ranked).map(|rank| rank == declared_rank.unwrap_or(0)),
     };
     ArgumentFit::from_agreement(has_type).min(ArgumentFit::from_agreement(has_rank))
 }
@@ -90,13 +90,13 @@ fn accepts(dummy: ExpressionType, actual: ExpressionType) -> bool {
 /// Returns whether a dummy argument of the derived type `dummy` accepts an actual argument of the derived type
 /// `actual`, or `None` if that is not known.
 fn accepts_derived(resolved: &Resolved, dummy: SymbolType, actual: SymbolType) -> Option<bool> {
-    let (declared, actual_type) = (dummy.derived()?, actual.derived()?);
+    let (dummy_type, actual_type) = (dummy.derived()?, actual.derived()?);
     let is_polymorphic = matches!(dummy.base, BaseType::Class(_));
-    if resolved.is_same_type(actual_type, declared) || is_polymorphic && resolved.extends(actual_type, declared) {
+    if resolved.is_same_type(actual_type, dummy_type) || is_polymorphic && resolved.extends(actual_type, dummy_type) {
         return Some(true);
     }
     // SEQUENCE types of one name may be the same type, and a type that was not found may be any.
-    let declared = resolved.derived_type(declared).filter(|table| !table.is_incomplete)?;
-    let is_namesake = resolved.derived_type(actual_type)?.name == declared.name;
+    let dummy_table = resolved.derived_type(dummy_type).filter(|table| !table.is_incomplete)?;
+    let is_namesake = resolved.derived_type(actual_type)?.name == dummy_table.name;
     (!is_namesake && resolved.ancestors(actual_type).all(|table| !table.is_incomplete)).then_some(false)
 }

@@ -35,8 +35,8 @@ impl<P> PublicProcedures<P> {
     pub fn new(procedures: &FileProcedures<'_>, summary_of: impl Fn(UnitId) -> Option<P>) -> Self {
         let tree = procedures.tree;
         let text = |name| tree.names.text(name).to_owned();
-        let public = procedures.public_procedures().into_iter();
-        let entries = public.filter_map(|(unit, module, name)| {
+        let public_procedures = procedures.public_procedures().into_iter();
+        let entries = public_procedures.filter_map(|(unit, module, name)| {
             let procedure = PublicProcedure { summary: summary_of(unit)?, digest: OnceLock::new() };
             Some(((module.map(text), text(name)), procedure))
         });
@@ -52,10 +52,10 @@ impl<P> PublicProcedures<P> {
         *digest.get_or_init(|| serialised_digest(&(summary, self.has_program)))
     }
 
-    /// Returns the module procedure or external procedure that a name denotes in the file `from`. An external procedure
-    /// in the file of a main program is not linked with any other main program.
-    pub fn get(&self, module: Option<&str>, name: &str, from: &Tree) -> Option<&P> {
-        if module.is_none() && self.has_program && from.has_main_program() {
+    /// Returns the module procedure or external procedure that a name denotes in the file `caller`. An external
+    /// procedure in the file of a main program is not linked with any other main program.
+    pub fn get(&self, module: Option<&str>, name: &str, caller: &Tree) -> Option<&P> {
+        if module.is_none() && self.has_program && caller.has_main_program() {
             return None;
         }
         Some(&self.find(module, name)?.summary)

@@ -113,8 +113,9 @@ impl<'t> CallSite<'t> {
 
     /// Returns whether this call site belongs to `reference`, which may be a copy of the reference in the syntax tree.
     pub fn is_made_by(&self, reference: &Reference) -> bool {
-        self.reference.is_some_and(|own| {
-            std::ptr::eq(own, reference) || own.parts[0].name == reference.parts[0].name && own == reference
+        self.reference.is_some_and(|own_reference| {
+            std::ptr::eq(own_reference, reference)
+                || own_reference.parts[0].name == reference.parts[0].name && own_reference == reference
         })
     }
 
@@ -159,8 +160,9 @@ mod tests {
 
     #[test]
     fn the_passed_object_shifts_the_later_arguments() {
-        let (positional, dummies) = (argument(None, false), ["a", "b", "c"]);
-        let associate_with = |last| associate(&[positional.clone(), positional.clone(), last], &dummies);
+        let (positional_argument, dummies) = (argument(None, false), ["a", "b", "c"]);
+        let associate_with =
+            |last| associate(&[positional_argument.clone(), positional_argument.clone(), last], &dummies);
         assert_eq!(associate_with(argument(None, true)), [Some(1), Some(2), Some(0)]);
         assert_eq!(associate_with(argument(Some("b"), true)), [Some(0), Some(2), Some(1)]);
         assert_eq!(associate_with(argument(Some("c"), false)), [Some(0), Some(1), Some(2)]);

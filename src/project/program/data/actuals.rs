@@ -24,38 +24,39 @@ pub(super) struct ActualEvaluator<'e, 't> {
 
 impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Indexes the array declarations of a file.
-    pub(super) fn new(sums: &'e SumEvaluator<'t>) -> Self {
+    pub(super) fn new(evaluator: &'e SumEvaluator<'t>) -> Self {
         let mut specs = FxHashMap::default();
-        for (id, statement) in sums.tree.statements.iter_enumerated() {
+        for (id, statement) in evaluator.tree.statements.iter_enumerated() {
             for (entity, spec) in statement.kind.shapes() {
-                let symbol = sums.resolved.symbol_at(id, entity.name.name);
-                let is_declared_here =
-                    |&candidate: &SymbolId| sums.resolved.symbol(candidate).scope == sums.resolved.scope_of(id);
+                let symbol = evaluator.resolved.symbol_at(id, entity.name.name);
+                let is_declared_here = |&candidate: &SymbolId| {
+                    evaluator.resolved.symbol(candidate).scope == evaluator.resolved.scope_of(id)
+                };
                 specs.extend(symbol.filter(is_declared_here).map(|symbol| (symbol, (id, spec))));
             }
         }
-        ActualEvaluator { sums, specs, extents: FxHashMap::default() }
+        ActualEvaluator { sums: evaluator, specs, extents: FxHashMap::default() }
     }
 
     /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
     /// have an assumed-shape dummy argument.
     pub(super) fn actual_sizes(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
-        let sums = self.sums;
-        let symbol = sums.scan.symbol(id, call).filter(|_| call.parts.len() == 1)?;
-        let interface = sums.resolved.symbol(symbol).kind.interface()?;
+        let evaluator = self.sums;
+        let symbol = evaluator.scan.symbol(id, call).filter(|_| call.parts.len() == 1)?;
+        let interface = evaluator.resolved.symbol(symbol).kind.interface()?;
         if !interface.dummies.iter().any(may_assume_shape) {
             return None;
         }
-        let mut sizes = ActualSizes { line: line_of(sums.tree, id), ..ActualSizes::default() };
+        let mut sizes = ActualSizes { line: line_of(evaluator.tree, id), ..ActualSizes::default() };
         for (position, argument) in call.arguments().enumerate() {
-            let dummy = interface.dummy_for(argument, position, &sums.tree.names)?;
+            let dummy = interface.dummy_for(argument, position, &evaluator.tree.names)?;
             let (actual, name) = (argument.expression()?, || dummy.name.clone());
             if may_assume_shape(dummy) {
                 sizes.arrays.push((name(), self.extents(id, actual).unwrap_or_default()));
             }
             match &dummy.shape {
                 _ if !dummy.type_.is_some_and(|type_| type_.is_integer()) => {}
-                None => sizes.scalars.extend(sums.sum(id, actual).map(|sum| (name(), sum))),
+                None => sizes.scalars.extend(evaluator.sum(id, actual).map(|sum| (name(), sum))),
                 Some(shape) if matches!(shape.bounds[..], [bounds] if bounds.lower == Some(1)) => {
                     sizes.vectors.extend(self.stable_vector_name(id, actual).map(|vector| (name(), vector)));
                 }
@@ -93,19 +94,21 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
     /// Returns the operands of an elemental expression that may be arrays, or `None` if it is certainly a scalar.
     fn array_operands<'v>(&self, id: StatementId, value: &'v Expression) -> Option<Vec<&'v Expression>> {
-        let sums = self.sums;
+        let evaluator = self.sums;
         let (mut pending, mut operands, mut is_scalar) = (vec![value], Vec::new(), true);
         while let Some(operand) = pending.pop() {
             let reference =
                 if let ExpressionKind::Reference(reference) = &operand.kind { Some(reference) } else { None };
-            match (&operand.kind, reference.and_then(|reference| sums.context(id).intrinsic(reference))) {
-                (ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner), _) => pending.push(inner),
+            match (&operand.kind, reference.and_then(|reference| evaluator.context(id).intrinsic(reference))) {
+                (ExpressionKind::Parenthesised(subexpression) | ExpressionKind::Unary(_, subexpression), _) => {
+                    pending.push(subexpression)
+                }
                 (ExpressionKind::Binary(operations), _) => pending.extend(operations.operands()),
-                (_, Some((function, list))) if function.shape == ResultShape::Elemental => {
-                    pending.extend(list.items.iter().filter_map(|item| item.expression()));
+                (_, Some((function, arguments))) if function.shape == ResultShape::Elemental => {
+                    pending.extend(arguments.items.iter().filter_map(|argument| argument.expression()));
                 }
                 (_, Some((function, _))) => is_scalar &= function.shape == ResultShape::Scalar,
-                _ if sums.resolved.rank(sums.tree, id, operand) == Some(0) => {}
+                _ if evaluator.resolved.rank(evaluator.tree, id, operand) == Some(0) => {}
                 _ => {
                     is_scalar = false;
                     operands.push(operand);
@@ -118,12 +121,12 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the extents of a whole array that is a component of the same object as `target`, such as `g%b` for the
     /// target `g%a`.
     fn sibling_extents(&self, id: StatementId, target: &Reference, array: &Reference) -> Option<KnownExtents> {
-        let sums = self.sums;
-        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = sums.class(id, array) else { return None };
-        if array.arguments().next().is_some() || sums.object(id, array) != sums.object(id, target) {
+        let evaluator = self.sums;
+        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = evaluator.class(id, array) else { return None };
+        if array.arguments().next().is_some() || evaluator.object(id, array) != evaluator.object(id, target) {
             return None;
         }
-        let rank = sums.resolved.part_shapes(sums.tree, id, array).last().copied()??.rank;
+        let rank = evaluator.resolved.part_shapes(evaluator.tree, id, array).last().copied()??.rank;
         Some((0..usize::from(rank)).map(|dimension| extent_of(SizeOperand::Sibling(name.clone()), dimension)).collect())
     }
 
@@ -142,10 +145,10 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
         let [part] = reference.parts.as_slice() else { return None };
         let whole_extents = self.whole_extents(id, reference).unwrap_or_default();
-        let Some(list) = part.lists.first() else { return Some(whole_extents) };
+        let Some(subscripts) = part.lists.first() else { return Some(whole_extents) };
         let mut extents = Vec::new();
-        for (dimension, item) in list.items.iter().enumerate() {
-            match &item.value {
+        for (dimension, subscript) in subscripts.items.iter().enumerate() {
+            match &subscript.value {
                 ArgumentValue::Section(section) => {
                     extents.push(match (&section.lower, &section.upper, &section.stride) {
                         (None, None, None) => whole_extents.get(dimension).cloned().flatten(),
@@ -203,10 +206,10 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the extents in the only ALLOCATE statement of a local array. Other statements may give the array only
     /// the bounds of the array `original`.
     fn allocated_extents(&mut self, symbol: SymbolId, original: Option<SymbolId>) -> Option<KnownExtents> {
-        let sums = self.sums;
-        let variable = sums.resolved.symbol(symbol);
+        let evaluator = self.sums;
+        let variable = evaluator.resolved.symbol(symbol);
         let mut allocation = None;
-        for write in sums.scan.writes_of(symbol)? {
+        for write in evaluator.scan.writes_of(symbol)? {
             let is_whole_array = write.reference.as_name().is_some();
             match write.kind {
                 _ if write.reference.parts.len() > 1 => {}
@@ -216,7 +219,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
                 WriteKind::Assigned(value) if is_whole_array && variable.is_allocatable => {
                     let keeps_shape = |operand: &Expression| {
                         let ExpressionKind::Reference(array) = &operand.kind else { return false };
-                        let array = sums.scan.symbol(write.statement, array).filter(|_| array.as_name().is_some());
+                        let array = evaluator.scan.symbol(write.statement, array).filter(|_| array.as_name().is_some());
                         array.is_some_and(|array| array == symbol || Some(array) == original)
                     };
                     let operands = self.array_operands(write.statement, value);
@@ -234,13 +237,14 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         let (write, model) = allocation?;
         let id = write.statement;
         // A dummy argument or a saved array may have been allocated in another call, with other sizes.
-        let is_main = sums.tree.unit_of[id].is_some_and(|unit| sums.tree.units[unit].kind == UnitKind::MainProgram);
-        if variable.is_dummy || variable.is_saved && !is_main || !sums.is_own_variable(id, symbol) {
+        let is_main =
+            evaluator.tree.unit_of[id].is_some_and(|unit| evaluator.tree.units[unit].kind == UnitKind::MainProgram);
+        if variable.is_dummy || variable.is_saved && !is_main || !evaluator.is_own_variable(id, symbol) {
             return None;
         }
-        let Some(list) = write.reference.parts.first()?.lists.first() else { return self.extents(id, model?) };
-        let bounds = allocation_bounds(&list.items)?;
-        Some(bounds.chunks(2).map(|pair| self.distance(id, pair[0], pair[1]?)).collect())
+        let Some(shape) = write.reference.parts.first()?.lists.first() else { return self.extents(id, model?) };
+        let bounds = allocation_bounds(&shape.items)?;
+        Some(bounds.chunks(2).map(|limits| self.distance(id, limits[0], limits[1]?)).collect())
     }
 }
 

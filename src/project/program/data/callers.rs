@@ -20,11 +20,12 @@ pub(super) fn add_caller_facts(
     let has_known_calls = |&node: &usize| {
         let (procedure, name) = (&program.nodes[node], graph.name(node));
         // A file contributes its procedures once for each of its configurations.
-        let mut namesakes = graph.procedures_named(name).iter().map(|&candidate| &program.nodes[candidate]);
+        let mut same_name_procedures = graph.procedures_named(name).iter().map(|&candidate| &program.nodes[candidate]);
         let mut calls = procedure.callers.iter();
         (has_main || procedure.data.is_private)
             && !procedure.callers.is_empty()
-            && namesakes.all(|candidate| candidate.path == procedure.path && candidate.data.line == procedure.data.line)
+            && same_name_procedures
+                .all(|candidate| candidate.path == procedure.path && candidate.data.line == procedure.data.line)
             && calls.all(|&(caller, call)| call.actuals.is_some() && graph.targets(caller, call.callee).name == name)
             && graph.callers(node).all(|caller| !graph.is_untimed(caller))
     };
@@ -49,8 +50,9 @@ impl CallerSolver<'_, '_> {
             procedure.callers.iter().filter_map(|(caller, call)| Some((*caller, call.actuals.as_ref()?))).collect();
         let Some(&(caller, first)) = calls.first() else { return Vec::new() };
         let path = self.program.nodes[caller].path;
-        let has_several_calls =
-            calls.iter().any(|&(other, call)| call.line != first.line || self.program.nodes[other].path != path);
+        let has_several_calls = calls
+            .iter()
+            .any(|&(other_caller, call)| call.line != first.line || self.program.nodes[other_caller].path != path);
         let mut facts = Vec::new();
         for (dummy, extents) in &first.arrays {
             for (dimension, sum) in extents.iter().enumerate() {
@@ -124,9 +126,9 @@ impl CallerSolver<'_, '_> {
     fn to_callee_terms(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
         replace_operands(&self.resolve_extents(caller, sum)?, &mut |operand| {
             let mut scalars = call.scalars.iter();
-            let scalar =
+            let solution =
                 scalars.find_map(|(dummy, value)| solve_for(operand, SizeOperand::Local(dummy.clone(), None), value));
-            scalar.or_else(|| match operand {
+            solution.or_else(|| match operand {
                 SizeOperand::Variable(_) => Some(SizeSum::atom(operand.clone())),
                 SizeOperand::Local(name, element @ Some(_)) => {
                     let (dummy, _) = call.vectors.iter().find(|(_, vector)| vector == name)?;

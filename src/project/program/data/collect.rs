@@ -16,10 +16,10 @@ use crate::program::scan::{CalleeForm, FileScan, UnresolvedChange, UnresolvedWri
 /// Lists the declarations, definitions and calls of a file. `is_primary` indicates whether the scan is of the file's
 /// primary preprocessor configuration.
 pub(crate) fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
-    let sums = SumEvaluator::new(scan);
+    let evaluator = SumEvaluator::new(scan);
     let mut collector = DefinitionCollector {
-        sums: &sums,
-        arrays: ActualEvaluator::new(&sums),
+        sums: &evaluator,
+        arrays: ActualEvaluator::new(&evaluator),
         procedures: scan.units.iter().map(|&unit| declared_procedure(scan, unit)).collect(),
         untimed: UntimedDefinitions::default(),
         recorded_structures: FxHashSet::default(),
@@ -29,7 +29,7 @@ pub(crate) fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
     for call in scan.text.mentions.iter().filter(|mention| mention.is_called) {
         let actuals = collector.arrays.actual_sizes(call.statement, call.reference);
         if let Some(caller) = collector.procedure(call.statement) {
-            let position = sums.positions.position(call.statement);
+            let position = evaluator.positions.position(call.statement);
             caller.calls.push(DataCall { callee: call.callee, position, actuals });
         }
     }
@@ -93,20 +93,20 @@ impl DefinitionCollector<'_, '_> {
     }
 
     fn record_write(&mut self, write: &VariableWrite<'_>) {
-        let (sums, id) = (self.sums, write.statement);
+        let (evaluator, id) = (self.sums, write.statement);
         let (header, reference) = match write.reference.parts.len() {
-            1 => sums.scan.selector(id, &write.reference),
+            1 => evaluator.scan.selector(id, &write.reference),
             _ => (id, &*write.reference),
         };
         let is_direct = header == id;
-        let (name, change) = match sums.class(header, reference) {
-            DataClass::Size(name) => (name, size_change(sums, write, is_direct)),
+        let (name, change) = match evaluator.class(header, reference) {
+            DataClass::Size(name) => (name, size_change(evaluator, write, is_direct)),
             // An associate name is neither ALLOCATABLE nor a POINTER.
             DataClass::Allocatable(name) if is_direct => (name, array_change(&mut self.arrays, write, true)),
             DataClass::Pointer(name) if is_direct => (name, array_change(&mut self.arrays, write, false)),
             DataClass::Unresolved => {
-                let unresolved = UnresolvedWrite::new(sums.tree, reference, &write.kind);
-                return unresolved.into_iter().for_each(|write| self.untimed.add_by_name(write));
+                let unresolved_write = UnresolvedWrite::new(evaluator.tree, reference, &write.kind);
+                return unresolved_write.into_iter().for_each(|write| self.untimed.add_by_name(write));
             }
             DataClass::Allocatable(_) | DataClass::Pointer(_) | DataClass::Untracked => (String::new(), None),
         };
@@ -116,7 +116,7 @@ impl DefinitionCollector<'_, '_> {
         let is_timed = !matches!(write.kind, WriteKind::Aliased);
         match self.procedure(id).filter(|_| is_timed) {
             Some(procedure) => {
-                let (position, object) = (sums.positions.position(id), sums.object(header, reference));
+                let (position, object) = (evaluator.positions.position(id), evaluator.object(header, reference));
                 procedure.definitions.push(DataDefinition { subject, change, position, object });
             }
             None => self.untimed.define(subject, change),
@@ -154,9 +154,10 @@ impl DefinitionCollector<'_, '_> {
             if self.recorded_structures.insert((type_, change.clone())) {
                 self.untimed.define(DataSubject::Components(table.name.clone()), change.clone());
                 let components = table.components.iter();
-                let stored =
+                let inline_components =
                     components.filter(|component| !component.attributes.pointer && !component.attributes.allocatable);
-                pending.extend(stored.filter_map(|component| component.type_?.derived()).chain(table.parent));
+                pending
+                    .extend(inline_components.filter_map(|component| component.type_?.derived()).chain(table.parent));
             }
         }
     }
@@ -164,9 +165,11 @@ impl DefinitionCollector<'_, '_> {
 
 /// Returns the effect of a write on a size (an integer scalar). `is_direct` is false if the write is to an associate
 /// name.
-fn size_change(sums: &SumEvaluator<'_>, write: &VariableWrite<'_>, is_direct: bool) -> Option<DataChange> {
+fn size_change(evaluator: &SumEvaluator<'_>, write: &VariableWrite<'_>, is_direct: bool) -> Option<DataChange> {
     Some(match &write.kind {
-        WriteKind::Assigned(value) if is_direct => DataChange::Formula(Box::new(sums.formula(write, &[Some(value)]))),
+        WriteKind::Assigned(value) if is_direct => {
+            DataChange::Formula(Box::new(evaluator.formula(write, &[Some(value)])))
+        }
         WriteKind::Passed(argument, _) => DataChange::Passed(argument.clone()),
         WriteKind::Released => return None,
         WriteKind::Assigned(_)
@@ -184,10 +187,10 @@ fn array_change(
     write: &VariableWrite<'_>,
     is_allocatable: bool,
 ) -> Option<DataChange> {
-    let list = write.reference.parts.last()?.lists.first();
-    match (&write.kind, list) {
-        (WriteKind::Allocated(_), Some(list)) => {
-            let formula = allocation_bounds(&list.items).map(|bounds| arrays.sums.formula(write, &bounds));
+    let subscripts = write.reference.parts.last()?.lists.first();
+    match (&write.kind, subscripts) {
+        (WriteKind::Allocated(_), Some(subscripts)) => {
+            let formula = allocation_bounds(&subscripts.items).map(|bounds| arrays.sums.formula(write, &bounds));
             Some(formula.map_or(DataChange::Unknown, |formula| DataChange::Formula(Box::new(formula))))
         }
         (WriteKind::Allocated(_) | WriteKind::Reshaped, _) => Some(DataChange::Unknown),

@@ -20,15 +20,16 @@ pub(super) fn line_of(tree: &Tree, id: StatementId) -> DataLine {
 pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
     let (tree, resolved) = (scan.tree, scan.resolved);
     let mut declarations: Vec<DataDeclaration> = Vec::new();
-    let mut initialised = Vec::new();
+    let mut initialisations = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)) else { continue };
         let constant =
             |value| resolved.integer_constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant);
         if let StatementKind::Data(sets) = &statement.kind {
             for (variable, value) in sets.iter().flat_map(data_values) {
-                let initial = constant(value);
-                initialised.extend(tracked_variable(tree, resolved, id, variable.name).map(|name| (name, initial)));
+                let initial_value = constant(value);
+                initialisations
+                    .extend(tracked_variable(tree, resolved, id, variable.name).map(|name| (name, initial_value)));
             }
         }
         let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
@@ -40,18 +41,18 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
                 (tracked_variable(tree, resolved, id, name), scan.is_protected(module, id, name))
             };
             let Some(name) = name else { continue };
-            let initial = match entity.initial.as_deref() {
+            let initial_value = match entity.initial.as_deref() {
                 None => InitialData::Undefined,
                 Some(Initializer::Pointer(target)) if is_null(tree, target) => InitialData::Undefined,
                 Some(Initializer::Value(value)) => constant(value),
                 Some(Initializer::Pointer(_) | Initializer::Slashes(_)) => InitialData::Unknown,
             };
-            declarations.push(DataDeclaration { name, initial, is_private, line: line_of(tree, id) });
+            declarations.push(DataDeclaration { name, initial: initial_value, is_private, line: line_of(tree, id) });
         }
     }
-    for (name, initial) in initialised {
-        for declared in declarations.iter_mut().filter(|declared| declared.name == name) {
-            declared.initial = initial;
+    for (name, initial_value) in initialisations {
+        for declaration in declarations.iter_mut().filter(|declaration| declaration.name == name) {
+            declaration.initial = initial_value;
         }
     }
     declarations
@@ -88,9 +89,9 @@ fn tracked_component(
     let StatementKind::DerivedType { name, attributes, parameters } = &tree.statements[header].kind else {
         return None;
     };
-    let mut leading = tree.statements.iter().skip(header.index() + 1).take(2);
+    let mut first_statements = tree.statements.iter().skip(header.index() + 1).take(2);
     let is_shared = attributes.iter().any(|attribute| matches!(attribute, Attribute::Bind(_)))
-        || leading.any(|statement| statement.kind == StatementKind::Sequence);
+        || first_statements.any(|statement| statement.kind == StatementKind::Sequence);
     let text = |name| tree.names.text(name);
     (!is_shared && parameters.is_empty()).then(|| component_name(text(module), text(name.name), text(entity.name.name)))
 }

@@ -47,18 +47,18 @@ pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components
         if !variable.use_associated || !matches!(variable.kind, SymbolKind::Variable) {
             return DataClass::Untracked;
         }
-        let class =
+        let constructor =
             class_constructor(variable.type_, variable.shape.as_ref(), variable.is_allocatable, variable.is_pointer);
-        let named = class.and_then(|class| variable_name(tree, resolved, symbol).map(class));
-        return named.unwrap_or(DataClass::Untracked);
+        let class = constructor.and_then(|constructor| variable_name(tree, resolved, symbol).map(constructor));
+        return class.unwrap_or(DataClass::Untracked);
     };
     let component_of =
         |type_: Option<SymbolType>, name: Name| resolved.component_with_owner(type_?.derived()?, tree.names.text(name));
-    let object = parents.iter().fold(variable.type_, |type_, &name| component_of(type_, name)?.0.type_);
-    let Some((component, owner)) = component_of(object, last) else { return DataClass::Unresolved };
+    let object_type = parents.iter().fold(variable.type_, |type_, &name| component_of(type_, name)?.0.type_);
+    let Some((component, owner)) = component_of(object_type, last) else { return DataClass::Unresolved };
     let (shape, attributes) = (component.shape.as_ref(), component.attributes);
     match (&owner.module, class_constructor(component.type_, shape, attributes.allocatable, attributes.pointer)) {
-        (Some(module), Some(class)) => class(component_name(module, &owner.name, &component.name)),
+        (Some(module), Some(constructor)) => constructor(component_name(module, &owner.name, &component.name)),
         (None, _) if owner.is_incomplete => DataClass::Unresolved,
         _ => DataClass::Untracked,
     }

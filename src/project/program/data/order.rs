@@ -64,7 +64,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     /// also releases the array (case 1 in the module comment).
     fn is_repaired(&self, node: usize, definition: &DataDefinition) -> bool {
         let position = &definition.position;
-        let mut own_definitions = self.definitions.iter().filter(|(owner, _)| *owner == node).map(|&(_, own)| own);
+        let mut own_definitions =
+            self.definitions.iter().filter(|(owner, _)| *owner == node).map(|&(_, definition)| definition);
         // A module variable is the support for every object, and a procedure repairs only one of them.
         let is_related = |candidate: &DataDefinition| candidate.object == definition.object;
         let is_release = |candidate: &&DataDefinition| candidate.change == DataChange::Release && is_related(candidate);
@@ -123,10 +124,9 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     /// such as `allocate (x(n))`.
     fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
         let program = self.program;
-        let evaluating = self.always_evaluating.get_or_init(|| {
-            let unconditional =
-                self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
-            let owners = unconditional.map(|((node, _), _)| *node).collect();
+        let evaluators = self.always_evaluating.get_or_init(|| {
+            let formulas = self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
+            let owners = formulas.map(|((node, _), _)| *node).collect();
             program.callers_of(owners, &|call| call.position.is_unconditional())
         });
         let always_follows =
@@ -134,7 +134,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         let mut calls = program.nodes[node].data.calls.iter();
         if self.formulas.iter().any(|((owner, definition), _)| *owner == node && always_follows(&definition.position))
             || calls.any(|call| {
-                always_follows(&call.position) && program.calls_any(node, call, &|callee| evaluating[callee])
+                always_follows(&call.position) && program.calls_any(node, call, &|callee| evaluators[callee])
             })
         {
             return true;

@@ -82,14 +82,14 @@ impl<'t> ControlPositions<'t> {
             block: tree.statements[id].kind.action().map(|_| index..index + 1),
             earlier_branches: Vec::new(),
         };
-        for construct in std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent) {
+        for construct in std::iter::successors(tree.construct_of[id], |&child| tree.constructs[child].parent) {
             let construct = &tree.constructs[construct];
             let Some(first) = construct.headers.first().map(|header| header.raw()) else { continue };
             let end = construct.last.raw() + 1;
             match construct.kind {
                 ConstructKind::Do => {
-                    let inner = position.outermost_loop.take().unwrap_or(first..end);
-                    position.outermost_loop = Some(inner.start.min(first)..inner.end.max(end));
+                    let inner_loop = position.outermost_loop.take().unwrap_or(first..end);
+                    position.outermost_loop = Some(inner_loop.start.min(first)..inner_loop.end.max(end));
                     position.block.get_or_insert(first..end);
                 }
                 ConstructKind::If

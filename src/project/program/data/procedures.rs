@@ -31,11 +31,12 @@ impl<'f> DataProcedures<'f> {
     pub(super) fn new(graph: &'f CallGraph, files: &[(&'f Path, &'f FileData)]) -> Self {
         let mut nodes = Vec::with_capacity(graph.procedure_count());
         for &(path, file) in files {
-            let node = |data| LinkedProcedure { path, data, callers: Vec::new(), ancestors: OnceCell::new() };
+            let node =
+                |procedure| LinkedProcedure { path, data: procedure, callers: Vec::new(), ancestors: OnceCell::new() };
             nodes.extend(file.procedures.iter().map(node));
         }
-        for (caller, data) in files.iter().flat_map(|(_, file)| &file.procedures).enumerate() {
-            for call in &data.calls {
+        for (caller, procedure) in files.iter().flat_map(|(_, file)| &file.procedures).enumerate() {
+            for call in &procedure.calls {
                 for &callee in &graph.targets(caller, call.callee).procedures {
                     nodes[callee].callers.push((caller, call));
                 }

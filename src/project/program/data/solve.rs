@@ -26,12 +26,12 @@ pub(crate) fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> D
     let has_main = files.iter().any(|(_, file)| file.has_main_program);
     let is_complete = files.iter().all(|(_, file)| !file.is_incomplete);
     let is_closed = has_main && is_complete && main_programs().all(|(index, _)| !effects.leaves_project(index));
-    for (&name, data) in &program.data {
-        let is_private = data.declarations.iter().all(|(_, declaration)| declaration.is_private);
+    for (&name, history) in &program.data {
+        let is_private = history.declarations.iter().all(|(_, declaration)| declaration.is_private);
         // A program outside the project may set a public variable, above all one that the project never sets.
-        let has_all_values = is_private || if data.value_definitions.is_empty() { is_closed } else { has_main };
-        let fact = program.bounds_fact(name, data).or_else(|| program.relation_fact(name, data));
-        let fact = fact.or_else(|| program.range_fact(data).filter(|_| has_all_values));
+        let has_all_values = is_private || if history.value_definitions.is_empty() { is_closed } else { has_main };
+        let fact = program.bounds_fact(name, history).or_else(|| program.relation_fact(name, history));
+        let fact = fact.or_else(|| program.range_fact(history).filter(|_| has_all_values));
         facts.facts.extend(fact.map(|fact| (name.to_owned(), fact)));
     }
     program.drop_reshaped(&mut facts);
@@ -72,13 +72,13 @@ impl<'g, 'f> DataProgram<'g, 'f> {
     fn new(files: &[(&'f Path, &'f FileData)], procedures: &'g DataProcedures<'f>, effects: &ProgramEffects) -> Self {
         let (graph, dummies) = (procedures.graph, &effects.dummies);
         let called_names = graph.called_names();
-        let mut data: FxHashMap<&str, DataHistory<'_>> = FxHashMap::default();
+        let mut histories: FxHashMap<&str, DataHistory<'_>> = FxHashMap::default();
         let mut by_last_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         let mut by_type: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         for &(path, file) in files {
             for declaration in &file.declarations {
                 let name = declaration.name.as_str();
-                let history = data.entry(name).or_default();
+                let history = histories.entry(name).or_default();
                 history.declarations.push((path, declaration));
                 by_last_name.entry(last_name(name)).or_default().push(name);
                 if let Some(type_) = type_name(name) {
@@ -112,7 +112,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                     DataChange::Unknown => (true, true),
                 };
                 for name in names {
-                    let Some(history) = data.get_mut(name) else { continue };
+                    let Some(history) = histories.get_mut(name) else { continue };
                     history.value_definitions.extend(changes_value.then_some((node, definition)));
                     history.bounds_definitions.extend(changes_bounds.then_some((node, definition)));
                 }
@@ -121,10 +121,10 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         // A missing include file can change even the private data of its own file.
         for (_, file) in files.iter().filter(|(_, file)| file.is_incomplete) {
             for declaration in &file.declarations {
-                data.remove(declaration.name.as_str());
+                histories.remove(declaration.name.as_str());
             }
         }
-        DataProgram { procedures, data }
+        DataProgram { procedures, data: histories }
     }
 
     /// Returns the values or bounds that the given statements set, and the location of the first such statement.
@@ -154,25 +154,26 @@ impl<'g, 'f> DataProgram<'g, 'f> {
     fn lasting_sums(
         &self,
         name: &str,
-        data: &DataHistory<'f>,
+        history: &DataHistory<'f>,
         definitions: &[LocatedDataDefinition<'f>],
     ) -> Option<(Vec<Option<SizeSum>>, FactOrigin)> {
-        let is_initialised = data.declarations.iter().any(|(_, declared)| declared.initial != InitialData::Undefined);
-        if data.is_constructed || is_initialised {
+        let is_initialised =
+            history.declarations.iter().any(|(_, declaration)| declaration.initial != InitialData::Undefined);
+        if history.is_constructed || is_initialised {
             return None;
         }
         let (formulas, origin) = self.formulas(definitions)?;
         let sites = FormulaSites::new(self.procedures, definitions);
-        let mut checked: FxHashMap<&str, bool> = FxHashMap::default();
+        let mut stability: FxHashMap<&str, bool> = FxHashMap::default();
         let mut sums = Vec::new();
         for (index, sum) in formulas[0].sums.iter().enumerate() {
             let is_agreed = formulas.iter().all(|formula| formula.sums.get(index) == Some(sum));
             let is_stable = is_agreed
                 && sum.iter().flat_map(SizeSum::atoms).all(|operand| {
-                    let (SizeOperand::Variable(support) | SizeOperand::Sibling(support)) = operand else {
+                    let (SizeOperand::Variable(size) | SizeOperand::Sibling(size)) = operand else {
                         return false;
                     };
-                    *checked.entry(support).or_insert_with(|| self.is_stable_support(name, support, &sites))
+                    *stability.entry(size).or_insert_with(|| self.is_stable_support(name, size, &sites))
                 });
             sums.push(sum.clone().filter(|_| is_stable));
         }
@@ -183,47 +184,47 @@ impl<'g, 'f> DataProgram<'g, 'f> {
     fn is_stable_support(&self, name: &str, support: &str, sites: &FormulaSites<'_, '_>) -> bool {
         let history = self.data.get(support).filter(|history| history.is_set_in_project() && support != name);
         let Some(history) = history else { return false };
-        let harmful = history.value_definitions.iter().find(|&&definition| !sites.hold_after(definition));
-        if let Some((node, definition)) = harmful {
+        let harmful_definition = history.value_definitions.iter().find(|&&definition| !sites.hold_after(definition));
+        if let Some((node, definition)) = harmful_definition {
             let (procedure, change) = (self.procedures.graph.name(*node), &definition.change);
             tracing::debug!(data = name, support, procedure, ?change, "no fact: a size may change later");
         }
-        harmful.is_none()
+        harmful_definition.is_none()
     }
 
-    fn bounds_fact(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
-        let (bounds, origin) = self.lasting_sums(name, data, &data.bounds_definitions)?;
+    fn bounds_fact(&self, name: &str, history: &DataHistory<'f>) -> Option<DataFact> {
+        let (bounds, origin) = self.lasting_sums(name, history, &history.bounds_definitions)?;
         bounds.iter().any(Option::is_some).then_some(DataFact { kind: DataFactKind::Bounds(bounds), origin })
     }
 
-    fn relation_fact(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
-        let (mut sums, origin) = self.lasting_sums(name, data, &data.value_definitions)?;
+    fn relation_fact(&self, name: &str, history: &DataHistory<'f>) -> Option<DataFact> {
+        let (mut sums, origin) = self.lasting_sums(name, history, &history.value_definitions)?;
         let sum = sums.pop()?.filter(|sum| sum.as_constant().is_none())?;
         Some(DataFact { kind: DataFactKind::Relation(sum), origin })
     }
 
     /// Returns the fact about an integer scalar whose initial value and assigned values are all constants.
-    fn range_fact(&self, data: &DataHistory<'f>) -> Option<DataFact> {
+    fn range_fact(&self, history: &DataHistory<'f>) -> Option<DataFact> {
         let mut values = Vec::new();
-        for (_, declaration) in &data.declarations {
+        for (_, declaration) in &history.declarations {
             match declaration.initial {
-                InitialData::Undefined if data.value_definitions.is_empty() => return None,
+                InitialData::Undefined if history.value_definitions.is_empty() => return None,
                 InitialData::Undefined => {}
                 InitialData::Constant(value) => values.push(value),
                 InitialData::Unknown => return None,
             }
         }
-        let (path, declaration) = data.declarations.first().filter(|_| !data.is_constructed)?;
+        let (path, declaration) = history.declarations.first().filter(|_| !history.is_constructed)?;
         let mut origin = FactOrigin::new(path, &declaration.line);
-        if !data.value_definitions.is_empty() {
+        if !history.value_definitions.is_empty() {
             let formulas;
-            (formulas, origin) = self.formulas(&data.value_definitions)?;
+            (formulas, origin) = self.formulas(&history.value_definitions)?;
             for formula in formulas {
                 values.push(formula.sums.first()?.as_ref()?.as_constant()?);
             }
         }
         let (minimum, maximum) = (*values.iter().min()?, *values.iter().max()?);
-        let is_initial = minimum == maximum && data.value_definitions.is_empty();
+        let is_initial = minimum == maximum && history.value_definitions.is_empty();
         let kind = if is_initial { DataFactKind::Initial(minimum) } else { DataFactKind::Range(minimum, maximum) };
         Some(DataFact { kind, origin })
     }
@@ -239,11 +240,11 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 })
             };
             let arrays = facts.facts.iter().filter(|(_, fact)| matches!(fact.kind, DataFactKind::Bounds(_)));
-            let reshaped: Vec<String> = arrays.map(|(name, _)| name).filter(is_reshaped).cloned().collect();
-            if reshaped.is_empty() {
+            let reshaped_arrays: Vec<String> = arrays.map(|(name, _)| name).filter(is_reshaped).cloned().collect();
+            if reshaped_arrays.is_empty() {
                 return;
             }
-            for name in reshaped {
+            for name in reshaped_arrays {
                 tracing::debug!(data = name, "no fact: an assignment may reallocate the array");
                 facts.facts.remove(&name);
             }
@@ -260,18 +261,18 @@ fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> b
         {
             return Some(true);
         }
-        let surplus = facts.extent(array, dimension)?.checked_add_multiple(extent, -1)?;
-        Some(expand_sum(facts, &surplus, MAX_RELATIONS)?.as_constant() == Some(0))
+        let difference = facts.extent(array, dimension)?.checked_add_multiple(extent, -1)?;
+        Some(expand_sum(facts, &difference, MAX_RELATIONS)?.as_constant() == Some(0))
     };
-    let is_same = |(dimension, extent): (usize, &Option<SizeSum>)| is_extent(dimension, extent.as_ref()?);
-    !extents.is_empty() && extents.iter().enumerate().all(|entry| is_same(entry) == Some(true))
+    let is_match = |(dimension, extent): (usize, &Option<SizeSum>)| is_extent(dimension, extent.as_ref()?);
+    !extents.is_empty() && extents.iter().enumerate().all(|entry| is_match(entry) == Some(true))
 }
 
 /// Replaces the extents and sizes in a sum with their known values, recursively up to `depth` levels.
 fn expand_sum(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
     replace_operands(sum, &mut |operand| {
-        let data = if let SizeOperand::Extent(array, _) = operand { &**array } else { operand };
-        let (SizeOperand::Variable(name) | SizeOperand::Sibling(name)) = data else { return None };
+        let variable = if let SizeOperand::Extent(array, _) = operand { &**array } else { operand };
+        let (SizeOperand::Variable(name) | SizeOperand::Sibling(name)) = variable else { return None };
         match (operand, facts.fact(name).map(|fact| &fact.kind)) {
             (SizeOperand::Extent(_, dimension), _) => {
                 expand_sum(facts, &facts.extent(name, *dimension)?, depth.checked_sub(1)?)

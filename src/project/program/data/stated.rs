@@ -50,8 +50,8 @@ impl StatedFact {
         };
         let default_integer =
             |operand: &Expression| integer_literal(operand).filter(|&value| i32::try_from(value).is_ok());
-        let side = |side: &Expression| linear_sum(side, &default_integer, &mut |summand| variable(&tree, summand));
-        let difference = || side(&comparison.first)?.checked_add_multiple(&side(right)?, -1);
+        let sum_of = |side: &Expression| linear_sum(side, &default_integer, &mut |summand| variable(&tree, summand));
+        let difference = || sum_of(&comparison.first)?.checked_add_multiple(&sum_of(right)?, -1);
         let sum =
             difference().and_then(|sum| sum.checked_mul(sign)?.checked_add_constant(offset)).ok_or_else(|| {
                 format!("the fact '{text}' may contain only integers, scalar variables, '+', '-' and constant factors")

@@ -74,7 +74,7 @@ impl<'t> SumEvaluator<'t> {
         let mut text = String::new();
         for part in reference.parts.split_last().map_or(&[][..], |(_, object)| object) {
             text += self.tree.names.text(part.name.name);
-            part.lists.iter().for_each(|list| text += &context.text(list.span));
+            part.lists.iter().for_each(|subscripts| text += &context.text(subscripts.span));
             text.push('%');
         }
         text
@@ -109,11 +109,11 @@ impl<'t> SumEvaluator<'t> {
     }
 
     fn evaluate(&self, id: StatementId, expression: &Expression, context: &mut SumContext<'_>) -> Option<SizeSum> {
-        let initial = *context;
+        let initial_context = *context;
         // A local variable may be a copy of a constant.
         let constant = |operand: &Expression| {
-            let copied = || self.operand(id, as_reference(operand)?, &mut { initial })?.as_constant();
-            self.context(id).integer_constant(operand).or_else(copied)
+            let copied_constant = || self.operand(id, as_reference(operand)?, &mut { initial_context })?.as_constant();
+            self.context(id).integer_constant(operand).or_else(copied_constant)
         };
         linear_sum(expression, &constant, &mut |summand| self.operand(id, as_reference(summand)?, context))
     }
@@ -136,7 +136,7 @@ impl<'t> SumEvaluator<'t> {
         let element = match last.lists.as_slice() {
             [] if is_variable && variable.shape.is_none() => None,
             [] if matches!(class, DataClass::Size(_)) && object.iter().all(|part| part.lists.is_empty()) => None,
-            [list] if is_variable => match list.items.as_slice() {
+            [subscripts] if is_variable => match subscripts.items.as_slice() {
                 [subscript] => Some(self.context(id).integer_constant(subscript.expression()?)?),
                 _ => return None,
             },
@@ -146,8 +146,8 @@ impl<'t> SumEvaluator<'t> {
             return None;
         }
         let name = self.object(id, reference) + self.tree.names.text(last.name.name);
-        let copied = if reference.as_name().is_some() { self.copied_value(symbol, context) } else { None };
-        copied.or_else(|| Some(SizeSum::atom(SizeOperand::Local(name, element))))
+        let copied_value = if reference.as_name().is_some() { self.copied_value(symbol, context) } else { None };
+        copied_value.or_else(|| Some(SizeSum::atom(SizeOperand::Local(name, element))))
     }
 
     /// Returns the value of a local variable that is assigned exactly once and is undefined before that assignment.
@@ -159,10 +159,10 @@ impl<'t> SumEvaluator<'t> {
         if variable.is_dummy || variable.is_saved || context.depth >= MAX_COPIES {
             return None;
         }
-        let mut inner = SumContext { object: context.object, first_read: *statement, depth: context.depth + 1 };
-        let sum = self.evaluate(*statement, value, &mut inner)?;
+        let mut copy_context = SumContext { object: context.object, first_read: *statement, depth: context.depth + 1 };
+        let sum = self.evaluate(*statement, value, &mut copy_context)?;
         if sum.as_constant().is_none() {
-            context.first_read = context.first_read.min(inner.first_read);
+            context.first_read = context.first_read.min(copy_context.first_read);
         }
         Some(sum)
     }
@@ -223,8 +223,8 @@ impl<'t> SumEvaluator<'t> {
 fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
     let SizeOperand::Local(text, _) = local else { return false };
     let mut is_mentioned = false;
-    walk_subexpressions(expression, &mut |inner| {
-        if let ExpressionKind::Reference(reference) = &inner.kind {
+    walk_subexpressions(expression, &mut |subexpression| {
+        if let ExpressionKind::Reference(reference) = &subexpression.kind {
             is_mentioned |= reference.parts.last().is_some_and(|part| text.ends_with(tree.names.text(part.name.name)));
         }
     });
@@ -232,10 +232,10 @@ fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
 }
 
 /// Returns the lower and the upper bound of each dimension in ALLOCATE. `None` is an omitted lower bound.
-pub(super) fn allocation_bounds(items: &[Argument]) -> Option<Vec<Option<&Expression>>> {
+pub(super) fn allocation_bounds(dimensions: &[Argument]) -> Option<Vec<Option<&Expression>>> {
     let mut bounds = Vec::new();
-    for item in items {
-        bounds.extend(match &item.value {
+    for dimension in dimensions {
+        bounds.extend(match &dimension.value {
             ArgumentValue::Expression(upper) => [None, Some(upper)],
             ArgumentValue::Section(section) => [section.lower.as_deref(), Some(section.upper.as_deref()?)],
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,

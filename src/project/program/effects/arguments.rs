@@ -50,8 +50,9 @@ impl DummyEffects {
     pub(super) fn solve(graph: &CallGraph, own_effects: &[&DirectEffects]) -> Self {
         let without_passed =
             |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed_as: Vec::new(), ..*dummy };
-        let procedures = own_effects.iter().enumerate().map(|(node, own)| {
-            let dummies = own.dummies.as_ref().map(|dummies| dummies.iter().map(without_passed).collect());
+        let procedures = own_effects.iter().enumerate().map(|(node, procedure_effects)| {
+            let dummies =
+                procedure_effects.dummies.as_ref().map(|dummies| dummies.iter().map(without_passed).collect());
             (graph.name(node).to_owned(), dummies)
         });
         let mut effects = DummyEffects { procedures: procedures.collect() };
@@ -119,12 +120,12 @@ impl DummyEffects {
         self.any_dummy(argument, &|_, _| false, &|name| argument.is_changed_by_library(name))
     }
 
-    /// Returns whether `test` holds for any dummy argument that may receive the actual argument, or `test_missing`
+    /// Returns whether `predicate` holds for any dummy argument that may receive the actual argument, or `test_missing`
     /// holds for any callee outside the project. Both tests receive the callee's name.
     fn any_dummy(
         &self,
         argument: LinkedArgument<'_>,
-        test: &dyn Fn(&str, &DummyEffect) -> bool,
+        predicate: &dyn Fn(&str, &DummyEffect) -> bool,
         test_missing: &dyn Fn(&str) -> bool,
     ) -> bool {
         let LinkedArgument { targets, position, keyword, argument_count: count } = argument;
@@ -138,15 +139,15 @@ impl DummyEffects {
         targets.procedures.iter().any(|&node| {
             let (procedure, Some(dummies)) = &self.procedures[node] else { return true };
             // The object of a binding takes the place of one dummy argument, unless the binding has NOPASS.
-            let objects = usize::from(targets.form != CalleeForm::Direct);
-            let required = dummies.iter().filter(|dummy| !dummy.is_optional).count();
-            if *procedure != targets.name && (required > count + objects || dummies.len() < count) {
+            let object_count = usize::from(targets.form != CalleeForm::Direct);
+            let required_count = dummies.iter().filter(|dummy| !dummy.is_optional).count();
+            if *procedure != targets.name && (required_count > count + object_count || dummies.len() < count) {
                 return false;
             }
             dummies.iter().enumerate().any(|(index, dummy)| {
-                let is_associated =
-                    keyword.map_or((position..=position + objects).contains(&index), |keyword| keyword == dummy.name);
-                is_associated && test(procedure, dummy)
+                let is_associated = keyword
+                    .map_or((position..=position + object_count).contains(&index), |keyword| keyword == dummy.name);
+                is_associated && predicate(procedure, dummy)
             })
         })
     }

@@ -78,20 +78,20 @@ impl FileEffects {
         let initial_effects = |&unit: &UnitId| DirectEffects { dummies: dummies(scan, unit), changes: Vec::new() };
         let mut procedures: Vec<DirectEffects> =
             scan.units.iter().map(initial_effects).chain([DirectEffects::default()]).collect();
-        let untimed = scan.units.len();
-        let mut unresolved: Vec<UnresolvedWrite> = Vec::new();
+        let untimed_index = scan.units.len();
+        let mut unresolved_writes: Vec<UnresolvedWrite> = Vec::new();
         let mut seen_changes = FxHashSet::default();
         for write in &scan.text.writes {
             let (statement, reference) = scan.selector(write.statement, &write.reference);
             let Some(symbol) =
                 scan.symbol(statement, reference).filter(|&symbol| is_declared(scan.resolved.symbol(symbol)))
             else {
-                unresolved.extend(UnresolvedWrite::new(scan.tree, reference, &write.kind));
+                unresolved_writes.extend(UnresolvedWrite::new(scan.tree, reference, &write.kind));
                 continue;
             };
             let variable = scan.resolved.symbol(symbol);
             let is_timed = !matches!(write.kind, WriteKind::Aliased);
-            let procedure = scan.procedure_index(write.statement).filter(|_| is_timed).unwrap_or(untimed);
+            let procedure = scan.procedure_index(write.statement).filter(|_| is_timed).unwrap_or(untimed_index);
             let argument = tracked_argument(variable, write);
             if variable.use_associated
                 && !is_structure(variable)
@@ -102,8 +102,9 @@ impl FileEffects {
             }
         }
         let mut seen_writes = FxHashSet::default();
-        let unresolved = scan.text.hidden.writes.iter().chain(&unresolved).filter(|&write| seen_writes.insert(write));
-        procedures[untimed].changes.extend(unresolved.filter_map(unresolved_change));
+        let unresolved_writes =
+            scan.text.hidden.writes.iter().chain(&unresolved_writes).filter(|&write| seen_writes.insert(write));
+        procedures[untimed_index].changes.extend(unresolved_writes.filter_map(unresolved_change));
         FileEffects { variables: module_variables(scan), procedures }
     }
 }

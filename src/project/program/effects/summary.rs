@@ -51,11 +51,11 @@ impl ProgramEffects {
         let mut effects =
             ProgramEffects { graph, dummies, component_of: vec![0; own_effects.len()], ..Self::default() };
         let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
-        for declared in files.iter().flat_map(|file| &file.variables) {
-            let (index, exposure, is_integer) = (effects.variables.len(), declared.exposure, declared.is_integer);
-            let variable = effects.variables.entry(declared.name.clone()).or_insert_with_key(|name| {
+        for declaration in files.iter().flat_map(|file| &file.variables) {
+            let (index, exposure, is_integer) = (effects.variables.len(), declaration.exposure, declaration.is_integer);
+            let variable = effects.variables.entry(declaration.name.clone()).or_insert_with_key(|name| {
                 let start = name.rfind(':').map_or(0, |position| position + 1);
-                by_name.entry(&declared.name[start..]).or_default().push(&declared.name);
+                by_name.entry(&declaration.name[start..]).or_default().push(&declaration.name);
                 TrackedModuleVariable { index, exposure, is_integer }
             });
             variable.exposure = variable.exposure.max(exposure);
@@ -112,14 +112,14 @@ impl ProgramEffects {
             let fact = (exposure, self.untimed_variables.contains(index), is_open);
             digests.add(FactKey::new(FactKind::Variable, name), &fact);
         }
-        let changed = |changes: &ComponentChanges| {
+        let digest_changes = |changes: &ComponentChanges| {
             changes.variables.difference(&self.untimed_variables).map(|index| names[index]).fold(0, u128::wrapping_add)
         };
-        let changed: Vec<u128> = self.components.iter().map(changed).collect();
-        let describe = |node: usize| {
-            digest(&(changed[self.component_of[node]], self.leaves_project(node), self.dummies.digest(node)))
+        let change_digests: Vec<u128> = self.components.iter().map(digest_changes).collect();
+        let digest_effects = |node: usize| {
+            digest(&(change_digests[self.component_of[node]], self.leaves_project(node), self.dummies.digest(node)))
         };
-        self.graph.add_digests(digests, &describe);
+        self.graph.add_digests(digests, &digest_effects);
     }
 
     /// Returns whether a procedure or one of its callees may call code outside the project.
@@ -196,7 +196,8 @@ impl CallChanges<'_> {
     pub fn may_change_argument(&self, site: &CallSite<'_>, position: usize) -> bool {
         let argument = &site.arguments[position];
         let argument_count = site.arguments.iter().filter(|argument| !argument.is_object).count();
-        let linked = LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, argument_count };
-        self.may_leave_project || argument.is_object || self.effects.dummies.may_change(linked, false)
+        let linked_argument =
+            LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, argument_count };
+        self.may_leave_project || argument.is_object || self.effects.dummies.may_change(linked_argument, false)
     }
 }

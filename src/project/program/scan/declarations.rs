@@ -25,15 +25,17 @@ pub(crate) fn is_null(tree: &Tree, expression: &Expression) -> bool {
 
 /// Returns the variables in one `objects /values/` pair of a DATA statement, with their values. The result is empty
 /// unless each object is a plain name with one value.
-pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
+pub fn data_values(data_set: &DataSet) -> Vec<(Identifier, &Expression)> {
     let name = |object: &Expression| match &object.kind {
         ExpressionKind::Reference(reference) => reference.as_name(),
         _ => None,
     };
-    let names: Option<Vec<Identifier>> = set.objects.iter().map(name).collect();
-    let has_repeats = set.values.iter().any(|value| matches!(value.kind, ExpressionKind::Repeat(..)));
+    let names: Option<Vec<Identifier>> = data_set.objects.iter().map(name).collect();
+    let has_repeats = data_set.values.iter().any(|value| matches!(value.kind, ExpressionKind::Repeat(..)));
     match names {
-        Some(names) if names.len() == set.values.len() && !has_repeats => names.into_iter().zip(&set.values).collect(),
+        Some(names) if names.len() == data_set.values.len() && !has_repeats => {
+            names.into_iter().zip(&data_set.values).collect()
+        }
         _ => Vec::new(),
     }
 }

@@ -31,14 +31,24 @@ impl<'t> ScannedText<'t> {
     pub(crate) fn new(calls: &DesignatedCalls<'t>) -> Self {
         let (tree, resolved) = (calls.procedures.tree, calls.procedures.resolved);
         let mut callees = CalleeTable::default();
-        let inactive = inactive_tree(tree);
+        let inactive_tree = inactive_tree(tree);
         let mut aliases = DeclaredAliases::default();
-        [tree].into_iter().chain(&inactive).for_each(|tree| aliases.add(tree));
-        let hidden = HiddenAccesses::new(tree, inactive.as_ref(), aliases.implicitly_called, &mut callees);
-        let is_hidden = |name: &str| inactive.as_ref().is_some_and(|inactive| inactive.names.get(name).is_some());
+        [tree].into_iter().chain(&inactive_tree).for_each(|tree| aliases.add(tree));
+        let hidden_accesses =
+            HiddenAccesses::new(tree, inactive_tree.as_ref(), aliases.implicitly_called, &mut callees);
+        let is_hidden = |name: &str| inactive_tree.as_ref().is_some_and(|tree| tree.names.get(name).is_some());
         let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
         let (aliases, self_aliased) = (aliases.pairs, aliases.self_aliased);
-        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden, aliases, self_aliased }
+        ScannedText {
+            tree,
+            resolved,
+            callees: callees.names,
+            writes,
+            mentions,
+            hidden: hidden_accesses,
+            aliases,
+            self_aliased,
+        }
     }
 
     pub(crate) fn callee(&self, id: CalleeId) -> &CalleeName {
@@ -104,7 +114,7 @@ impl<'t> FileScan<'t> {
     /// declaration statement.
     pub(crate) fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
         let kind = &self.tree.statements[declaration].kind;
-        matches!(kind, StatementKind::TypeDeclaration(declared) if declared.attributes.contains(&Attribute::Protected))
+        matches!(kind, StatementKind::TypeDeclaration(declaration) if declaration.attributes.contains(&Attribute::Protected))
             || self.is_private(module, variable)
     }
 

@@ -66,23 +66,24 @@ impl HiddenAccesses {
     /// procedures that are called at an unknown time.
     pub(super) fn new(
         tree: &Tree,
-        inactive: Option<&Tree>,
+        inactive_tree: Option<&Tree>,
         mut callee_names: Vec<String>,
         table: &mut CalleeTable,
     ) -> Self {
-        let mut hidden = HiddenAccesses::default();
-        if let Some(inactive) = inactive {
-            let FileWrites { writes, mentions, .. } = FileWrites::new(inactive, None, table, &|_| true);
-            let unresolved = writes.iter().map(|write| UnresolvedWrite::new(inactive, &write.reference, &write.kind));
-            hidden.writes.extend(unresolved.flatten());
-            hidden.callees.extend(mentions.iter().map(|mention| mention.callee));
-            hidden.add_unparsed(inactive, &mut callee_names);
+        let mut accesses = HiddenAccesses::default();
+        if let Some(inactive_tree) = inactive_tree {
+            let FileWrites { writes, mentions, .. } = FileWrites::new(inactive_tree, None, table, &|_| true);
+            let unresolved_writes =
+                writes.iter().map(|write| UnresolvedWrite::new(inactive_tree, &write.reference, &write.kind));
+            accesses.writes.extend(unresolved_writes.flatten());
+            accesses.callees.extend(mentions.iter().map(|mention| mention.callee));
+            accesses.add_unparsed(inactive_tree, &mut callee_names);
         }
-        hidden.add_unparsed(tree, &mut callee_names);
-        hidden.callees.extend(callee_names.iter().map(|name| table.intern(CalleeName::unresolved(name))));
+        accesses.add_unparsed(tree, &mut callee_names);
+        accesses.callees.extend(callee_names.iter().map(|name| table.intern(CalleeName::unresolved(name))));
         let mut seen_writes = FxHashSet::default();
-        hidden.writes.retain(|write| !seen_writes.contains(write) && seen_writes.insert(write.clone()));
-        hidden
+        accesses.writes.retain(|write| !seen_writes.contains(write) && seen_writes.insert(write.clone()));
+        accesses
     }
 
     /// Treats every word of an unparsed statement both as a variable that may change and as a procedure that may be
@@ -118,10 +119,10 @@ pub(super) fn inactive_tree(tree: &Tree) -> Option<Tree> {
     for &span in &source.inactive_spans {
         let mut is_continued_directive = false;
         for line in source.texts.bytes(span).split(|&byte| byte == b'\n') {
-            let trimmed = line.trim_ascii();
-            let is_directive = is_continued_directive || trimmed.starts_with(b"#") && !line.starts_with(b"     #");
-            is_continued_directive = is_directive && trimmed.ends_with(b"\\");
-            if !is_directive && !trimmed.is_empty() {
+            let content = line.trim_ascii();
+            let is_directive = is_continued_directive || content.starts_with(b"#") && !line.starts_with(b"     #");
+            is_continued_directive = is_directive && content.ends_with(b"\\");
+            if !is_directive && !content.is_empty() {
                 text.extend_from_slice(line);
                 text.push(b'\n');
             }

@@ -76,9 +76,9 @@ impl<'s, 't> FileWrites<'s, 't> {
                     collector.record_expression_write(id, value, WriteKind::Aliased)
                 }
                 StatementKind::Assign(_, variable) => collector.record_name_write(id, *variable, WriteKind::Defined),
-                StatementKind::InputOutput(_) => walk_expressions(&tree.names, kind, &mut |item| {
-                    if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                        collector.record_name_write(id, implied.variable, WriteKind::Defined);
+                StatementKind::InputOutput(_) => walk_expressions(&tree.names, kind, &mut |expression| {
+                    if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
+                        collector.record_name_write(id, implied_do.variable, WriteKind::Defined);
                     }
                 }),
                 declarative!() => collector.record_declaration(id, kind, is_hidden),
@@ -228,9 +228,9 @@ impl<'s, 't> FileWrites<'s, 't> {
                 continue;
             }
             let keyword = argument.keyword.map(|keyword| names.text(keyword.name).to_owned());
-            let passed = PassedArgument { callee, position, keyword, argument_count };
+            let passed_argument = PassedArgument { callee, position, keyword, argument_count };
             let may_reshape = attributes.map_or(!is_implicit, |dummy| dummy.allocatable || dummy.pointer);
-            self.record_expression_write(id, actual, WriteKind::Passed(passed, may_reshape));
+            self.record_expression_write(id, actual, WriteKind::Passed(passed_argument, may_reshape));
         }
     }
 
@@ -270,7 +270,7 @@ impl<'s, 't> FileWrites<'s, 't> {
         };
         for read in (id.raw()..=unit.last.raw()).map(StatementId::from_raw) {
             let kind = tree.statements[read].kind.executed_statement();
-            if matches!(kind, StatementKind::InputOutput(io) if reads_namelist(io, name.name)) {
+            if matches!(kind, StatementKind::InputOutput(transfer) if reads_namelist(transfer, name.name)) {
                 group.entities.iter().for_each(|member| self.record_name_write(read, member.name, WriteKind::Defined));
             }
         }
@@ -283,12 +283,13 @@ fn reads_namelist(transfer: &InputOutput, group: Name) -> bool {
         let ExpressionKind::Reference(reference) = &value.kind else { return false };
         reference.as_name().is_some_and(|name| name.name == group)
     };
-    transfer.operation.is_input() && transfer.control.iter().filter_map(|control| control.value.as_ref()).any(is_group)
+    transfer.operation.is_input()
+        && transfer.control.iter().filter_map(|specifier| specifier.value.as_ref()).any(is_group)
 }
 
 /// Returns the operand of `%ref` or `%loc`, or else the expression itself.
 fn strip_by_reference(actual: &Expression) -> &Expression {
-    if let ExpressionKind::PercentFunction(_, inner) = &actual.kind { inner } else { actual }
+    if let ExpressionKind::PercentFunction(_, operand) = &actual.kind { operand } else { actual }
 }
 
 fn may_be_procedure(symbol: &Symbol) -> bool {

@@ -38,7 +38,7 @@ impl CompilerOptions {
             let Some(option) = option.or((argument == "-o").then_some("-o")) else { continue };
             let operand = match &argument[option.len()..] {
                 "" => arguments.next().unwrap_or_default(),
-                joined => joined,
+                attached_operand => attached_operand,
             };
             match option {
                 "-D" => options.defines.push(operand.to_owned()),
@@ -86,22 +86,22 @@ fn line_length(argument: &str, next: &str) -> Option<FixedLineLength> {
 
 /// Splits a command into arguments, as a POSIX shell does with quotes and backslashes. Nothing is expanded.
 pub(super) fn split_command(command: &str) -> Vec<String> {
-    let (mut arguments, mut current, mut quote) = (Vec::new(), None::<String>, None);
+    let (mut arguments, mut argument, mut quote) = (Vec::new(), None::<String>, None);
     let mut characters = command.chars().peekable();
     while let Some(character) = characters.next() {
         match (quote, character) {
-            (None, _) if character.is_whitespace() => arguments.extend(current.take()),
+            (None, _) if character.is_whitespace() => arguments.extend(argument.take()),
             (None, '"' | '\'') => quote = Some(character),
-            (Some(open), _) if open == character => quote = None,
+            (Some(delimiter), _) if delimiter == character => quote = None,
             // Other backslashes stay, since they separate the parts of a path on Windows.
             (None | Some('"'), '\\') => {
                 let is_escapable =
                     |next: &char| "\"\\$`".contains(*next) || quote.is_none() && " '()<>".contains(*next);
-                current.get_or_insert_default().push(characters.next_if(is_escapable).unwrap_or('\\'));
+                argument.get_or_insert_default().push(characters.next_if(is_escapable).unwrap_or('\\'));
             }
-            _ => current.get_or_insert_default().push(character),
+            _ => argument.get_or_insert_default().push(character),
         }
     }
-    arguments.extend(current);
+    arguments.extend(argument);
     arguments
 }

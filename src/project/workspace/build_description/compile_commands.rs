@@ -35,13 +35,13 @@ impl TryFrom<DatabaseEntry> for CheckedEntry {
 
 /// Returns the path of a project's compilation database. The project root is searched first, then its `build*`
 /// directories.
-pub(super) fn find(project: &Path) -> Option<PathBuf> {
-    let entries = std::fs::read_dir(project).into_iter().flatten().flatten();
+pub(super) fn find(root: &Path) -> Option<PathBuf> {
+    let entries = std::fs::read_dir(root).into_iter().flatten().flatten();
     let is_build = |name: &str| name.trim_start_matches('_').starts_with("build");
     let builds = entries.filter(|entry| is_build(&entry.file_name().to_string_lossy()));
     let mut directories: Vec<PathBuf> = builds.map(|entry| entry.path()).collect();
     directories.sort();
-    directories.insert(0, project.to_path_buf());
+    directories.insert(0, root.to_path_buf());
     directories.into_iter().map(|directory| directory.join(FILE_NAME)).find(|file| file.is_file())
 }
 

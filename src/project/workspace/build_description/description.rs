@@ -39,8 +39,8 @@ impl Hash for BuildDescription {
 
 impl BuildDescription {
     /// Returns the `compile_commands.json` in the root of a project or in one of its `build*` directories.
-    pub fn find_database(project: &Path) -> Option<PathBuf> {
-        compile_commands::find(project)
+    pub fn find_database(root: &Path) -> Option<PathBuf> {
+        compile_commands::find(root)
     }
 
     /// Adds the entries of a `compile_commands.json`. Entries for Fortran files that do not exist are skipped, and
@@ -50,19 +50,19 @@ impl BuildDescription {
     ///
     /// When the file can't be read or is malformed.
     pub fn add_database(&mut self, path: &Path) -> anyhow::Result<()> {
-        let unreadable = |error| anyhow!("cannot read '{}': {}", path.display(), discovery::error_text(&error));
-        let mut missing = 0;
-        for (file, options) in compile_commands::parse(path, &files::read(path).map_err(unreadable)?)? {
+        let read_error = |error| anyhow!("cannot read '{}': {}", path.display(), discovery::error_text(&error));
+        let mut missing_count = 0;
+        for (file, options) in compile_commands::parse(path, &files::read(path).map_err(read_error)?)? {
             if file.is_file() {
                 self.compilations.entry(file).or_default().push(options);
             } else if discovery::is_fortran(&file) {
-                missing += 1;
+                missing_count += 1;
             }
         }
-        if missing > 0 {
-            let entries = if missing == 1 { "entry for a missing file" } else { "entries for missing files" };
-            let count = with_thousands_separators(missing);
-            self.warnings.push(format!("'{}': skipped {count} {entries}", path.display()));
+        if missing_count > 0 {
+            let noun = if missing_count == 1 { "entry for a missing file" } else { "entries for missing files" };
+            let count = with_thousands_separators(missing_count);
+            self.warnings.push(format!("'{}': skipped {count} {noun}", path.display()));
         }
         self.databases.push(path.to_path_buf());
         Ok(())
@@ -115,8 +115,8 @@ impl BuildDescription {
         let stems: FxHashSet<_> = self.compilations.keys().map(|file| file.file_stem()).collect();
         let is_in_package = |file: PathBuf| self.source_directories.iter().any(|directory| file.starts_with(directory));
         let is_omitted = |file: &&Path| !stems.contains(&file.file_stem()) && !is_in_package(paths::canonical(file));
-        let omitted: FxHashSet<&Path> = files.iter().copied().filter(is_omitted).collect();
-        if 2 * omitted.len() <= files.len() { omitted } else { FxHashSet::default() }
+        let omitted_files: FxHashSet<&Path> = files.iter().copied().filter(is_omitted).collect();
+        if 2 * omitted_files.len() <= files.len() { omitted_files } else { FxHashSet::default() }
     }
 
     /// Returns the target of a source file, or `None` if no compilation database lists the file.
@@ -126,8 +126,8 @@ impl BuildDescription {
         }
         let compilations = self.compilations.get(&paths::canonical(file))?;
         let output_directories = |options: &CompilerOptions| {
-            let objects = options.output.as_deref().and_then(target_directory);
-            objects.into_iter().chain(options.module_directory.clone())
+            let object_directory = options.output.as_deref().and_then(target_directory);
+            object_directory.into_iter().chain(options.module_directory.clone())
         };
         let first = compilations.first()?;
         Some(BuildTarget {

@@ -121,8 +121,8 @@ impl ResultCache {
     pub fn update<T: Serialize + DeserializeOwned>(&self, view: &FileView<'_>, compute: &dyn Fn(Option<T>) -> T) {
         let request = Request { text_digest: 0, ..self.request(type_name::<T>(), view) };
         let mut versions: Vec<Version<()>> = self.get(request.key).unwrap_or_default();
-        let earlier = self.load(request, &mut versions, &|()| None);
-        let result = Traced::new(|| compute(earlier.map(Traced::into_inner)));
+        let previous_result = self.load(request, &mut versions, &|()| None);
+        let result = Traced::new(|| compute(previous_result.map(Traced::into_inner)));
         self.store(request, versions, &result, Vec::new());
         result.into_inner();
     }

@@ -38,8 +38,8 @@ pub struct Cache {
 impl Cache {
     /// Returns the directory of the store, or `None` if the user has no cache directory.
     pub fn directory() -> Option<PathBuf> {
-        let configured = std::env::var_os(DIRECTORY_VARIABLE).filter(|directory| !directory.is_empty());
-        configured
+        let configured_directory = std::env::var_os(DIRECTORY_VARIABLE).filter(|directory| !directory.is_empty());
+        configured_directory
             .map(PathBuf::from)
             .or_else(|| Some(etcetera::choose_base_strategy().ok()?.cache_dir().join("camfort-rs")))
     }
@@ -94,13 +94,13 @@ impl Cache {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(0),
             listing => listing?,
         };
-        let mut removed = Database::remove(directory)?;
+        let mut removed_bytes = Database::remove(directory)?;
         for path in listing.flatten().map(|entry| entry.path()) {
             if path.extension() == Some(OsStr::new(OLD_EXTENSION)) {
-                removed += remove_file(&path)?;
+                removed_bytes += remove_file(&path)?;
             }
         }
-        Ok(removed)
+        Ok(removed_bytes)
     }
 
     fn store(&self) -> MutexGuard<'_, EntryStore> {

@@ -38,9 +38,9 @@ impl LoweredAssignment<'_> {
             || variables.begins_at_one(target) && (root_variable(&value).is_none() || variables.begins_at_one(&value));
         let mut replace = unknowns.replacer(statement);
         substitute_variable(&unknowns.forget_allocations(formula, statement, &is_reallocated), &root, &mut |node| {
-            let before = map_subscripts(node, &mut |part| self.precondition(part));
-            let known_value = match overlap(target, &before) {
-                Overlap::None => Some(before),
+            let old_value = map_subscripts(node, &mut |subscript| self.precondition(subscript));
+            let known_value = match overlap(target, &old_value) {
+                Overlap::None => Some(old_value),
                 Overlap::Inside(steps) => {
                     let is_known = is_modelled || steps.is_empty() && value.has_unknown();
                     let is_aligned = value.rank() == 0 || steps.is_empty() || has_same_bounds();
@@ -49,7 +49,7 @@ impl LoweredAssignment<'_> {
                         .filter(|part| is_known && is_aligned && part.rank() == node.rank())
                 }
                 Overlap::SameIf(condition) if is_modelled && value.rank() == node.rank() => {
-                    Some(build::merge(&condition, &value, &before))
+                    Some(build::merge(&condition, &value, &old_value))
                 }
                 Overlap::SameIf(_) | Overlap::Partial => None,
             };

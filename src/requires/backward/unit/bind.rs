@@ -66,8 +66,8 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// Returns the dummy arguments that are present, with their actual arguments.
     fn associations(&self) -> impl Iterator<Item = (&CalleeDummy, &Formula)> {
-        let pairs = self.contract.dummies.iter().zip(&self.actual_arguments);
-        pairs.filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
+        let arguments = self.contract.dummies.iter().zip(&self.actual_arguments);
+        arguments.filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
     }
 
     /// Returns whether the procedure is called once for each element of an array argument.
@@ -158,9 +158,9 @@ impl<'c> ArgumentAssociation<'c> {
                 _ => actual.clone(),
             },
             None if dummy.is_optional => {
-                let absent = self.unknown_for(node);
-                self.absent_placeholders.borrow_mut().push(absent.clone());
-                absent
+                let placeholder = self.unknown_for(node);
+                self.absent_placeholders.borrow_mut().push(placeholder.clone());
+                placeholder
             }
             _ => self.unknown_for(node),
         }
@@ -169,14 +169,14 @@ impl<'c> ArgumentAssociation<'c> {
     /// Returns whether a translated formula mentions the value of an absent optional argument. Such a value is never
     /// evaluated.
     pub(crate) fn mentions_absent_argument(&self, formula: &Formula) -> bool {
-        let absent = self.absent_placeholders.borrow();
-        !absent.is_empty() && formula.any_node(&mut |node| absent.contains(node))
+        let placeholders = self.absent_placeholders.borrow();
+        !placeholders.is_empty() && formula.any_node(&mut |node| placeholders.contains(node))
     }
 
     /// Translates an element or section of a dummy array into the caller's terms.
     fn translate_element(&self, position: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
         let subscripts: Vec<FormulaSubscript> =
-            subscripts.iter().map(|subscript| subscript.map(&mut |part| self.translate(part))).collect();
+            subscripts.iter().map(|subscript| subscript.map(&mut |expression| self.translate(expression))).collect();
         let unknown_element = || self.unknown_for(&build::element(array.clone(), subscripts.clone()));
         let (Some(dummy), Some(actual)) = (self.contract.dummies.get(position), self.actual_argument(position)) else {
             return unknown_element();

@@ -59,18 +59,18 @@ impl CallTransformer<'_> {
     /// Returns the effect of the call on a variable or a part of one, or `None` if `node` is any other expression.
     fn value_after<'p>(&self, binding: &ArgumentAssociation<'p>, node: &Formula) -> Option<ValueAfterCall<'p>> {
         let (root, procedure) = (root_unless_substring(node)?, binding.contract);
-        let returned = |value: Option<&'p Formula>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
+        let outcome_of = |value: Option<&'p Formula>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
         for position in binding.dummies_of(&root).filter(|&position| procedure.dummies[position].is_changed) {
             match overlap(binding.actual_argument(position)?, node) {
                 Overlap::None => {}
-                Overlap::Inside(steps) => return Some(returned(returned_value(procedure, position, &steps))),
+                Overlap::Inside(steps) => return Some(outcome_of(returned_value(procedure, position, &steps))),
                 Overlap::SameIf(_) | Overlap::Partial => return Some(ValueAfterCall::Unknown),
             }
         }
         if !procedure.changed_variables.is_empty()
             && procedure.changed_variables.contains(&self.variables.root_in_callee(&root))
         {
-            return Some(returned(procedure.returned_values.get(node)));
+            return Some(outcome_of(procedure.returned_values.get(node)));
         }
         let is_reachable =
             || self.changes.exposed_to_calls.contains(&root) || root.is_shared() && self.callee.may_change(&root);

@@ -47,9 +47,9 @@ impl<'u> UnitChanges<'u> {
     ) -> Self {
         let UnitVariables { tree, resolved, flow, declared_arrays, .. } = *variables;
         let pointer_targets = pointer_targets(variables);
-        let reachable = changed_by_internal.iter().chain(declared_arrays.common_variables(flow.unit));
-        let reachable = reachable.map(|&symbol| variables.root(symbol)).filter(|root| !root.is_shared());
-        let exposed_to_calls = pointer_targets.iter().cloned().chain(reachable).collect();
+        let exposed_symbols = changed_by_internal.iter().chain(declared_arrays.common_variables(flow.unit));
+        let exposed_roots = exposed_symbols.map(|&symbol| variables.root(symbol)).filter(|root| !root.is_shared());
+        let exposed_to_calls = pointer_targets.iter().cloned().chain(exposed_roots).collect();
         let mut calls: FxHashMap<StatementId, Vec<Callee<'u>>> = FxHashMap::default();
         for &id in &flow.statements {
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
@@ -194,18 +194,19 @@ fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
 fn unchanged_arguments(variables: &UnitVariables<'_>, id: StatementId, calls: &[Callee<'_>]) -> Vec<SymbolId> {
     let symbol = |reference: &Reference| variables.first_symbol(id, reference);
     let kind = variables.tree.statements[id].kind.executed_statement();
-    let (mut unchanged, mut changed) = (Vec::new(), Vec::new());
+    let (mut unchanged, mut changed_symbols) = (Vec::new(), Vec::new());
     if let StatementKind::Assignment { target, .. } = kind {
-        changed.extend(symbol(target));
+        changed_symbols.extend(symbol(target));
     } else if !changes_only_arguments(kind) {
         return Vec::new();
     }
     for callee in calls {
         for (argument, is_changed) in callee.site.arguments.iter().zip(callee.changed_arguments()) {
-            if is_changed { &mut changed } else { &mut unchanged }.extend(argument.reference().and_then(symbol));
+            if is_changed { &mut changed_symbols } else { &mut unchanged }
+                .extend(argument.reference().and_then(symbol));
         }
     }
-    unchanged.retain(|symbol| !changed.contains(symbol));
+    unchanged.retain(|symbol| !changed_symbols.contains(symbol));
     unchanged
 }
 

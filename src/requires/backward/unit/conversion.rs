@@ -16,8 +16,8 @@ pub(super) fn converted(value: Formula, type_: Type) -> Formula {
         (Kind::Text(text), Type::Character(Some(length))) if text.len() > length as usize => {
             build::text(&text.chars().take(length as usize).collect::<String>())
         }
-        (Kind::Array(parts), _) => {
-            Formula::new(Kind::Array(parts.iter().map(|part| converted(part.clone(), type_)).collect()))
+        (Kind::Array(elements), _) => {
+            Formula::new(Kind::Array(elements.iter().map(|element| converted(element.clone(), type_)).collect()))
         }
         _ => value,
     }

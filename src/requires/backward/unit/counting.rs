@@ -77,13 +77,13 @@ fn divide_by_step(distance: Formula, step: &Formula) -> Option<Formula> {
 }
 
 /// Returns the amount that each iteration of a loop adds to a scalar, if exactly one assignment, such as `n = n + 2`,
-/// changes the scalar once per iteration. `changed` lists all variables that the loop changes.
+/// changes the scalar once per iteration. `changed_roots` lists all variables that the loop changes.
 pub(crate) fn increment(
     lowering: &ExpressionLowering<'_>,
     loops: &LoopForest,
     header: BlockId,
     root: &VariableRoot,
-    changed: &[VariableRoot],
+    changed_roots: &[VariableRoot],
 ) -> Option<Formula> {
     let (changes, UnitVariables { tree, flow, .. }) = (lowering.changes, lowering.variables);
     let symbol = lowering.variables.symbol_of(root)?;
@@ -97,8 +97,8 @@ pub(crate) fn increment(
     if root_variable(&target).as_ref() != Some(root) || !matches!(target.kind(), Kind::Value(_)) || target.rank() != 0 {
         return None;
     }
-    let added = Linear::difference(&lowering.expression(id, value), &target)?.to_formula();
-    let is_invariant = !added.has_unknown() && !changed.iter().any(|root| added.mentions(root));
+    let step = Linear::difference(&lowering.expression(id, value), &target)?.to_formula();
+    let is_invariant = !step.has_unknown() && !changed_roots.iter().any(|root| step.mentions(root));
     (is_invariant && loops.is_once_per_iteration(&flow.control, header, flow.control.block_of[position]))
-        .then_some(added)
+        .then_some(step)
 }

@@ -38,8 +38,8 @@ pub(crate) fn edge_conditions(
         }
         Some(BranchChoice::Comparison { value, outcomes }) => {
             let value = lower(value);
-            let compare = |&(order, bound): &(Ordering, i64)| {
-                let relation = match order {
+            let compare = |&(ordering, bound): &(Ordering, i64)| {
+                let relation = match ordering {
                     Ordering::Less => RelationalOperator::Less,
                     Ordering::Equal => RelationalOperator::Equal,
                     Ordering::Greater => RelationalOperator::Greater,

@@ -61,8 +61,8 @@ fn derived_type_of(variables: &UnitVariables<'_>, object: &Formula) -> Option<Ty
     let resolved = variables.resolved;
     match object.kind() {
         Kind::Value(variable) => resolved.symbol(variables.symbol_of(&variable.root)?).type_?.derived(),
-        Kind::Component(inner, member) => {
-            resolved.component(derived_type_of(variables, inner)?, &member.name)?.type_?.derived()
+        Kind::Component(parent, member) => {
+            resolved.component(derived_type_of(variables, parent)?, &member.name)?.type_?.derived()
         }
         _ => None,
     }

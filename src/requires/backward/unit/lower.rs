@@ -113,7 +113,7 @@ impl<'u> ExpressionLowering<'u> {
                     designator::root_variable(formula).is_some() || rank().is_none_or(|rank| rank == formula.rank())
                 })
             }
-            ExpressionKind::Parenthesised(inner) => Some(self.expression_at_depth(statement, inner, depth)),
+            ExpressionKind::Parenthesised(operand) => Some(self.expression_at_depth(statement, operand, depth)),
             ExpressionKind::Unary(operator, operand) => {
                 let operand = self.expression_at_depth(statement, operand, depth);
                 match operator {
@@ -129,9 +129,9 @@ impl<'u> ExpressionLowering<'u> {
                     !matches!(value.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Repeat(..))
                 };
                 let lower = |value| self.expression_at_depth(statement, value, depth);
-                let parts: Vec<Formula> = values.iter().filter(is_single_value).map(lower).collect();
-                let is_complete = parts.len() == values.len() && parts.iter().all(|part| part.rank() == 0);
-                is_complete.then(|| Formula::new(Kind::Array(parts)))
+                let elements: Vec<Formula> = values.iter().filter(is_single_value).map(lower).collect();
+                let is_complete = elements.len() == values.len() && elements.iter().all(|element| element.rank() == 0);
+                is_complete.then(|| Formula::new(Kind::Array(elements)))
             }
             ExpressionKind::Complex(_)
             | ExpressionKind::Substring(..)
@@ -164,7 +164,7 @@ impl<'u> ExpressionLowering<'u> {
             return operands
                 .into_iter()
                 .rev()
-                .reduce(|power, base| build::arithmetic(FormulaOperator::Power, base, power));
+                .reduce(|exponent, base| build::arithmetic(FormulaOperator::Power, base, exponent));
         }
         let mut rest = operands.into_iter();
         let first = rest.next()?;
@@ -243,9 +243,9 @@ impl<'u> ExpressionLowering<'u> {
         let flow = self.variables.flow;
         let changes =
             flow.effects.changes.iter().filter(|(_, position)| (header..=last).contains(&flow.statements[*position]));
-        map_subscripts(&selector, &mut |part| {
+        map_subscripts(&selector, &mut |subscript| {
             let symbols: Vec<SymbolId> = changes.clone().map(|&(symbol, _)| symbol).collect();
-            self.unknowns.forget_all(part, &self.variables.changeable_roots(&symbols), header)
+            self.unknowns.forget_all(subscript, &self.variables.changeable_roots(&symbols), header)
         })
     }
 
@@ -305,12 +305,15 @@ impl<'u> ExpressionLowering<'u> {
 
     fn subscripts(&self, statement: StatementId, list: &ArgumentList, depth: u8) -> Option<Vec<FormulaSubscript>> {
         let lower = |expression: &Expression| self.expression_at_depth(statement, expression, depth);
-        let boxed = |expression: &Option<Box<Expression>>| expression.as_ref().map(|expression| lower(expression));
+        let lower_optional =
+            |expression: &Option<Box<Expression>>| expression.as_ref().map(|expression| lower(expression));
         let subscript = |argument: &Argument| match &argument.value {
             ArgumentValue::Expression(expression) => Some(FormulaSubscript::Index(lower(expression))),
-            ArgumentValue::Section(section) => {
-                Some(FormulaSubscript::Section(boxed(&section.lower), boxed(&section.upper), boxed(&section.stride)))
-            }
+            ArgumentValue::Section(section) => Some(FormulaSubscript::Section(
+                lower_optional(&section.lower),
+                lower_optional(&section.upper),
+                lower_optional(&section.stride),
+            )),
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => None,
         };
         list.items.iter().map(subscript).collect()
@@ -318,16 +321,21 @@ impl<'u> ExpressionLowering<'u> {
 
     fn intrinsic(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
         let [part] = reference.parts.as_slice() else { return None };
-        let [list] = part.lists.as_slice() else { return None };
+        let [argument_list] = part.lists.as_slice() else { return None };
         let intrinsic = intrinsics::function(self.tree.names.text(part.name.name))?;
-        if list.items.iter().filter_map(Argument::expression).any(|argument| self.tree.ends_with_blank(argument)) {
+        if argument_list
+            .items
+            .iter()
+            .filter_map(Argument::expression)
+            .any(|argument| self.tree.ends_with_blank(argument))
+        {
             return None;
         }
         if intrinsic.class == IntrinsicClass::TypeInquiry {
-            return self.type_inquiry(statement, intrinsic, list, depth);
+            return self.type_inquiry(statement, intrinsic, argument_list, depth);
         }
         // `a(:)` is `a` in a formula, but has other bounds.
-        let array = || intrinsic.argument("array", list, &self.tree.names);
+        let array = || intrinsic.argument("array", argument_list, &self.tree.names);
         let has_section_argument = || match array().map(|array| &array.kind) {
             Some(ExpressionKind::Reference(array)) => array.parts.last().is_some_and(|part| !part.lists.is_empty()),
             _ => true,
@@ -338,7 +346,7 @@ impl<'u> ExpressionLowering<'u> {
         {
             return None;
         }
-        let arguments = self.intrinsic_arguments(statement, intrinsic, list, depth)?;
+        let arguments = self.intrinsic_arguments(statement, intrinsic, argument_list, depth)?;
         match (intrinsic.name, arguments.as_slice()) {
             ("size" | "lbound" | "ubound", [array, ..]) => self
                 .declared_extent(intrinsic.name, array, arguments.get(1))
@@ -364,10 +372,10 @@ impl<'u> ExpressionLowering<'u> {
         &self,
         statement: StatementId,
         intrinsic: &Intrinsic,
-        list: &ArgumentList,
+        arguments: &ArgumentList,
         depth: u8,
     ) -> Option<Formula> {
-        let [argument] = list.items.as_slice() else { return None };
+        let [argument] = arguments.items.as_slice() else { return None };
         let operand = self.expression_at_depth(statement, argument.expression()?, depth);
         match (intrinsic.name, self.declared_type(statement, argument.expression()?, &operand)?) {
             ("huge", Type::Integer(1)) => Some(build::integer(i8::MAX.into())),
@@ -388,17 +396,17 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// Returns the type and kind of an expression, if a declaration or a literal specifies them. `lowered` is the
+    /// Returns the type and kind of an expression, if a declaration or a literal specifies them. `formula` is the
     /// expression's formula.
-    fn declared_type(&self, statement: StatementId, expression: &Expression, lowered: &Formula) -> Option<Type> {
+    fn declared_type(&self, statement: StatementId, expression: &Expression, formula: &Formula) -> Option<Type> {
         if let ExpressionKind::Literal(literal) = &expression.kind {
-            let has_lost_kind = lowered.as_integer().is_some() && self.tree.names.text(literal.text).contains('_');
-            return (!has_lost_kind).then(|| lowered.type_());
+            let has_lost_kind = formula.as_integer().is_some() && self.tree.names.text(literal.text).contains('_');
+            return (!has_lost_kind).then(|| formula.type_());
         }
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         match self.resolved.classify(self.tree, statement, reference).first()? {
             PartClass::Constant => self.resolved.type_of(self.tree, statement, reference).map(formula_type),
-            PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => Some(lowered.type_()),
+            PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => Some(formula.type_()),
             _ => None,
         }
     }
@@ -409,11 +417,11 @@ impl<'u> ExpressionLowering<'u> {
         &self,
         statement: StatementId,
         intrinsic: &Intrinsic,
-        list: &ArgumentList,
+        arguments: &ArgumentList,
         depth: u8,
     ) -> Option<Vec<Formula>> {
         let mut slots: Vec<Option<Formula>> = Vec::new();
-        for (position, argument) in list.items.iter().enumerate() {
+        for (position, argument) in arguments.items.iter().enumerate() {
             let dummy_position = match argument.keyword {
                 Some(keyword) => intrinsic.position(self.tree.names.text(keyword.name))?,
                 None => position,

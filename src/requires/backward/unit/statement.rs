@@ -134,22 +134,22 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns the precondition of the statement at a position, or of its action if it is a one-line IF.
-    pub(crate) fn precondition(&self, after: &Formula, position: FlowPosition) -> Formula {
+    pub(crate) fn precondition(&self, postcondition: &Formula, position: FlowPosition) -> Formula {
         let id = self.variables.flow.statements[position];
-        let before = match self.transformation(id) {
-            Transformation::Assignment(target, value) => self.before_assignment(after, id, target, value),
-            Transformation::Call(callee) => self.lowering.call_transformer(callee).precondition(after),
-            Transformation::NamelistRead(group) => self.before_namelist_read(after, position, group),
+        let precondition = match self.transformation(id) {
+            Transformation::Assignment(target, value) => self.before_assignment(postcondition, id, target, value),
+            Transformation::Call(callee) => self.lowering.call_transformer(callee).precondition(postcondition),
+            Transformation::NamelistRead(group) => self.before_namelist_read(postcondition, position, group),
             Transformation::Allocation(objects, is_allocated) => {
                 let objects = objects.iter().filter_map(|object| self.lowering.reference(id, object));
-                let before =
-                    objects.fold(after.clone(), |after, object| before_allocation(&after, &object, is_allocated));
-                self.forget_changed(&before, position)
+                let precondition = objects
+                    .fold(postcondition.clone(), |formula, object| before_allocation(&formula, &object, is_allocated));
+                self.forget_changed(&precondition, position)
             }
-            Transformation::Loop => return after.clone(),
-            Transformation::Opaque => self.forget_changed(after, position),
+            Transformation::Loop => return postcondition.clone(),
+            Transformation::Opaque => self.forget_changed(postcondition, position),
         };
-        self.before_functions(&before, id)
+        self.before_functions(&precondition, id)
     }
 
     /// Returns the precondition of the implicit effects just before the statement at a position.
@@ -173,30 +173,46 @@ impl<'u> StatementTransformer<'u> {
         formula
     }
 
-    /// Returns the condition that must hold before a statement's function references are evaluated, so that `after`
-    /// holds afterwards.
-    pub(crate) fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
-        let mut changing =
+    /// Returns the condition that must hold before a statement's function references are evaluated, so that
+    /// `postcondition` holds afterwards.
+    pub(crate) fn before_functions(&self, postcondition: &Formula, id: StatementId) -> Formula {
+        let mut changing_functions =
             self.changes.function_references(id).filter(|callee| !self.changes.changes_nothing(callee)).peekable();
-        if changing.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
-            return after.clone();
+        if changing_functions.peek().is_none()
+            || !postcondition.any_node(&mut |node| matches!(node.kind(), Kind::Value(_)))
+        {
+            return postcondition.clone();
         }
-        changing.fold(after.clone(), |after, callee| self.lowering.call_transformer(callee).precondition(&after))
+        changing_functions.fold(postcondition.clone(), |formula, callee| {
+            self.lowering.call_transformer(callee).precondition(&formula)
+        })
     }
 
-    fn before_assignment(&self, after: &Formula, id: StatementId, target: &Reference, value: &Expression) -> Formula {
+    fn before_assignment(
+        &self,
+        postcondition: &Formula,
+        id: StatementId,
+        target: &Reference,
+        value: &Expression,
+    ) -> Formula {
         let value = self.lowering.expression(id, value);
-        let before = match self.designator(id, target) {
-            Some(designator) => self.before_store(after, id, &designator, &value),
-            None => self.unknowns.forget_all(after, self.assigned_root(id, target).as_slice(), id),
+        let precondition = match self.designator(id, target) {
+            Some(designator) => self.before_store(postcondition, id, &designator, &value),
+            None => self.unknowns.forget_all(postcondition, self.assigned_root(id, target).as_slice(), id),
         };
         let targets = if self.is_through_pointer(id, target) { self.changes.pointer_targets.as_slice() } else { &[] };
-        self.unknowns.forget_all(&before, targets, id)
+        self.unknowns.forget_all(&precondition, targets, id)
     }
 
-    fn before_store(&self, after: &Formula, statement: StatementId, target: &Formula, value: &Formula) -> Formula {
+    fn before_store(
+        &self,
+        postcondition: &Formula,
+        statement: StatementId,
+        target: &Formula,
+        value: &Formula,
+    ) -> Formula {
         LoweredAssignment { variables: self.variables, unknowns: self.unknowns, statement, target, value }
-            .precondition(after)
+            .precondition(postcondition)
     }
 
     /// Lowers the target of an assignment, if it is modelled.
@@ -207,8 +223,8 @@ impl<'u> StatementTransformer<'u> {
     /// Returns the variable that an assignment changes. If the target is not modelled, returns the variable that the
     /// target's first name denotes.
     fn assigned_root(&self, id: StatementId, target: &Reference) -> Option<VariableRoot> {
-        let modelled = self.designator(id, target).and_then(|designator| root_variable(&designator));
-        modelled.or_else(|| Some(self.variables.root(self.variables.first_symbol(id, target)?)))
+        let modelled_root = self.designator(id, target).and_then(|designator| root_variable(&designator));
+        modelled_root.or_else(|| Some(self.variables.root(self.variables.first_symbol(id, target)?)))
     }
 
     /// Returns whether an assignment writes to the target of a pointer.
@@ -221,48 +237,52 @@ impl<'u> StatementTransformer<'u> {
 
     /// Replaces the variables that a statement may change with unknown values. Changes by functions that have a
     /// contract are excluded.
-    fn forget_changed(&self, after: &Formula, position: FlowPosition) -> Formula {
+    fn forget_changed(&self, postcondition: &Formula, position: FlowPosition) -> Formula {
         let id = self.variables.flow.statements[position];
-        let before =
-            self.unknowns.forget_all(after, &self.variables.changeable_roots(self.changes.changed_at(position)), id);
+        let precondition = self.unknowns.forget_all(
+            postcondition,
+            &self.variables.changeable_roots(self.changes.changed_at(position)),
+            id,
+        );
         let calls = self.changes.calls(id);
         if !self.changes.has_impure_call_at(position)
             || !calls.is_empty() && calls.iter().all(|callee| callee.contract.is_some())
         {
-            return before;
+            return precondition;
         }
-        let before = self.unknowns.forget_all(&before, &self.changes.exposed_to_calls, id);
-        self.unknowns.forget_shared(&before, id, &|root| self.changes.may_change_shared(id, root))
+        let precondition = self.unknowns.forget_all(&precondition, &self.changes.exposed_to_calls, id);
+        self.unknowns.forget_shared(&precondition, id, &|root| self.changes.may_change_shared(id, root))
     }
 
     /// Returns the precondition of a READ of a namelist group, in which each value that is read is a fresh symbol.
-    fn before_namelist_read(&self, after: &Formula, position: FlowPosition, group: Name) -> Formula {
+    fn before_namelist_read(&self, postcondition: &Formula, position: FlowPosition, group: Name) -> Formula {
         let id = self.variables.flow.statements[position];
         let new = || Rc::new(self.namelist_read(position, group));
         let read = Rc::clone(self.namelist_reads.borrow_mut().entry(position).or_insert_with(new));
         if read.inputs.is_empty() {
-            return self.forget_changed(after, position);
+            return self.forget_changed(postcondition, position);
         }
         // A group can have hundreds of variables, and a formula mentions only a few.
-        let mut mentioned = BTreeMap::new();
-        after.any_node(&mut |node| {
+        let mut mentioned_inputs = BTreeMap::new();
+        postcondition.any_node(&mut |node| {
             if let Kind::Value(variable) = node.kind() {
-                mentioned.extend(read.inputs.get_key_value(&variable.root));
+                mentioned_inputs.extend(read.inputs.get_key_value(&variable.root));
             }
             false
         });
-        let before =
-            mentioned.values().fold(after.clone(), |after, (item, value)| self.before_store(&after, id, item, value));
-        self.unknowns.forget_all(&before, &read.other_changes, id)
+        let precondition = mentioned_inputs
+            .values()
+            .fold(postcondition.clone(), |formula, (variable, value)| self.before_store(&formula, id, variable, value));
+        self.unknowns.forget_all(&precondition, &read.other_changes, id)
     }
 
     fn namelist_read(&self, position: FlowPosition, group: Name) -> NamelistRead {
         let id = self.variables.flow.statements[position];
         let (location, name) = (self.unknowns.location_of(id), Arc::<str>::from(self.variables.tree.names.text(group)));
-        let input = |item: Formula| {
+        let input = |variable: Formula| {
             let (location, group) = (location.clone(), name.clone());
-            let input = NamelistInput { location, variable: item.clone(), group, previous_value: item.clone() };
-            Some((root_variable(&item)?, (item, Formula::new(Kind::Input(Arc::new(input))))))
+            let input = NamelistInput { location, variable: variable.clone(), group, previous_value: variable.clone() };
+            Some((root_variable(&variable)?, (variable, Formula::new(Kind::Input(Arc::new(input))))))
         };
         let inputs: BTreeMap<_, _> = self.variables.namelist_values(id, group).into_iter().filter_map(input).collect();
         let mut other_changes = self.variables.changeable_roots(self.changes.changed_at(position));
@@ -290,57 +310,57 @@ impl<'u> StatementTransformer<'u> {
         if self.changes.has_changing_functions(id) {
             return MayChangeSet::ANYTHING;
         }
-        let mut set = MayChangeSet::default();
+        let mut changes = MayChangeSet::default();
         match self.transformation(id) {
             Transformation::Assignment(target, _) => {
-                set.add(self.assigned_root(id, target).as_slice());
+                changes.add(self.assigned_root(id, target).as_slice());
                 if self.is_through_pointer(id, target) {
-                    set.add(&self.changes.pointer_targets);
+                    changes.add(&self.changes.pointer_targets);
                 }
             }
-            Transformation::Call(callee) => set = self.call_may_change_set(position, callee),
-            Transformation::NamelistRead(_) => set = MayChangeSet::ANYTHING,
+            Transformation::Call(callee) => changes = self.call_may_change_set(position, callee),
+            Transformation::NamelistRead(_) => changes = MayChangeSet::ANYTHING,
             Transformation::Loop => {}
             Transformation::Allocation(..) | Transformation::Opaque => {
-                set.includes_shared = self.changes.has_impure_call_at(position);
-                self.add_symbols(&mut set, self.changes.changed_at(position));
+                changes.includes_shared = self.changes.has_impure_call_at(position);
+                self.add_symbols(&mut changes, self.changes.changed_at(position));
             }
         }
         for effect in self.variables.flow.effects.implicit_in(position..=position) {
-            set.includes_shared |= effect == ImplicitEffect::Call;
-            self.add_symbols(&mut set, effect.variable().as_slice());
+            changes.includes_shared |= effect == ImplicitEffect::Call;
+            self.add_symbols(&mut changes, effect.variable().as_slice());
         }
-        if set.includes_shared {
-            set.add(&self.changes.exposed_to_calls);
+        if changes.includes_shared {
+            changes.add(&self.changes.exposed_to_calls);
         }
-        set
+        changes
     }
 
     fn call_may_change_set(&self, position: FlowPosition, callee: &Callee<'_>) -> MayChangeSet {
-        let mut set = MayChangeSet::default();
+        let mut changes = MayChangeSet::default();
         let Some(binding) = self.lowering.arguments_of(callee) else {
             let object =
                 callee.site.object().and_then(|object| self.variables.first_symbol(callee.site.statement, object));
-            self.add_symbols(&mut set, object.as_slice());
-            self.add_symbols(&mut set, self.changes.changed_at(position));
-            return MayChangeSet { includes_shared: true, ..set };
+            self.add_symbols(&mut changes, object.as_slice());
+            self.add_symbols(&mut changes, self.changes.changed_at(position));
+            return MayChangeSet { includes_shared: true, ..changes };
         };
         let procedure = binding.contract;
         for position in (0..procedure.dummies.len()).filter(|&position| procedure.dummies[position].is_changed) {
-            set.add(binding.actual_argument(position).and_then(root_variable).as_slice());
+            changes.add(binding.actual_argument(position).and_then(root_variable).as_slice());
         }
         if binding.may_change_targets() {
-            set.add(&self.changes.pointer_targets);
+            changes.add(&self.changes.pointer_targets);
         }
         for root in &procedure.changed_variables {
             // Any other variable may be one of this unit.
             let VariableRoot::Global(_) = root else { return MayChangeSet::ANYTHING };
-            set.root_filter |= root_bit(root);
+            changes.root_filter |= root_bit(root);
         }
-        MayChangeSet { includes_shared: procedure.may_change_anything, ..set }
+        MayChangeSet { includes_shared: procedure.may_change_anything, ..changes }
     }
 
-    fn add_symbols(&self, set: &mut MayChangeSet, symbols: &[SymbolId]) {
-        symbols.iter().for_each(|&symbol| set.root_filter |= root_bit(&self.variables.root(symbol)));
+    fn add_symbols(&self, changes: &mut MayChangeSet, symbols: &[SymbolId]) {
+        symbols.iter().for_each(|&symbol| changes.root_filter |= root_bit(&self.variables.root(symbol)));
     }
 }

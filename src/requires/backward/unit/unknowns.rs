@@ -71,9 +71,9 @@ impl<'t> UnknownValues<'t> {
 
     /// Replaces the unknown values in a formula with fresh ones, to model a second evaluation of the formula.
     pub(crate) fn with_fresh_unknowns(&self, formula: &Formula) -> Formula {
-        let mut renewed: FxHashMap<u32, Formula> = FxHashMap::default();
+        let mut copies: FxHashMap<u32, Formula> = FxHashMap::default();
         substitute(formula, &mut |node| match node.kind() {
-            Kind::Unknown(old) => Some(renewed.entry(old.id).or_insert_with(|| self.fresh_copy(old)).clone()),
+            Kind::Unknown(old) => Some(copies.entry(old.id).or_insert_with(|| self.fresh_copy(old)).clone()),
             _ => (!node.has_unknown()).then(|| node.clone()),
         })
     }

@@ -28,10 +28,10 @@ impl ModuleIndex {
         ModuleIndex { base_layer: None, top_layer: Arc::new(layer), using_file: PathBuf::new() }
     }
 
-    /// Returns this index as the file `user` sees it. The file's own modules form a second layer and hide other modules
-    /// of the same name.
-    pub(in crate::names) fn for_file(&self, user: &Path, summaries: Vec<ModuleSummary>) -> Self {
-        let using_file = user.to_path_buf();
+    /// Returns this index as the file `using_path` sees it. The file's own modules form a second layer and hide other
+    /// modules of the same name.
+    pub(in crate::names) fn for_file(&self, using_path: &Path, summaries: Vec<ModuleSummary>) -> Self {
+        let using_file = using_path.to_path_buf();
         if summaries.is_empty() {
             return ModuleIndex { using_file, ..self.clone() };
         }
@@ -53,15 +53,15 @@ fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Optio
     let (names, ties) = ModuleNames::new(layer.first_module, &summaries, targets);
     layer.names = names;
     for summary in &mut summaries {
-        let entry = unresolved_entry(&mut layer, summary);
-        layer.modules.push(entry);
+        let module = unresolved_entry(&mut layer, summary);
+        layer.modules.push(module);
     }
     for members in ties {
         let name = summaries[members[0]].name.clone();
-        let entry =
+        let tie =
             unresolved_entry(&mut layer, &mut ModuleSummary { name, is_incomplete: true, ..ModuleSummary::default() });
         let tied_modules = members.into_iter().map(|member| layer.first_module + member as u32).collect();
-        layer.modules.push(ModuleEntry { tied_modules, ..entry });
+        layer.modules.push(ModuleEntry { tied_modules, ..tie });
     }
     for (position, summary) in summaries.iter().enumerate() {
         link_uses(base, &mut layer, position, summary);
@@ -99,16 +99,16 @@ fn add_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
 
 /// Finds the modules that a module uses, and the host of a submodule.
 fn link_uses(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
-    let (tables, entry) = (IndexView { base_layer: base, top_layer: layer }, &layer.modules[position]);
+    let (view, module) = (IndexView { base_layer: base, top_layer: layer }, &layer.modules[position]);
     let targets: Vec<UseTarget> =
-        entry.uses.iter().map(|(declared, _)| tables.use_target(&declared.module, &entry.file)).collect();
-    let host = summary.host.as_deref().map(|host| tables.module_named(host, &entry.file));
-    let entry = &mut layer.modules[position];
-    for (slot, target) in entry.uses.iter_mut().zip(targets) {
+        module.uses.iter().map(|(import, _)| view.use_target(&import.module, &module.file)).collect();
+    let host = summary.host.as_deref().map(|host| view.module_named(host, &module.file));
+    let module = &mut layer.modules[position];
+    for (slot, target) in module.uses.iter_mut().zip(targets) {
         slot.1 = target;
     }
-    entry.host = host.flatten();
-    entry.is_incomplete |= host == Some(None);
+    module.host = host.flatten();
+    module.is_incomplete |= host == Some(None);
 }
 
 /// The modules of a project, grouped into sets of identical copies. Two modules are copies if they have the same
@@ -122,8 +122,8 @@ struct ModuleCopies {
 
 impl ModuleCopies {
     /// Assigns a module to its set of identical copies. The modules that it uses must already have been recorded.
-    fn record(&mut self, id: u32, entry: &ModuleEntry, fingerprint: u64) {
-        let used_modules = entry.uses.iter().filter_map(|(_, target)| target.module()).chain(entry.host);
+    fn record(&mut self, id: u32, module: &ModuleEntry, fingerprint: u64) {
+        let used_modules = module.uses.iter().filter_map(|(_, target)| target.module()).chain(module.host);
         let content = (fingerprint, used_modules.map(|module| self.representative(module)).collect());
         let representative = *self.by_content.entry(content).or_insert(id);
         self.representatives.insert(id, representative);
@@ -138,15 +138,16 @@ impl ModuleCopies {
 /// resolved already. If they are all copies, the tie has all the exports of one copy. Otherwise it exports only the
 /// variables and constants on which they agree.
 fn resolve_tie(layer: &mut Layer, position: usize, copies: &mut ModuleCopies) {
-    let tied = layer.modules[position].tied_modules.clone();
-    let members: Vec<&ModuleEntry> = tied.iter().map(|id| &layer.modules[(id - layer.first_module) as usize]).collect();
-    let representative = copies.representative(tied[0]);
-    if tied.iter().all(|&member| copies.representative(member) == representative) {
+    let member_ids = layer.modules[position].tied_modules.clone();
+    let members: Vec<&ModuleEntry> =
+        member_ids.iter().map(|id| &layer.modules[(id - layer.first_module) as usize]).collect();
+    let representative = copies.representative(member_ids[0]);
+    if member_ids.iter().all(|&member| copies.representative(member) == representative) {
         copies.representatives.insert(layer.first_module + position as u32, representative);
         let file = members[0].file.clone();
         let tie = &mut layer.modules[position];
-        tie.uses = vec![(DeclaredUse::importing_all(tie.name.clone()), UseTarget::Module(tied[0]))];
-        (tie.host, tie.file, tie.is_incomplete) = (Some(tied[0]), file, false);
+        tie.uses = vec![(DeclaredUse::importing_all(tie.name.clone()), UseTarget::Module(member_ids[0]))];
+        (tie.host, tie.file, tie.is_incomplete) = (Some(member_ids[0]), file, false);
         return;
     }
     let is_agreed = |symbol: &&ModuleSymbol| members.iter().all(|member| exports_same_data(member, symbol));
@@ -174,17 +175,17 @@ fn exports_same_data(module: &ModuleEntry, symbol: &ModuleSymbol) -> bool {
 fn unresolved_entry(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
     let first_type = layer.first_type + layer.types.len() as u32;
     layer.types.extend(summary.types.iter().map(|_| DerivedTypeTable::default()));
-    let symbols = summary.symbols.iter().map(|declared| {
+    let symbols = summary.symbols.iter().map(|declaration| {
         let mut properties = EntityProperties::unknown();
-        if let DeclaredKind::DerivedType(index) = declared.kind {
+        if let DeclaredKind::DerivedType(index) = declaration.kind {
             properties.kind = SymbolKind::DerivedType;
             properties.type_ = Some(SymbolType::plain(BaseType::Derived(TypeId::from_raw(first_type + index))));
         }
-        ModuleSymbol { name: declared.name.clone(), properties, attributes: declared.attributes }
+        ModuleSymbol { name: declaration.name.clone(), properties, attributes: declaration.attributes }
     });
     let symbols: Vec<ModuleSymbol> = symbols.collect();
     let by_name = symbols.iter().zip(0..).map(|(symbol, index)| (symbol.name.clone(), index)).collect();
-    let uses = std::mem::take(&mut summary.uses).into_iter().map(|declared| (declared, UseTarget::Missing));
+    let uses = std::mem::take(&mut summary.uses).into_iter().map(|import| (import, UseTarget::Missing));
     ModuleEntry {
         name: summary.name.clone(),
         key: name_key(&summary.name),
@@ -210,9 +211,9 @@ fn dependency_order(layer: &mut Layer) -> Vec<usize> {
         graph.add_node(());
     }
     let node_of = |id: u32| id.checked_sub(layer.first_module).map(|position| NodeIndex::new(position as usize));
-    for (position, entry) in layer.modules.iter().enumerate() {
-        let used_modules = entry.uses.iter().filter_map(|(_, target)| target.module());
-        for id in used_modules.chain(entry.host).chain(entry.tied_modules.iter().copied()) {
+    for (position, module) in layer.modules.iter().enumerate() {
+        let used_modules = module.uses.iter().filter_map(|(_, target)| target.module());
+        for id in used_modules.chain(module.host).chain(module.tied_modules.iter().copied()) {
             if let Some(node) = node_of(id) {
                 graph.update_edge(NodeIndex::new(position), node, ());
             }
@@ -234,13 +235,13 @@ fn record_cycle(layer: &mut Layer, members: &[usize]) {
     let member_set: FxHashSet<usize> = members.iter().copied().collect();
     let mut came_from: FxHashMap<usize, usize> = FxHashMap::default();
     let mut queue = std::collections::VecDeque::from([first]);
-    let mut closing = None;
+    let mut last = None;
     'search: while let Some(current) = queue.pop_front() {
         for (_, target) in &layer.modules[current].uses {
             let UseTarget::Module(id) = target else { continue };
             let Some(next) = id.checked_sub(layer.first_module).map(|next| next as usize) else { continue };
             if next == first {
-                closing = Some(current);
+                last = Some(current);
                 break 'search;
             }
             if member_set.contains(&next) && !came_from.contains_key(&next) {
@@ -249,38 +250,38 @@ fn record_cycle(layer: &mut Layer, members: &[usize]) {
             }
         }
     }
-    let Some(closing) = closing else { return };
+    let Some(last) = last else { return };
     let mut cycle = vec![first];
-    cycle.extend(std::iter::successors(Some(closing), |member| came_from.get(member).copied()));
+    cycle.extend(std::iter::successors(Some(last), |member| came_from.get(member).copied()));
     cycle.reverse();
     let text: Vec<&str> = cycle.iter().map(|&member| layer.modules[member].name.as_str()).collect();
     let text = text.join(" -> ");
     let ids = members.iter().map(|&member| layer.first_module + member as u32).collect();
-    let entry = &mut layer.modules[first];
-    entry.cycle = Some(text);
-    entry.cycle_members = ids;
+    let module = &mut layer.modules[first];
+    module.cycle = Some(text);
+    module.cycle_members = ids;
 }
 
 /// Resolves the symbols and types of a module. The modules that it uses must already be resolved.
 fn resolve_module(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
     let module = layer.first_module + position as u32;
     for &index in &summary.mention_order {
-        let Some(declared) = summary.symbols.get(index as usize) else { continue };
-        let current = layer.modules[position].symbols.get(index as usize).map(|symbol| &symbol.properties.kind);
+        let Some(declaration) = summary.symbols.get(index as usize) else { continue };
+        let kind = layer.modules[position].symbols.get(index as usize).map(|symbol| &symbol.properties.kind);
         // Each specific procedure mentions its generic name, but the generic name has no dependencies.
-        if matches!(current, Some(SymbolKind::Generic { .. })) {
+        if matches!(kind, Some(SymbolKind::Generic { .. })) {
             continue;
         }
         let view = ModuleView { tables: IndexView { base_layer: base, top_layer: layer }, module };
-        let properties = resolve_properties(declared, &view);
+        let properties = resolve_properties(declaration, &view);
         if let Some(symbol) = layer.modules[position].symbols.get_mut(index as usize) {
             symbol.properties = properties;
         }
     }
     let first_type = (layer.modules[position].first_type - layer.first_type) as usize;
-    for (offset, declared) in summary.types.iter().enumerate() {
+    for (offset, definition) in summary.types.iter().enumerate() {
         let view = ModuleView { tables: IndexView { base_layer: base, top_layer: layer }, module };
-        let table = resolve_derived_type(declared, Some(&layer.modules[position].name), &view);
+        let table = resolve_derived_type(definition, Some(&layer.modules[position].name), &view);
         layer.types[first_type + offset] = table;
     }
 }

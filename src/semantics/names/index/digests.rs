@@ -52,25 +52,25 @@ impl ModuleIndex {
         let own_identity =
             (&module.name, &module.file, module.tied_modules.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         // The order of the USE statements counts only among those that may supply the same name.
-        let (mut unrestricted, mut suppliers) = (Vec::new(), FxHashMap::<&str, u32>::default());
-        for (declared, use_target) in &module.uses {
-            let source = (&own_identity, &declared.module, target(*use_target), unrestricted.len());
-            for (local, remote) in &declared.remote_by_local {
+        let (mut unrestricted_uses, mut suppliers) = (Vec::new(), FxHashMap::<&str, u32>::default());
+        for (import, use_target) in &module.uses {
+            let source = (&own_identity, &import.module, target(*use_target), unrestricted_uses.len());
+            for (local, remote) in &import.remote_by_local {
                 let rank = *suppliers.entry(local).and_modify(|rank| *rank += 1).or_default();
                 let is_public = module.access.is_public(local);
                 let key = if is_public { name_key(local) } else { private_import_key(module, local) };
                 digests.add(key, &(&source, remote, rank));
             }
-            if !declared.only {
-                declared.renamed.iter().for_each(|remote| digests.add(name_key(remote), &source));
-                unrestricted.push((&declared.module, target(*use_target)));
+            if !import.only {
+                import.renamed.iter().for_each(|remote| digests.add(name_key(remote), &source));
+                unrestricted_uses.push((&import.module, target(*use_target)));
             }
         }
         let targets = Vec::from_iter(module.uses.iter().map(|(_, use_target)| target(*use_target)));
         digests.add(uses_key(module), &(&own_identity, targets));
         let cycle = (&module.cycle, module.cycle_members.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         let (host, is_private) = (module.host.map(identity), module.access.default_private);
-        digests.add(module.key, &(&own_identity, host, unrestricted, is_private, module.is_incomplete, cycle));
+        digests.add(module.key, &(&own_identity, host, unrestricted_uses, is_private, module.is_incomplete, cycle));
         for (name, is_private) in &module.access.is_private_by_name {
             digests.add(name_key(name), &(&own_identity, is_private));
         }

@@ -169,13 +169,13 @@ impl<'a> IndexView<'a> {
         entry.inspect(|entry| entry.key.record())
     }
 
-    fn module_named(self, name: &str, user: &Path) -> Option<u32> {
+    fn module_named(self, name: &str, using_file: &Path) -> Option<u32> {
         name_key(name).record();
-        self.top_layer.names.find(name, user).or_else(|| self.base_layer?.names.find(name, user))
+        self.top_layer.names.find(name, using_file).or_else(|| self.base_layer?.names.find(name, using_file))
     }
 
-    fn use_target(self, name: &str, user: &Path) -> UseTarget {
-        if let Some(id) = self.module_named(name, user) {
+    fn use_target(self, name: &str, using_file: &Path) -> UseTarget {
+        if let Some(id) = self.module_named(name, using_file) {
             return UseTarget::Module(id);
         }
         external_module(name).map_or(UseTarget::Missing, UseTarget::External)
@@ -196,28 +196,28 @@ impl<'a> IndexView<'a> {
         let mut first = None;
         name_key(name).record();
         while let Some((id, name, host_view)) = pending.pop() {
-            let Some(entry) = self.module(id) else { continue };
+            let Some(module_entry) = self.module(id) else { continue };
             let is_new = first.is_none_or(|first| first != (id, name) && seen.insert((id, name)));
             first.get_or_insert((id, name));
-            if !is_new || !(host_view || entry.access.is_public(name)) {
+            if !is_new || !(host_view || module_entry.access.is_public(name)) {
                 continue;
             }
             if host_view {
-                private_import_key(entry, name).record();
+                private_import_key(module_entry, name).record();
             }
-            let own_symbol = entry.by_name.get(name).and_then(|&index| entry.symbols.get(index as usize));
-            visit(NameSource::Module { id, own_symbol, is_incomplete: entry.is_incomplete })?;
+            let own_symbol = module_entry.by_name.get(name).and_then(|&index| module_entry.symbols.get(index as usize));
+            visit(NameSource::Module { id, own_symbol, is_incomplete: module_entry.is_incomplete })?;
             // The last pushed is visited first: a module's USE statements in order, then the host.
-            pending.extend(entry.host.filter(|_| host_view).map(|host| (host, name, true)));
-            for (declared, target) in entry.uses.iter().rev() {
-                let Some(remote) = declared.remote_name(name) else { continue };
+            pending.extend(module_entry.host.filter(|_| host_view).map(|host| (host, name, true)));
+            for (import, target) in module_entry.uses.iter().rev() {
+                let Some(remote) = import.remote_name(name) else { continue };
                 if remote != name {
                     name_key(remote).record();
                 }
                 match target {
                     UseTarget::Module(used_module) => pending.push((*used_module, remote, false)),
-                    UseTarget::External(external) => visit(NameSource::External(external, remote, &declared.module))?,
-                    UseTarget::Missing => visit(NameSource::Missing(&declared.module))?,
+                    UseTarget::External(library) => visit(NameSource::External(library, remote, &import.module))?,
+                    UseTarget::Missing => visit(NameSource::Missing(&import.module))?,
                 }
             }
         }
@@ -227,25 +227,25 @@ impl<'a> IndexView<'a> {
     /// Looks a name up in a module and the modules that it uses. With `host_view`, private names are visible too, as
     /// they are to a submodule.
     fn find(self, module: u32, name: &'a str, host_view: bool) -> LookupResult<'a> {
-        let mut doubtful = false;
-        let mut external = None;
+        let mut is_doubtful = false;
+        let mut external_name = None;
         let outcome = self.visit_sources(module, name, host_view, |source| {
             match source {
                 NameSource::Module { id, own_symbol: Some(symbol), .. } => {
                     return ControlFlow::Break(LookupResult::Symbol(id, symbol));
                 }
-                NameSource::Module { own_symbol: None, is_incomplete, .. } => doubtful |= is_incomplete,
-                NameSource::External(library, ..) if library.may_declare_anything() => doubtful = true,
-                NameSource::External(library, remote, _) if library.may_declare(remote) => external = Some(remote),
+                NameSource::Module { own_symbol: None, is_incomplete, .. } => is_doubtful |= is_incomplete,
+                NameSource::External(library, ..) if library.may_declare_anything() => is_doubtful = true,
+                NameSource::External(library, remote, _) if library.may_declare(remote) => external_name = Some(remote),
                 NameSource::External(..) => {}
-                NameSource::Missing(_) => doubtful = true,
+                NameSource::Missing(_) => is_doubtful = true,
             }
             ControlFlow::Continue(())
         });
-        match (outcome, external) {
+        match (outcome, external_name) {
             (ControlFlow::Break(lookup), _) => lookup,
             (_, Some(name)) => LookupResult::External(external_constant(name)),
-            _ if doubtful => LookupResult::Doubtful,
+            _ if is_doubtful => LookupResult::Doubtful,
             _ => LookupResult::Absent,
         }
     }
@@ -323,13 +323,13 @@ impl ModuleIndex {
         self.view().module(id).map(|entry| entry.name.as_str())
     }
 
-    /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains `used_module` and `user` is its
-    /// alphabetically first module. The cycle may pass through modules of other files.
-    pub(super) fn use_cycle(&self, user: &str, used_module: &str) -> Option<&str> {
-        [user, used_module].map(name_key).into_iter().for_each(FactKey::record);
+    /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains `used_module` and `using_module` is
+    /// its alphabetically first module. The cycle may pass through modules of other files.
+    pub(super) fn use_cycle(&self, using_module: &str, used_module: &str) -> Option<&str> {
+        [using_module, used_module].map(name_key).into_iter().for_each(FactKey::record);
         [Some(&self.top_layer), self.base_layer.as_ref()].into_iter().flatten().find_map(|layer| {
             let id_of = |name: &str| layer.names.find(name, &self.using_file);
-            let entry = layer.modules.get((id_of(user)? - layer.first_module) as usize)?;
+            let entry = layer.modules.get((id_of(using_module)? - layer.first_module) as usize)?;
             let cycle = entry.cycle.as_deref()?;
             entry.cycle_members.contains(&id_of(used_module)?).then_some(cycle)
         })
@@ -338,19 +338,19 @@ impl ModuleIndex {
     /// Returns the file that defines a module. Returns `None` if the project has no such module, or if several
     /// different modules with this name are equally near.
     pub(super) fn file_of_module(&self, module: &str) -> Option<&Path> {
-        let tables = self.view();
-        let file = &tables.module(tables.module_named(module, &self.using_file)?)?.file;
+        let view = self.view();
+        let file = &view.module(view.module_named(module, &self.using_file)?)?.file;
         (!file.as_os_str().is_empty()).then_some(file)
     }
 
     /// Returns the modules of the project that a module uses directly, in order.
     pub(super) fn used_modules(&self, module: &str) -> Vec<&str> {
-        let tables = self.view();
-        let Some(entry) = tables.module_named(module, &self.using_file).and_then(|id| tables.module(id)) else {
+        let view = self.view();
+        let Some(entry) = view.module_named(module, &self.using_file).and_then(|id| view.module(id)) else {
             return Vec::new();
         };
         uses_key(entry).record();
         let ids = entry.uses.iter().filter_map(|(_, target)| target.module());
-        ids.filter_map(|id| tables.module(id)).map(|entry| entry.name.as_str()).collect()
+        ids.filter_map(|id| view.module(id)).map(|used_module| used_module.name.as_str()).collect()
     }
 }

@@ -49,10 +49,10 @@ fn resolve_in(tree: Tree, index: &ModuleIndex) -> Case {
 impl Case {
     /// Returns the last assignment whose source text contains a pattern.
     fn assignment(&self, pattern: &str) -> (StatementId, &Expression) {
-        let contains = |statement: &Statement| {
+        let contains_pattern = |statement: &Statement| {
             String::from_utf8_lossy(self.tree.source.texts.bytes(statement.span)).contains(pattern)
         };
-        let last_match = self.tree.statements.iter_enumerated().rfind(|(_, statement)| contains(statement));
+        let last_match = self.tree.statements.iter_enumerated().rfind(|(_, statement)| contains_pattern(statement));
         let (id, statement) = last_match.expect("the pattern is in the text");
         match &statement.kind {
             StatementKind::Assignment { value, .. } => (id, value),
@@ -433,9 +433,9 @@ fn every_name_has_a_symbol_and_the_dump_is_stable() {
 
 /// Returns the names in a statement in source order, each with its access mode. Component names are omitted.
 fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
-    let mut list = Accesses { names, found: Vec::new() };
-    walk_statement(&mut list, kind);
-    list.found
+    let mut collector = Accesses { names, found: Vec::new() };
+    walk_statement(&mut collector, kind);
+    collector.found
 }
 
 struct Accesses<'t> {

@@ -78,20 +78,20 @@ fn missing_modules_are_noted_once_and_make_names_doubtful() {
 
 #[test]
 fn module_cycles_are_cut_and_recorded_once() {
-    let (first_module, two) = (
+    let (first_module, second_module) = (
         "module ring_one; use ring_two; integer, parameter :: n1 = n2 + 1, m1 = 5; end module",
         "module ring_two; use ring_one; integer, parameter :: n2 = n1 + 1, m2 = 6; end module",
     );
     let text = "program p; use ring_one
         k1 = n1; k2 = n2; k3 = m1; k4 = m2
         end";
-    let case = case_in_project(&[first_module, two], text);
+    let case = case_in_project(&[first_module, second_module], text);
     assert_eq!((case.value("k1"), case.value("k2")), (None, None));
     assert_eq!((case.value("k3"), case.value("k4")), (Some(5), Some(6)));
     assert!(case.notes().is_empty());
     let cycle = NameNote::CircularUse("ring_one -> ring_two -> ring_one".into());
-    assert_eq!(case_in_project(&[first_module, two], first_module).notes(), [&cycle]);
-    assert!(case_in_project(&[first_module, two], two).notes().is_empty());
+    assert_eq!(case_in_project(&[first_module, second_module], first_module).notes(), [&cycle]);
+    assert!(case_in_project(&[first_module, second_module], second_module).notes().is_empty());
     let self_use = "module me; use me; end module";
     assert_eq!(case_in_project(&[self_use], self_use).notes(), [&NameNote::CircularUse("me -> me".into())]);
 }

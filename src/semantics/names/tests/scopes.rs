@@ -139,13 +139,13 @@ fn names_of_scopes_that_nest_deeply_are_found() {
     let mut ends = Vec::new();
     for level in 0..60 {
         let name = format!("x{}", level % 7);
-        let (begin, end) = match level % 5 {
+        let (opening, end) = match level % 5 {
             0 if level % 3 == 0 => (format!("block\nimport, only: a, x1, x2\nreal {name}\n"), "end block\n"),
             0 => (format!("block\nuse other, only: x{}\nreal {name}\n", (level + 1) % 7), "end block\n"),
             1 => (format!("block\nreal {name}\nend block\nblock\n"), "end block\n"),
             _ => (format!("associate ({name} => a({level}))\n"), "end associate\n"),
         };
-        text += &format!("{begin}y = x0 + x1 + x2 + x3 + x4 + x5 + x6\n");
+        text += &format!("{opening}y = x0 + x1 + x2 + x3 + x4 + x5 + x6\n");
         ends.push(end);
     }
     text.extend(ends.into_iter().rev().flat_map(|end| [end, "y = x0 + x1 + x2 + x3 + x4 + x5 + x6\n"]));

@@ -25,8 +25,8 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let (tree, resolved) = (file.tree, file.resolved);
     let has_cray_pointers =
         tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::CrayPointer(_)));
-    let (generics, contained) = (FxHashMap::default(), FxHashMap::default());
-    let mut finder = CallFinder { tree, resolved, has_cray_pointers, generics, contained };
+    let (generics, contained_types) = (FxHashMap::default(), FxHashMap::default());
+    let mut finder = CallFinder { tree, resolved, has_cray_pointers, generics, contained: contained_types };
     let mut calls = finder.scope_finalisations();
     calls.extend(tree.statements.indices().filter(|&id| finder.has_call(id)));
     calls.into_iter().map(|id| (id, ImplicitEffect::Call)).collect()
@@ -143,9 +143,9 @@ impl<'t> CallFinder<'t> {
         }
         if matches!(access, Access::Input | Access::Output) {
             let direction = if access == Access::Input { "read" } else { "write" };
-            let items = self.contained_types(type_());
+            let item_types = self.contained_types(type_());
             let mut names = ["formatted", "unformatted"].iter().map(|form| format!("{direction}({form})"));
-            return !items.is_empty() && names.any(|name| self.has_impure_overload(id, &name, &items));
+            return !item_types.is_empty() && names.any(|name| self.has_impure_overload(id, &name, &item_types));
         }
         if access == Access::Called && tree.names.text(first) == "move_alloc" {
             let mut arguments = reference.arguments().filter_map(|argument| as_reference(argument.expression()?));
@@ -171,9 +171,9 @@ impl<'t> CallFinder<'t> {
         let (resolved, generic) = (self.resolved, self.generic_specifics(id, name));
         let may_apply = |procedure: &&SpecificProcedure<'_>| {
             let dummies = procedure.interface.iter().flat_map(|interface| &interface.dummies);
-            let mut structures = dummies.filter_map(|dummy| dummy.type_?.derived()).peekable();
-            structures.peek().is_none()
-                || structures.any(|dummy| operands.iter().any(|&operand| resolved.extends(operand, dummy)))
+            let mut dummy_types = dummies.filter_map(|dummy| dummy.type_?.derived()).peekable();
+            dummy_types.peek().is_none()
+                || dummy_types.any(|dummy| operands.iter().any(|&operand| resolved.extends(operand, dummy)))
         };
         let bindings = operands
             .iter()

@@ -21,8 +21,8 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let directives = Directives::parse(file.tree);
     let mut effects = Vec::new();
     for region in &directives.regions {
-        let mut enclosing = std::iter::successors(region.parent, |&outer| directives.regions[outer].parent);
-        if region.statements.is_empty() || limits::reached!(MAX_DEPTH, enclosing.nth(MAX_DEPTH).is_some()) {
+        let mut ancestors = std::iter::successors(region.parent, |&ancestor| directives.regions[ancestor].parent);
+        if region.statements.is_empty() || limits::reached!(MAX_DEPTH, ancestors.nth(MAX_DEPTH).is_some()) {
             continue;
         }
         let directive = &directives.all[region.directive];
@@ -70,7 +70,7 @@ fn is_offloaded(directive: &ParsedDirective) -> bool {
 /// Returns whether a construct may copy the variables that no clause lists.
 fn copies_by_default(directives: &Directives, directive: &ParsedDirective) -> bool {
     match directive.clause("default").and_then(|clause| clause.references().next()) {
-        Some(word) => matches!(directives.names.text(word.parts[0].name.name), "private" | "firstprivate"),
+        Some(reference) => matches!(directives.names.text(reference.parts[0].name.name), "private" | "firstprivate"),
         None => directive.has_leaf(Task) || directive.has_leaf(Taskloop),
     }
 }

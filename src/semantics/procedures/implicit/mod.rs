@@ -62,9 +62,9 @@ impl FileProcedures<'_> {
     /// begins another branch, as ELSE does.
     fn next_reached_statement(&self, next: StatementId) -> StatementId {
         let construct = self.tree.construct_of.get(next).copied().flatten().map(|id| &self.tree.constructs[id]);
-        let branching =
+        let branching_construct =
             construct.filter(|construct| construct.headers.binary_search(&next).is_ok_and(|index| index > 0));
-        branching.map_or(next, |construct| construct.last)
+        branching_construct.map_or(next, |construct| construct.last)
     }
 
     /// Returns the changes that a range of statements may make to the variables that they name.

@@ -15,13 +15,13 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let mut effects = Vec::new();
     for (id, unit) in file.tree.units.iter_enumerated() {
         let Some(subprogram) = file.subprogram(id) else { continue };
-        let saved = saved_variables(file, id);
+        let saved_symbols = saved_variables(file, id);
         let is_in_cycle = || file.with_callees(file.referenced_procedures(id)).contains(&id);
-        if saved.is_empty() || !(subprogram.prefixes.contains(&Prefix::Recursive) || is_in_cycle()) {
+        if saved_symbols.is_empty() || !(subprogram.prefixes.contains(&Prefix::Recursive) || is_in_cycle()) {
             continue;
         }
         let mut changes: Vec<ImplicitEffect> = file.named_changes(unit.first..unit.last).into_iter().collect();
-        changes.retain(|change| change.variable().is_some_and(|symbol| saved.contains(&symbol)));
+        changes.retain(|change| change.variable().is_some_and(|symbol| saved_symbols.contains(&symbol)));
         let statements = (unit.first.index()..unit.last.index()).map(StatementId::new);
         for effect_statement in statements.filter_map(|statement| call_effect_statement(file, statement)) {
             effects.extend(changes.iter().map(|&change| (effect_statement, change)));
@@ -33,17 +33,17 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
 /// Returns the local variables of a unit that are saved, which includes those in DATA statements.
 fn saved_variables(file: &FileProcedures<'_>, unit: UnitId) -> FxHashSet<SymbolId> {
     let (tree, resolved) = (file.tree, file.resolved);
-    let mut saved = FxHashSet::default();
+    let mut variables = FxHashSet::default();
     for &id in file.statements(unit) {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
             let Some(symbol) = resolved.symbol_at(id, reference.parts[0].name.name) else { return };
             let variable = resolved.symbol(symbol);
             if (variable.is_saved || access == Access::Initialized) && file.is_local(unit, variable) {
-                saved.insert(symbol);
+                variables.insert(symbol);
             }
         });
     }
-    saved
+    variables
 }
 
 /// Returns the statement before which the effects of the calls in a statement are visible, or `None` if it has no

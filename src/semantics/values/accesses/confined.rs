@@ -12,14 +12,14 @@ impl FileAccesses<'_> {
     pub fn is_confined(&self, id: UnitId, symbol: SymbolId) -> bool {
         let (variable, bounds) = (self.procedures.resolved.symbol(symbol), &self.procedures.tree.units[id]);
         let is_shared = variable.in_common || variable.is_equivalenced || variable.is_pointer || variable.is_target;
-        let mut inner = self.contained(id).iter().flat_map(|&inner| &self.unit(inner).accesses);
+        let mut internal_accesses = self.contained(id).iter().flat_map(|&procedure| &self.unit(procedure).accesses);
         matches!(variable.kind, SymbolKind::Variable)
             && self.procedures.is_local(id, variable)
             && !self.procedures.tree.is_fragment(id)
             && variable.type_.is_some_and(|type_| type_.derived().is_none())
             && !(is_shared || variable.is_volatile || variable.is_dummy || variable.is_result)
             && !self.has_unlisted_use(id, symbol, [bounds.first, bounds.last])
-            && !inner.any(|access| access.variable.symbol == symbol)
+            && !internal_accesses.any(|access| access.variable.symbol == symbol)
     }
 
     /// Tests whether the statements of a unit from `first` to `last` may use a variable without a listed access.
@@ -34,7 +34,7 @@ impl UnitAccesses {
     /// Tests whether a read is part of a subscript or substring range.
     pub fn is_subscript(&self, read: &DataAccess) -> bool {
         let accesses = self.accesses_in(read.statement..=read.statement);
-        accesses.iter().any(|outer| outer.span != read.span && outer.span.encloses(read.span))
+        accesses.iter().any(|access| access.span != read.span && access.span.encloses(read.span))
     }
 
     /// Returns the write and the right side of the assignment in which `read` is an operand. A subscript or an argument

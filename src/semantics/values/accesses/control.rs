@@ -89,7 +89,7 @@ impl<'a, 't> ControlState<'a, 't> {
     fn bounded_guard(&mut self, guard: Condition) -> Condition {
         if limits::exceeds!(guard.size(), MAX_GUARD_SIZE) {
             self.scalars.unknown_condition()
-        } else if guard.conjuncts().iter().any(|test| guard.evidently_implies(&test.not())) {
+        } else if guard.conjuncts().iter().any(|conjunct| guard.evidently_implies(&conjunct.not())) {
             Condition::False
         } else {
             guard
@@ -136,12 +136,12 @@ impl<'a, 't> ControlState<'a, 't> {
         &mut self,
         statements: RangeInclusive<StatementId>,
         counter: Option<CounterStart>,
-        changed: &[ChangedStorage],
+        changes: &[ChangedStorage],
     ) {
         let ((header, last), id, parent) = (statements.into_inner(), self.loops.next_idx(), self.scalars.scope);
         self.open(last, ControlFrameKind::Loop { id, completes_if: None });
         self.scalars.scope = Some(id);
-        self.scalars.forget(changed);
+        self.scalars.forget(changes);
         let counter = counter.map(|CounterStart { symbol, name, first, limit, step }| {
             let variable = self.scalars.fresh_variable(ValueOrigin::Counter, name);
             self.scalars.set(Some(symbol), KnownValue::Counter(variable));
@@ -181,9 +181,9 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Ends the current path with a jump to `target`, or with an exit from the unit if there is no target.
-    pub(super) fn jump(&mut self, from: StatementId, target: Option<StatementId>) {
+    pub(super) fn jump(&mut self, source: StatementId, target: Option<StatementId>) {
         let mut guard = std::mem::replace(&mut self.guard, Condition::False);
-        let current = self.scalars.scope;
+        let current_scope = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
             let ControlFrameKind::Loop { id, completes_if } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
@@ -195,8 +195,8 @@ impl<'a, 't> ControlState<'a, 't> {
             let completes_if = completes_if.get_or_insert_with(|| self.scalars.unknown_condition());
             guard = Condition::all([frame.guard.clone(), completes_if.not()]);
         }
-        let scope = std::mem::replace(&mut self.scalars.scope, current);
-        if let Some(target) = target.filter(|&target| target > from) {
+        let scope = std::mem::replace(&mut self.scalars.scope, current_scope);
+        if let Some(target) = target.filter(|&target| target > source) {
             self.jumps.push(ForwardJump { target, guard, mark: self.scalars.mark(), scope });
         }
     }
@@ -204,7 +204,7 @@ impl<'a, 't> ControlState<'a, 't> {
     /// Ends the current path with a CYCLE or EXIT of the loop that starts at `header`.
     pub(super) fn leave_iteration(&mut self, header: StatementId) {
         self.guard = Condition::False;
-        let current = self.scalars.scope;
+        let current_scope = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
             let ControlFrameKind::Loop { id, completes_if } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
@@ -214,7 +214,7 @@ impl<'a, 't> ControlState<'a, 't> {
             self.scalars.scope = left.parent;
             completes_if.get_or_insert_with(|| self.scalars.unknown_condition());
         }
-        self.scalars.scope = current;
+        self.scalars.scope = current_scope;
     }
 
     /// Merges the paths that jump to `statement` into the current path.
@@ -246,16 +246,16 @@ pub(super) struct BackwardJumps {
 
 impl BackwardJumps {
     pub(super) fn new(jumps: &Jumps) -> Self {
-        let mut backward = BackwardJumps::default();
+        let mut backward_jumps = BackwardJumps::default();
         for jump in jumps.all().iter().filter(|jump| jump.to <= jump.from) {
-            backward.targets.push(jump.to);
+            backward_jumps.targets.push(jump.to);
             let mut first = jump.to;
-            while let Some(overlapped) = backward.cycles.pop_if(|cycle| *cycle.end() >= first) {
-                first = first.min(*overlapped.start());
+            while let Some(overlap) = backward_jumps.cycles.pop_if(|cycle| *cycle.end() >= first) {
+                first = first.min(*overlap.start());
             }
-            backward.cycles.push(first..=jump.from);
+            backward_jumps.cycles.push(first..=jump.from);
         }
-        backward.targets.sort_unstable();
-        backward
+        backward_jumps.targets.sort_unstable();
+        backward_jumps
     }
 }

@@ -38,17 +38,17 @@ pub struct FileAccesses<'t> {
 impl<'t> FileAccesses<'t> {
     /// Prepares a file. A unit is analysed when it is first requested.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved, constants: OuterConstants) -> Self {
-        let mut contained = index_vec![Vec::new(); tree.units.len()];
+        let mut children = index_vec![Vec::new(); tree.units.len()];
         for (id, unit) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind != UnitKind::InterfaceBody) {
             if let Some(host) = unit.parent {
-                contained[host].push(id);
+                children[host].push(id);
             }
         }
         FileAccesses {
             procedures: FileProcedures::new(tree, resolved),
             hidden: HiddenText::new(tree),
             constants,
-            contained,
+            contained: children,
             units: tree.units.iter().map(|_| OnceCell::new()).collect(),
             summaries: Summaries::default(),
         }
@@ -79,9 +79,9 @@ impl<'t> FileAccesses<'t> {
     fn is_too_deep(&self, id: UnitId) -> bool {
         let tree = self.procedures.tree;
         self.procedures.statements(id).iter().any(|&statement| {
-            let mut enclosing =
-                std::iter::successors(tree.construct_of[statement], |&inner| tree.constructs[inner].parent);
-            enclosing.nth(MAX_DEPTH).is_some()
+            let mut constructs =
+                std::iter::successors(tree.construct_of[statement], |&construct| tree.constructs[construct].parent);
+            constructs.nth(MAX_DEPTH).is_some()
         })
     }
 
@@ -93,16 +93,16 @@ impl<'t> FileAccesses<'t> {
     /// Returns the variables that the internal procedures of a unit may change, determined without the summaries of
     /// callees.
     pub fn changed_by_internal(&self, id: UnitId) -> FxHashSet<SymbolId> {
-        let mut changed = FxHashSet::default();
-        for &inner in &self.contained[id] {
-            let inner_uses = uses::collect(&self.procedures, inner, &|_| None);
-            changed.extend(inner_uses.uses.iter().filter(|usage| usage.kind.may_change()).map(|usage| usage.symbol));
-            changed.extend(inner_uses.escaped);
-            let bounds = &self.procedures.tree.units[inner];
-            let implicit = self.procedures.implicit_effects(bounds.first..=bounds.last);
-            changed.extend(implicit.iter().filter_map(|(_, effect)| effect.variable()));
+        let mut variables = FxHashSet::default();
+        for &procedure in &self.contained[id] {
+            let inner_uses = uses::collect(&self.procedures, procedure, &|_| None);
+            variables.extend(inner_uses.uses.iter().filter(|usage| usage.kind.may_change()).map(|usage| usage.symbol));
+            variables.extend(inner_uses.escaped);
+            let bounds = &self.procedures.tree.units[procedure];
+            let implicit_effects = self.procedures.implicit_effects(bounds.first..=bounds.last);
+            variables.extend(implicit_effects.iter().filter_map(|(_, effect)| effect.variable()));
         }
-        changed
+        variables
     }
 
     fn summary_of(&self, procedure: SymbolId) -> Option<Rc<AccessSummary>> {
@@ -115,9 +115,10 @@ impl<'t> FileAccesses<'t> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (subprogram, unit) = (self.procedures.subprogram(id)?, self.unit(id));
         let (first, last) = (tree.units[id].first, tree.units[id].last);
-        let inner = self.contained[id].iter().map(|&inner| uses::collect(&self.procedures, inner, &|_| None));
+        let internal_uses =
+            self.contained[id].iter().map(|&procedure| uses::collect(&self.procedures, procedure, &|_| None));
         let used_inside: FxHashSet<SymbolId> =
-            inner.flat_map(|inner_uses| inner_uses.uses).map(|usage| usage.symbol).collect();
+            internal_uses.flat_map(|inner_uses| inner_uses.uses).map(|usage| usage.symbol).collect();
         let mut assumed_shape = FxHashSet::default();
         for &statement in self.procedures.statements(id) {
             for (entity, shape) in tree.statements[statement].kind.shapes() {

@@ -284,10 +284,13 @@ impl UnitAccesses {
     }
 
     /// Returns a substitution that rewrites a term or condition for a second execution of its statement within the same
-    /// iteration of the loop `shared`. Each variable that is not [fixed](Self::is_fixed_in) in that iteration is
+    /// iteration of the loop `common_loop`. Each variable that is not [fixed](Self::is_fixed_in) in that iteration is
     /// replaced by its second copy (`twin`).
-    pub fn twin_substitution(&self, shared: Option<AccessLoopId>) -> impl Fn(SymbolicVariable) -> Option<Term> + '_ {
-        move |variable| (!self.is_fixed_in(variable, shared)).then(|| variable_term(self.twin(variable)))
+    pub fn twin_substitution(
+        &self,
+        common_loop: Option<AccessLoopId>,
+    ) -> impl Fn(SymbolicVariable) -> Option<Term> + '_ {
+        move |variable| (!self.is_fixed_in(variable, common_loop)).then(|| variable_term(self.twin(variable)))
     }
 
     /// Returns the condition under which an access is executed: its path condition and the known ranges of its loop
@@ -301,9 +304,9 @@ impl UnitAccesses {
     /// Returns a term as Fortran text.
     pub fn term_text(&self, term: &Term) -> String {
         let mut text = String::new();
-        let (positive, negative) =
+        let (positive_terms, negative_terms) =
             (term.terms().filter(|summand| summand.1 > 0), term.terms().filter(|summand| summand.1 < 0));
-        for (atom, coefficient) in positive.chain(negative) {
+        for (atom, coefficient) in positive_terms.chain(negative_terms) {
             if coefficient < 0 {
                 text.push('-');
             } else if !text.is_empty() {
@@ -322,16 +325,17 @@ impl UnitAccesses {
     }
 
     fn atom_text(&self, atom: &Atom) -> String {
-        let applied = match atom {
+        let application = match atom {
             Atom::SymbolicVariable(variable) => return self.value_info(*variable).text.clone(),
-            Atom::Application(applied) => applied,
+            Atom::Application(application) => application,
         };
-        let operands = applied.operands.iter().map(|operand| self.term_text(operand));
-        let name = match applied.operation {
+        let operands = application.operands.iter().map(|operand| self.term_text(operand));
+        let name = match application.operation {
             Operation::Product => return operands.collect::<Vec<_>>().join("*"),
             Operation::Quotient => {
-                let enclose = |text: String| if text.contains(['+', '-', '*']) { format!("({text})") } else { text };
-                return format!("({})", operands.map(enclose).collect::<Vec<_>>().join("/"));
+                let parenthesise =
+                    |text: String| if text.contains(['+', '-', '*']) { format!("({text})") } else { text };
+                return format!("({})", operands.map(parenthesise).collect::<Vec<_>>().join("/"));
             }
             Operation::Remainder => "mod",
             Operation::Modulo => "modulo",

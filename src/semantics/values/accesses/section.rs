@@ -16,16 +16,16 @@ pub struct AccessSection {
 }
 
 impl UnitAccesses {
-    /// Returns the elements that an access touches during one iteration of the enclosing loop `outer`, or during the
-    /// whole unit if `outer` is `None`.
-    pub fn section(&self, access: &DataAccess, outer: Option<AccessLoopId>) -> AccessSection {
-        let ranges = access.subscripts.iter().map(|subscript| self.hull(subscript, outer)).collect();
-        AccessSection { ranges, is_exact: self.fills_section(access, outer) }
+    /// Returns the elements that an access touches during one iteration of the enclosing loop `outer_loop`, or during
+    /// the whole unit if `outer_loop` is `None`.
+    pub fn section(&self, access: &DataAccess, outer_loop: Option<AccessLoopId>) -> AccessSection {
+        let ranges = access.subscripts.iter().map(|subscript| self.hull(subscript, outer_loop)).collect();
+        AccessSection { ranges, is_exact: self.fills_section(access, outer_loop) }
     }
 
-    /// Returns a range that contains all values of a subscript during one iteration of `outer`, or during the whole
-    /// unit if `outer` is `None`.
-    pub fn hull(&self, subscript: &AccessSubscript, outer: Option<AccessLoopId>) -> SymbolicRange {
+    /// Returns a range that contains all values of a subscript during one iteration of `outer_loop`, or during the
+    /// whole unit if `outer_loop` is `None`.
+    pub fn hull(&self, subscript: &AccessSubscript, outer_loop: Option<AccessLoopId>) -> SymbolicRange {
         let (lower, upper) = match subscript {
             AccessSubscript::Index(index) => (Some(index), Some(index)),
             AccessSubscript::Range(range) | AccessSubscript::Within(range) => {
@@ -33,18 +33,18 @@ impl UnitAccesses {
             }
         };
         SymbolicRange {
-            lower: lower.and_then(|term| self.term_bound(term, outer, false)),
-            upper: upper.and_then(|term| self.term_bound(term, outer, true)),
+            lower: lower.and_then(|term| self.term_bound(term, outer_loop, false)),
+            upper: upper.and_then(|term| self.term_bound(term, outer_loop, true)),
         }
     }
 
     /// Returns an upper or lower bound of a term by replacing counters with their bounds, inner counters first.
-    fn term_bound(&self, term: &Term, outer: Option<AccessLoopId>, is_upper: bool) -> Option<Term> {
+    fn term_bound(&self, term: &Term, outer_loop: Option<AccessLoopId>, is_upper: bool) -> Option<Term> {
         let mut term = term.clone();
         loop {
-            let counters = self.counters_in(&term).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer));
+            let counters = self.counters_in(&term).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer_loop));
             let Some((variable, id, coefficient)) = counters.max_by_key(|&(_, id, _)| id) else {
-                return self.is_fixed_term(&term, outer).then_some(term);
+                return self.is_fixed_term(&term, outer_loop).then_some(term);
             };
             let (lower, upper) = self.loops[id].counter.as_ref()?.bounds()?;
             let bound = if (coefficient > 0) == is_upper { upper } else { lower };
@@ -70,29 +70,34 @@ impl UnitAccesses {
 
     /// Tests whether an access is unconditional, and is in a rectangular loop nest in which each counter indexes one
     /// dimension.
-    fn fills_section(&self, access: &DataAccess, outer: Option<AccessLoopId>) -> bool {
-        let context = outer.map_or(&Condition::True, |id| &self.loops[id].guard);
+    fn fills_section(&self, access: &DataAccess, outer_loop: Option<AccessLoopId>) -> bool {
+        let context = outer_loop.map_or(&Condition::True, |id| &self.loops[id].guard);
         let is_certain = !access.is_masked && !matches!(access.kind, AccessKind::MayRead | AccessKind::MayWrite);
         let is_rectangular =
-            self.loop_and_ancestors(access.innermost_loop).take_while(|&id| Some(id) != outer).all(|id| {
+            self.loop_and_ancestors(access.innermost_loop).take_while(|&id| Some(id) != outer_loop).all(|id| {
                 let counter = self.loops[id].counter.as_ref().filter(|counter| matches!(counter.step, Some(1 | -1)));
                 let has_fixed_bounds = counter.is_some_and(|counter| {
-                    self.is_fixed_term(&counter.first, outer) && self.is_fixed_term(&counter.limit, outer)
+                    self.is_fixed_term(&counter.first, outer_loop) && self.is_fixed_term(&counter.limit, outer_loop)
                 });
                 has_fixed_bounds && !self.loops[id].is_left_early
             });
         let mut indexing_loops = Vec::new();
         let mut is_dense = |subscript: &AccessSubscript| match subscript {
             AccessSubscript::Index(index) => {
-                let mut varying = self.counters_in(index).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer));
-                let Some((variable, id, coefficient)) = varying.next() else { return self.is_fixed_term(index, outer) };
+                let mut counters =
+                    self.counters_in(index).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer_loop));
+                let Some((variable, id, coefficient)) = counters.next() else {
+                    return self.is_fixed_term(index, outer_loop);
+                };
                 let is_new = !indexing_loops.contains(&id);
                 indexing_loops.push(id);
                 let rest = index.clone().checked_add_multiple(&variable_term(variable), coefficient.saturating_neg());
-                is_new && matches!(coefficient, 1 | -1) && rest.is_some_and(|rest| self.is_fixed_term(&rest, outer))
+                is_new
+                    && matches!(coefficient, 1 | -1)
+                    && rest.is_some_and(|rest| self.is_fixed_term(&rest, outer_loop))
             }
             AccessSubscript::Range(range) => {
-                range.lower.iter().chain(&range.upper).all(|bound| self.is_fixed_term(bound, outer))
+                range.lower.iter().chain(&range.upper).all(|bound| self.is_fixed_term(bound, outer_loop))
             }
             AccessSubscript::Within(_) => false,
         };

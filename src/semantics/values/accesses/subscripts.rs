@@ -44,7 +44,7 @@ impl<'t> AccessRecorder<'t> {
 
     /// Evaluates the subscripts of one use of a variable, and records the resulting accesses.
     pub(super) fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, usage: &VariableUse<'t>) {
-        let summarised =
+        let sections =
             usage.callee.as_ref().filter(|_| usage.kind == AccessKind::Read).and_then(SummarisedCall::sections);
         let access = DataAccess {
             statement: usage.statement,
@@ -56,7 +56,7 @@ impl<'t> AccessRecorder<'t> {
             guard: guard.clone(),
             is_masked: usage.is_masked,
             is_by_callee: usage.is_by_callee,
-            callee_read: summarised.and_then(|dummy| dummy.reads.first()).map(|&(_, span)| span),
+            callee_read: sections.and_then(|dummy| dummy.reads.first()).map(|&(_, span)| span),
             is_whole: usage.parts.len() <= 1 && usage.parts.iter().all(|part| part.lists.is_empty()),
         };
         let Some(call) = usage.callee.as_ref().filter(|_| !access.subscripts.is_empty()) else {
@@ -84,8 +84,8 @@ impl<'t> AccessRecorder<'t> {
         for (index, rank) in ranks.into_iter().enumerate() {
             let Some(rank) = rank.map(usize::from) else { continue };
             match usage.parts.get(index).and_then(|part| part.lists.first()) {
-                Some(list) if !is_anywhere && list.items.len() == rank => {
-                    subscripts.extend(list.items.iter().map(|item| self.subscript(state, item)));
+                Some(arguments) if !is_anywhere && arguments.items.len() == rank => {
+                    subscripts.extend(arguments.items.iter().map(|argument| self.subscript(state, argument)));
                 }
                 Some(_) => subscripts.extend(vec![AccessSubscript::Within(SymbolicRange::default()); rank]),
                 None => subscripts.extend(vec![AccessSubscript::Range(SymbolicRange::default()); rank]),
@@ -94,9 +94,9 @@ impl<'t> AccessRecorder<'t> {
         subscripts
     }
 
-    fn subscript(&self, state: &mut ScalarState<'_, '_>, item: &Argument) -> AccessSubscript {
+    fn subscript(&self, state: &mut ScalarState<'_, '_>, argument: &Argument) -> AccessSubscript {
         let unknown = AccessSubscript::Within(SymbolicRange::default());
-        match &item.value {
+        match &argument.value {
             ArgumentValue::Expression(index) => match state.term(index) {
                 Some(term) => AccessSubscript::Index(term),
                 None if self.resolved.rank(self.tree, state.statement, index) == Some(0) => {
@@ -135,20 +135,21 @@ impl<'t> AccessRecorder<'t> {
         } else {
             dummy.reads.iter().map(|(section, span)| (section, Some(*span))).collect()
         };
-        let declared = self.bounds.get(&access.variable.symbol).filter(|_| access.variable.components.is_empty())?;
+        let declared_bounds =
+            self.bounds.get(&access.variable.symbol).filter(|_| access.variable.components.is_empty())?;
         let mut actual = access.subscripts.clone();
-        for (subscript, bounds) in actual.iter_mut().zip(declared) {
+        for (subscript, bounds) in actual.iter_mut().zip(declared_bounds) {
             if let AccessSubscript::Range(range) = subscript {
                 range.lower = range.lower.take().or_else(|| bounds.lower.clone());
                 range.upper = range.upper.take().or_else(|| bounds.upper.clone());
             }
         }
-        let inputs: FxHashMap<SymbolicVariable, Term> = (call.summary.entry_values.iter())
+        let entry_values: FxHashMap<SymbolicVariable, Term> = (call.summary.entry_values.iter())
             .filter_map(|(variable, key)| Some((*variable, self.callee_entry_value(state, call, key)?)))
             .collect();
         let mut accesses = Vec::new();
         for (section, callee_read) in sections {
-            let subscripts = dummy.translate(section, &actual, &|variable| inputs.get(&variable).cloned())?;
+            let subscripts = dummy.translate(section, &actual, &|variable| entry_values.get(&variable).cloned())?;
             let is_exact = !subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Within(_)));
             let kind = if is_exact && access.kind.may_write() { AccessKind::Write } else { access.kind };
             accesses.push(DataAccess { kind, subscripts, callee_read, ..access.clone() });
@@ -166,8 +167,8 @@ impl<'t> AccessRecorder<'t> {
         let (dummies, names) = (&call.summary.dummies, &self.tree.names);
         let mut symbols = dummies.iter().map(|dummy| dummy.as_ref().map(|dummy| dummy.symbol));
         let Some(dummy) = symbols.position(|symbol| symbol == Some(key.symbol)) else {
-            let seen = self.resolved.symbol_at(state.statement, self.resolved.symbol(key.symbol).name);
-            return (seen == Some(key.symbol)).then(|| state.integer_variable(key.clone()));
+            let namesake = self.resolved.symbol_at(state.statement, self.resolved.symbol(key.symbol).name);
+            return (namesake == Some(key.symbol)).then(|| state.integer_variable(key.clone()));
         };
         let dummy_names = || dummies.iter().map(|dummy| dummy.as_ref().map_or("*", |dummy| names.text(dummy.name)));
         let mut arguments = call.arguments.items.iter().enumerate();

@@ -58,10 +58,10 @@ impl DummySections {
             let section = if is_regular { unit.section(access, None) } else { unknown_section.clone() };
             let is_entry_read = || {
                 // A later write in a loop may define what the next iteration reads.
-                let is_carried = |later: &&DataAccess| {
-                    later.kind.may_write()
-                        && later.subscripts != access.subscripts
-                        && unit.common_loop(later.innermost_loop, access.innermost_loop).is_some()
+                let is_carried = |later_access: &&DataAccess| {
+                    later_access.kind.may_write()
+                        && later_access.subscripts != access.subscripts
+                        && unit.common_loop(later_access.innermost_loop, access.innermost_loop).is_some()
                 };
                 writes.is_empty()
                     && section.is_exact
@@ -99,28 +99,31 @@ impl DummySections {
         let mut dimensions = self.bounds.iter().zip(&section.ranges);
         let mut subscripts = Vec::with_capacity(actual.len());
         for subscript in actual {
-            let passed = match subscript {
+            let actual_range = match subscript {
                 AccessSubscript::Index(_) => {
                     subscripts.push(subscript.clone());
                     continue;
                 }
-                AccessSubscript::Range(passed) => passed,
+                AccessSubscript::Range(actual_range) => actual_range,
                 AccessSubscript::Within(_) => return None,
             };
-            let (declared, range) = dimensions.next()?;
-            let shift = difference(passed.lower.as_ref()?, &in_caller(declared.lower.as_ref()?)?)?;
+            let (bounds, range) = dimensions.next()?;
+            let shift = difference(actual_range.lower.as_ref()?, &in_caller(bounds.lower.as_ref()?)?)?;
             let shift_bound = |bound: &Option<Term>| sum(&in_caller(bound.as_ref()?)?, &shift);
             if !self.is_assumed_shape
                 && dimensions.len() > 0
-                && shift_bound(&declared.upper)? != *passed.upper.as_ref()?
+                && shift_bound(&bounds.upper)? != *actual_range.upper.as_ref()?
             {
                 return None;
             }
-            let last = if self.is_assumed_shape { passed.upper.clone() } else { shift_bound(&declared.upper) };
-            let lower = if range.lower.is_some() { shift_bound(&range.lower) } else { passed.lower.clone() };
+            let last = if self.is_assumed_shape { actual_range.upper.clone() } else { shift_bound(&bounds.upper) };
+            let lower = if range.lower.is_some() { shift_bound(&range.lower) } else { actual_range.lower.clone() };
             let upper = if range.upper.is_some() { shift_bound(&range.upper) } else { last };
             let is_exact = section.is_exact && lower.is_some() && upper.is_some();
-            let range = SymbolicRange { lower: lower.or(passed.lower.clone()), upper: upper.or(passed.upper.clone()) };
+            let range = SymbolicRange {
+                lower: lower.or(actual_range.lower.clone()),
+                upper: upper.or(actual_range.upper.clone()),
+            };
             subscripts.push(if is_exact { AccessSubscript::Range(range) } else { AccessSubscript::Within(range) });
         }
         dimensions.next().is_none().then_some(subscripts)
@@ -129,11 +132,11 @@ impl DummySections {
 
 /// Returns the symbolic variables of a unit that stand for values on entry.
 pub(super) fn entry_values(unit: &UnitAccesses) -> Vec<(SymbolicVariable, ArrayKey)> {
-    let mut inputs = Vec::new();
+    let mut entry_values = Vec::new();
     for (value, index) in unit.values.iter().zip(0..) {
         if let ValueOrigin::Entry(variable) = &value.origin {
-            inputs.push((SymbolicVariable(index), variable.clone()));
+            entry_values.push((SymbolicVariable(index), variable.clone()));
         }
     }
-    inputs
+    entry_values
 }

@@ -129,7 +129,7 @@ impl<'t> Visitor<'t> for VariableUseCollector<'_, 't> {
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
-        let Some((last, before)) = reference.parts.split_last() else { return };
+        let Some((last, object_parts)) = reference.parts.split_last() else { return };
         if resolved.is_parameter_inquiry(reference) {
             return;
         }
@@ -141,10 +141,10 @@ impl<'t> Visitor<'t> for VariableUseCollector<'_, 't> {
             Some(PartClass::Function | PartClass::Intrinsic | PartClass::StructureConstructor | PartClass::Unknown)
         );
         if !self.is_declarative && (access == Access::Called || is_call) {
-            if let Some(first) = before.first() {
-                before.iter().flat_map(Part::all_lists).for_each(|list| walk_list(self, list, Access::Read));
-                let object = if class == Some(PartClass::Unknown) { access } else { Access::Argument };
-                self.designator(first.name, before, object);
+            if let Some(first) = object_parts.first() {
+                object_parts.iter().flat_map(Part::all_lists).for_each(|list| walk_list(self, list, Access::Read));
+                let object_access = if class == Some(PartClass::Unknown) { access } else { Access::Argument };
+                self.designator(first.name, object_parts, object_access);
             }
             return self.call(reference, last, access == Access::Called);
         }
@@ -154,8 +154,8 @@ impl<'t> Visitor<'t> for VariableUseCollector<'_, 't> {
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         let was_masked = self.is_masked;
-        if let ExpressionKind::ImpliedDo(implied) = &expression.kind {
-            self.implied_do(implied, access);
+        if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
+            self.implied_do(implied_do, access);
         } else {
             self.is_masked |= may_skip_operands(expression);
             walk_expression(self, expression, access);
@@ -168,7 +168,8 @@ impl<'t> VariableUseCollector<'_, 't> {
     fn statement(&mut self, id: StatementId) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let kind = &tree.statements[id].kind;
-        let mut constructs = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
+        let mut constructs =
+            std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
         self.id = id;
         self.is_in_action = false;
         self.is_masked = matches!(kind.executed_statement(), StatementKind::Where { .. })
@@ -192,7 +193,7 @@ impl<'t> VariableUseCollector<'_, 't> {
             let first = self.unit_uses.uses.len();
             walk_statement(self, kind);
             for usage in self.unit_uses.uses[first..].iter_mut().filter(|usage| usage.kind == AccessKind::Read) {
-                if inquired_expressions(kind, &tree.names).any(|inquired| inquired.span.encloses(usage.span)) {
+                if inquired_expressions(kind, &tree.names).any(|expression| expression.span.encloses(usage.span)) {
                     usage.kind = AccessKind::Inquire;
                 }
             }
@@ -235,16 +236,16 @@ impl<'t> VariableUseCollector<'_, 't> {
         }
     }
 
-    fn implied_do(&mut self, implied: &'t ImpliedDo, access: Access) {
-        for bound in [&implied.lower, &implied.upper].into_iter().chain(&implied.step) {
+    fn implied_do(&mut self, implied_do: &'t ImpliedDo, access: Access) {
+        for bound in [&implied_do.lower, &implied_do.upper].into_iter().chain(&implied_do.step) {
             self.expression(bound, Access::Read);
         }
         if matches!(access, Access::Input | Access::Output) {
-            self.name(implied.variable, Access::Input);
+            self.name(implied_do.variable, Access::Input);
         }
         self.is_masked = true;
-        self.implied_do_variables.push(implied.variable.name);
-        implied.items.iter().for_each(|item| self.expression(item, access));
+        self.implied_do_variables.push(implied_do.variable.name);
+        implied_do.items.iter().for_each(|item| self.expression(item, access));
         self.implied_do_variables.pop();
     }
 
@@ -335,19 +336,19 @@ impl<'t> VariableUseCollector<'_, 't> {
         if !is_pure {
             self.record_call();
         }
-        let Some((list, further_lists)) = last.lists.split_first() else { return };
+        let Some((arguments, further_lists)) = last.lists.split_first() else { return };
         further_lists.iter().for_each(|list| walk_list(self, list, Access::Read));
         if let Some(intrinsic) = intrinsic {
-            return self.intrinsic_arguments(intrinsic, list);
+            return self.intrinsic_arguments(intrinsic, arguments);
         }
         let summary = symbol.and_then(self.summaries);
-        for (position, argument) in list.items.iter().enumerate() {
+        for (position, argument) in arguments.items.iter().enumerate() {
             let Some(usage) = self.passed_variable(argument) else { continue };
             let callee = summary.as_ref().and_then(|summary| {
                 let dummies =
                     summary.dummies.iter().map(|dummy| dummy.as_ref().map_or("*", |dummy| names.text(dummy.name)));
                 let dummy = argument.dummy_index(position, dummies, names)?;
-                Some(SummarisedCall { summary: Rc::clone(summary), dummy, arguments: list })
+                Some(SummarisedCall { summary: Rc::clone(summary), dummy, arguments })
             });
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
             // The interface of a C function often declares a scalar where the function takes an array.
@@ -404,12 +405,12 @@ impl<'t> VariableUseCollector<'_, 't> {
         }
     }
 
-    fn intrinsic_arguments(&mut self, intrinsic: &Intrinsic, list: &'t ArgumentList) {
+    fn intrinsic_arguments(&mut self, intrinsic: &Intrinsic, arguments: &'t ArgumentList) {
         let (names, was_masked) = (self.names(), self.is_masked);
         let takes_mask = intrinsic.position("mask").is_some_and(|position| position > 0);
         // MASK may take the position of DIM.
-        self.is_masked |= takes_mask && list.items.len() > 1;
-        for (position, argument) in list.items.iter().enumerate() {
+        self.is_masked |= takes_mask && arguments.items.len() > 1;
+        for (position, argument) in arguments.items.iter().enumerate() {
             let index = argument.dummy_index(position, intrinsic.arguments.iter().map(|dummy| dummy.name), names);
             let dummy = index.and_then(|index| intrinsic.arguments.get(index));
             let is_inquired = intrinsic.is_inquiry()
@@ -450,7 +451,7 @@ impl<'t> VariableUseCollector<'_, 't> {
 /// Tests whether a use has subscripts, and none of them is a section.
 fn names_element(usage: &VariableUse<'_>) -> bool {
     let subscripts = usage.parts.last().and_then(|last| last.lists.first());
-    subscripts.is_some_and(|list| list.items.iter().all(|item| item.expression().is_some()))
+    subscripts.is_some_and(|subscripts| subscripts.items.iter().all(|subscript| subscript.expression().is_some()))
 }
 
 /// Tests whether the value of an expression may be independent of some of its operands.

@@ -114,7 +114,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     /// Gives an unknown value to each variable that was changed on any path since a mark.
     pub(super) fn forget_since(&mut self, mark: ChangeMark) {
         // After many jumps over the same statements, the log names each variable many times.
-        let changed: Vec<ChangedStorage> = if self.log.len() - mark.log > self.last_changes.len() {
+        let changes: Vec<ChangedStorage> = if self.log.len() - mark.log > self.last_changes.len() {
             let mut positions: Vec<usize> =
                 self.last_changes.values().copied().filter(|&position| position >= mark.log).collect();
             positions.sort_unstable();
@@ -122,13 +122,13 @@ impl<'a, 't> ScalarState<'a, 't> {
         } else {
             self.log[mark.log..].to_vec()
         };
-        self.forget(&changed);
+        self.forget(&changes);
     }
 
     /// Gives an unknown value to the given variables, other than the counters of active loops.
-    pub(super) fn forget(&mut self, changed: &[ChangedStorage]) {
+    pub(super) fn forget(&mut self, changes: &[ChangedStorage]) {
         let first_new = self.versions.len();
-        for &storage in changed {
+        for &storage in changes {
             let version = self.own_version(storage);
             if version < first_new && !matches!(self.versions[version].1, KnownValue::Counter(_)) {
                 self.set(storage, KnownValue::Unknown);
@@ -137,9 +137,9 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     pub(super) fn set(&mut self, storage: ChangedStorage, value: KnownValue) {
-        let replaced = self.current_versions.insert(storage, self.versions.len()).unwrap_or(0);
+        let old_version = self.current_versions.insert(storage, self.versions.len()).unwrap_or(0);
         self.versions.push((self.scope, value));
-        self.trail.push((storage, replaced));
+        self.trail.push((storage, old_version));
         self.last_changes.insert(storage, self.log.len());
         self.log.push(storage);
     }
@@ -213,18 +213,18 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     fn scalar(&mut self, key: ArrayKey) -> SymbolicVariable {
         let version = self.version(key.symbol);
-        let entry = (key, version);
-        if let Some(&cached_variable) = self.scalars.get(&entry) {
+        let cache_key = (key, version);
+        if let Some(&cached_variable) = self.scalars.get(&cache_key) {
             return cached_variable;
         }
-        let (key, names) = (&entry.0, &self.procedures.tree.names);
+        let (key, names) = (&cache_key.0, &self.procedures.tree.names);
         let first = self.procedures.resolved.symbol(key.symbol).name;
-        let parts: Vec<&str> = [&first].into_iter().chain(&key.components).map(|&name| names.text(name)).collect();
+        let path: Vec<&str> = [&first].into_iter().chain(&key.components).map(|&name| names.text(name)).collect();
         let origin = if version == 0 { ValueOrigin::Entry(key.clone()) } else { ValueOrigin::Changed };
         let scope = self.versions[version].0;
-        let (text, operands) = (parts.join("%"), vec![key.clone()]);
+        let (text, operands) = (path.join("%"), vec![key.clone()]);
         let variable = self.push(ValueInfo { origin, scope, text, operands, tests_allocation: false });
-        self.scalars.insert(entry, variable);
+        self.scalars.insert(cache_key, variable);
         variable
     }
 
@@ -232,11 +232,11 @@ impl<'a, 't> ScalarState<'a, 't> {
     fn opaque_variable(&mut self, expressions: &[&Expression], operator: &str) -> SymbolicVariable {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (mut operands, mut versions, mut is_repeatable) = (Vec::new(), Vec::new(), true);
-        let mut inquired: Option<&Expression> = None;
+        let mut inquired_argument: Option<&Expression> = None;
         let mut tests_allocation = false;
         for expression in expressions {
-            walk_subexpressions(expression, &mut |inner| {
-                let ExpressionKind::Reference(reference) = &inner.kind else { return };
+            walk_subexpressions(expression, &mut |subexpression| {
+                let ExpressionKind::Reference(reference) = &subexpression.kind else { return };
                 let Some(key) = self.key(reference) else { return };
                 let (symbol, first) = (resolved.symbol(key.symbol), &reference.parts[0]);
                 let classes = resolved.classify(tree, self.statement, reference);
@@ -245,7 +245,7 @@ impl<'a, 't> ScalarState<'a, 't> {
                     is_repeatable &= row.is_some_and(|row| row.class != intrinsics::IntrinsicClass::Impure);
                     tests_allocation |= row.is_some_and(|row| row.name == "allocated");
                     let is_inquiry = row.is_some_and(intrinsics::Intrinsic::is_inquiry);
-                    inquired =
+                    inquired_argument =
                         reference.arguments().next().filter(|_| is_inquiry).and_then(|argument| argument.expression());
                     return;
                 }
@@ -254,7 +254,7 @@ impl<'a, 't> ScalarState<'a, 't> {
                 });
                 // Assignments do not change the shape or the presence of an ordinary variable.
                 let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_))
-                    || inquired.is_some_and(|argument| std::ptr::eq(argument, inner))
+                    || inquired_argument.is_some_and(|argument| std::ptr::eq(argument, subexpression))
                         && key.components.is_empty()
                         && !(symbol.is_allocatable || symbol.is_pointer);
                 versions.push((key.symbol, if is_constant { 0 } else { self.version(key.symbol) }));
@@ -268,12 +268,12 @@ impl<'a, 't> ScalarState<'a, 't> {
             return self.push(ValueInfo { origin, scope: self.scope, text, operands, tests_allocation });
         }
         let scope = versions.iter().filter_map(|&(_, version)| self.versions[version].0).max();
-        let entry = (text, versions);
-        if let Some(&cached_variable) = self.expressions.get(&entry) {
+        let cache_key = (text, versions);
+        if let Some(&cached_variable) = self.expressions.get(&cache_key) {
             return cached_variable;
         }
-        let variable = self.push(ValueInfo { origin, scope, text: entry.0.clone(), operands, tests_allocation });
-        self.expressions.insert(entry, variable);
+        let variable = self.push(ValueInfo { origin, scope, text: cache_key.0.clone(), operands, tests_allocation });
+        self.expressions.insert(cache_key, variable);
         variable
     }
 
@@ -289,7 +289,7 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     fn is_symbolic_constant(&self, symbol: &Symbol) -> bool {
         let texts = &self.procedures.tree.source.texts;
-        let is_included = || symbol.declaration_span.is_some_and(|declared| texts.index_at(declared.start) != 0);
+        let is_included = || symbol.declaration_span.is_some_and(|span| texts.index_at(span.start) != 0);
         self.constants == OuterConstants::Symbolic
             && matches!(symbol.kind, SymbolKind::Parameter(_))
             && (!self.procedures.is_local(self.unit, symbol) || is_included())
@@ -304,11 +304,11 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     fn intrinsic_term(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
         let function = intrinsics::function(self.procedures.tree.names.text(reference.parts[0].name.name))?;
-        let list = reference.parts[0].lists.first()?;
-        if function.name == "size" || matches!(function.name, "lbound" | "ubound") && list.items.len() == 2 {
+        let arguments = reference.parts[0].lists.first()?;
+        if function.name == "size" || matches!(function.name, "lbound" | "ubound") && arguments.items.len() == 2 {
             return Some(variable_term(self.opaque_variable(&[expression], "")));
         }
-        intrinsic_term(self, expression, function, list)
+        intrinsic_term(self, expression, function, arguments)
     }
 
     /// Returns the value of an expression that is used as a scalar logical.

@@ -54,11 +54,11 @@ pub(super) fn walk<'t>(
         has_entry: false,
         points: Vec::new(),
     };
-    let mut probed = Vec::new();
+    let mut probe_values = Vec::new();
     for &id in statements {
         walker.control.scalars.statement = id;
-        while let Some((_, expression)) = probes.get(probed.len()).filter(|(statement, _)| *statement <= id) {
-            probed.push(walker.control.scalars.term(expression));
+        while let Some((_, expression)) = probes.get(probe_values.len()).filter(|(statement, _)| *statement <= id) {
+            probe_values.push(walker.control.scalars.term(expression));
         }
         walker.statement(id);
     }
@@ -76,7 +76,7 @@ pub(super) fn walk<'t>(
         values: control.scalars.values,
         points,
     };
-    (unit, probed)
+    (unit, probe_values)
 }
 
 /// Returns the implicit effects of a unit that may change an allocation status.
@@ -118,8 +118,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         if self.backward.targets.binary_search(&id).is_ok() {
             self.begin_repetition(id);
         }
-        let implicit = self.procedures.implicit_effects(id..=id);
-        self.control.scalars.forget(&Vec::from_iter(implicit.iter().map(|(_, effect)| effect.variable())));
+        let implicit_effects = self.procedures.implicit_effects(id..=id);
+        self.control.scalars.forget(&Vec::from_iter(implicit_effects.iter().map(|(_, effect)| effect.variable())));
         self.execute(id, kind, self.uses_in(id..=id));
         while self.control.innermost_construct().is_some_and(|(last, _)| last <= id) {
             self.control.close();
@@ -134,26 +134,26 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     /// Returns the variables that the given uses, or the calls in the given statements, may change.
     fn changes(&self, uses: &[VariableUse<'t>], statements: RangeInclusive<StatementId>) -> Vec<ChangedStorage> {
-        let mut changed: Vec<ChangedStorage> =
+        let mut changes: Vec<ChangedStorage> =
             uses.iter().filter(|usage| usage.kind.may_change()).map(|usage| Some(usage.symbol)).collect();
         let calls = &self.uses.calls;
         let next_call = calls.get(calls.partition_point(|call| call < statements.start()));
         if next_call.is_some_and(|call| statements.contains(call))
-            || changed.iter().flatten().any(|&symbol| self.control.scalars.has_aliases(symbol))
+            || changes.iter().flatten().any(|&symbol| self.control.scalars.has_aliases(symbol))
         {
-            changed.push(None);
+            changes.push(None);
         }
-        changed
+        changes
     }
 
     fn changes_in(&self, statements: RangeInclusive<StatementId>) -> Vec<ChangedStorage> {
         // A variable that changes just before the first statement does not change in a loop that starts there.
         let is_inside =
             |(id, effect): &&(StatementId, ImplicitEffect)| id > statements.start() || *effect == ImplicitEffect::Call;
-        let implicit = self.procedures.implicit_effects(statements.clone()).iter().filter(is_inside);
-        let mut changed = self.changes(self.uses_in(statements.clone()), statements.clone());
-        changed.extend(implicit.map(|(_, effect)| effect.variable()));
-        changed
+        let implicit_effects = self.procedures.implicit_effects(statements.clone()).iter().filter(is_inside);
+        let mut changes = self.changes(self.uses_in(statements.clone()), statements.clone());
+        changes.extend(implicit_effects.map(|(_, effect)| effect.variable()));
+        changes
     }
 
     /// Records the accesses of the given uses of a statement, and forgets the values that they change.
@@ -161,8 +161,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         for usage in uses {
             self.recorder.record(&mut self.control.scalars, &self.control.guard, usage);
         }
-        let changed = self.changes(uses, id..=id);
-        self.control.scalars.forget(&changed);
+        let changes = self.changes(uses, id..=id);
+        self.control.scalars.forget(&changes);
     }
 
     /// Prepares for a statement that is the target of a backward jump, by forgetting the values that the repeated
@@ -173,8 +173,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         if *cycle.start() != id || self.control.has_jump_into(&cycle) {
             self.control.guard = self.control.scalars.unknown_condition();
         }
-        let changed = self.changes_in(cycle);
-        self.control.scalars.forget(&changed);
+        let changes = self.changes_in(cycle);
+        self.control.scalars.forget(&changes);
     }
 
     fn record_possible_stop(&mut self, id: StatementId) {
@@ -192,8 +192,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     /// Returns the last statement of the construct that a statement opens, or else the statement itself.
     fn last_statement(&self, id: StatementId) -> StatementId {
-        let opened = self.construct(id).filter(|construct| construct.headers.first() == Some(&id));
-        opened.map_or(id, |construct| construct.last)
+        let construct = self.construct(id).filter(|construct| construct.headers.first() == Some(&id));
+        construct.map_or(id, |construct| construct.last)
     }
 
     fn execute(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
@@ -226,8 +226,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
             Kind::ComputedGoTo(..) | Kind::Call { .. } => self.execute_jump(id, uses, true),
             Kind::InputOutput(_) => {
                 // An input item may be a subscript of a later one.
-                let changed = self.changes(uses, id..=id);
-                self.control.scalars.forget(&changed);
+                let changes = self.changes(uses, id..=id);
+                self.control.scalars.forget(&changes);
                 self.execute_jump(id, uses, true);
             }
             Kind::PointerAssignment { .. }
@@ -256,8 +256,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         if matches!(kind, StatementKind::Entry { .. }) {
             self.has_entry = true;
             self.control.guard = self.control.scalars.unknown_condition();
-            let changed = self.changes_in(StatementId::default()..=id);
-            self.control.scalars.forget(&changed);
+            let changes = self.changes_in(StatementId::default()..=id);
+            self.control.scalars.forget(&changes);
         }
         if self.construct(id).is_some_and(|construct| construct.kind != ConstructKind::Block) {
             return;
@@ -341,8 +341,9 @@ impl<'a, 't> AccessWalker<'a, 't> {
                     default = Some(header);
                     continue;
                 }
-                let exact: Option<Vec<_>> = ranges.iter().map(|range| self.case_condition(selector, range)).collect();
-                let condition = exact.map_or_else(|| self.control.scalars.unknown_condition(), Condition::any);
+                let alternatives: Option<Vec<_>> =
+                    ranges.iter().map(|range| self.case_condition(selector, range)).collect();
+                let condition = alternatives.map_or_else(|| self.control.scalars.unknown_condition(), Condition::any);
                 conditions.push(condition.not());
                 self.case_conditions.insert(header, condition);
             }
@@ -357,14 +358,14 @@ impl<'a, 't> AccessWalker<'a, 't> {
         match range {
             CaseRange::Value(value) => Condition::equal(&selector, &scalars.term(value)?),
             CaseRange::Range(lower, upper) => {
-                let mut parts = Vec::new();
+                let mut conjuncts = Vec::new();
                 if let Some(lower) = lower {
-                    parts.push(Condition::at_most(&scalars.term(lower)?, &selector)?);
+                    conjuncts.push(Condition::at_most(&scalars.term(lower)?, &selector)?);
                 }
                 if let Some(upper) = upper {
-                    parts.push(Condition::at_most(&selector, &scalars.term(upper)?)?);
+                    conjuncts.push(Condition::at_most(&selector, &scalars.term(upper)?)?);
                 }
-                Some(Condition::all(parts))
+                Some(Condition::all(conjuncts))
             }
         }
     }
@@ -395,12 +396,12 @@ impl<'a, 't> AccessWalker<'a, 't> {
                 let counter =
                     variable.as_name().and_then(|name| self.counter(id, name, [lower, upper], step.as_deref()));
                 self.record_uses(id, uses);
-                let changed = self.changes_in(statements.clone());
-                self.control.open_loop(statements, counter, &changed);
+                let changes = self.changes_in(statements.clone());
+                self.control.open_loop(statements, counter, &changes);
             }
             DoControl::Forever | DoControl::While(_) => {
-                let changed = self.changes_in(statements.clone());
-                self.control.open_loop(statements, None, &changed);
+                let changes = self.changes_in(statements.clone());
+                self.control.open_loop(statements, None, &changes);
                 self.record_uses(id, uses);
                 if let DoControl::While(condition) = control {
                     let condition = self.control.scalars.condition(condition);
@@ -416,11 +417,11 @@ impl<'a, 't> AccessWalker<'a, 't> {
             |usage: &VariableUse<'t>| header.mask.as_ref().is_some_and(|mask| usage.span.start >= mask.span.start);
         let (bound_uses, mask_uses) = uses.split_at(uses.iter().position(is_in_mask).unwrap_or(uses.len()));
         self.record_uses(id, bound_uses);
-        let changed = self.changes_in(statements.clone());
+        let changes = self.changes_in(statements.clone());
         let counters: Vec<_> = (header.controls.iter())
             .map(|control| self.counter(id, control.variable, [&control.lower, &control.upper], control.step.as_ref()))
             .collect();
-        counters.into_iter().for_each(|counter| self.control.open_loop(statements.clone(), counter, &changed));
+        counters.into_iter().for_each(|counter| self.control.open_loop(statements.clone(), counter, &changes));
         self.record_uses(id, mask_uses);
         if let Some(mask) = &header.mask {
             let condition = self.control.scalars.condition(mask);
@@ -431,9 +432,12 @@ impl<'a, 't> AccessWalker<'a, 't> {
     /// Executes EXIT or CYCLE.
     fn leave_construct(&mut self, id: StatementId, name: Option<Identifier>) {
         let tree = self.tree;
-        let mut enclosing = std::iter::successors(self.construct(id), |inner| Some(&tree.constructs[inner.parent?]));
-        let left = enclosing.find(|construct| match name {
-            Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name),
+        let mut constructs =
+            std::iter::successors(self.construct(id), |construct| Some(&tree.constructs[construct.parent?]));
+        let left = constructs.find(|construct| match name {
+            Some(name) => tree.statements[construct.headers[0]]
+                .construct_name
+                .is_some_and(|construct_name| construct_name.name == name.name),
             None => construct.kind == ConstructKind::Do,
         });
         match left {

@@ -43,8 +43,8 @@ impl ObligationChecker<'_> {
 
     /// Returns whether conditions certainly contradict each other, given the definitions of their variables.
     pub(super) fn is_impossible(&mut self, conditions: impl IntoIterator<Item = Condition>) -> bool {
-        let question = self.with_background(conditions, false);
-        self.solver.is_impossible(&question)
+        let query = self.with_background(conditions, false);
+        self.solver.is_impossible(&query)
     }
 
     /// Returns the definitions and facts about the variables of the given conditions.
@@ -54,16 +54,16 @@ impl ObligationChecker<'_> {
 
     /// Returns the origins of a minimal set of facts that contradict the given conditions, in source order.
     pub(super) fn contradicting_facts(&mut self, conditions: &[Condition]) -> Vec<FactOrigin> {
-        let mut question = self.with_background(conditions.iter().cloned(), true);
-        if !self.solver.is_impossible(&question) {
+        let mut query = self.with_background(conditions.iter().cloned(), true);
+        if !self.solver.is_impossible(&query) {
             return Vec::new();
         }
         let mut origins = BTreeSet::new();
-        for index in (conditions.len()..question.len()).rev() {
-            let Some(origin) = self.facts.origin(&question[index]) else { continue };
-            let fact = question.remove(index);
-            if !self.solver.is_impossible(&question) {
-                question.push(fact);
+        for index in (conditions.len()..query.len()).rev() {
+            let Some(origin) = self.facts.origin(&query[index]) else { continue };
+            let fact = query.remove(index);
+            if !self.solver.is_impossible(&query) {
+                query.push(fact);
                 origins.insert(origin);
             }
         }
@@ -84,22 +84,23 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns values for which an unproved obligation fails, preferring small ones.
-    pub(super) fn counterexample(&mut self, checked: &CheckedStatement) -> Option<(usize, Model)> {
-        for &number in &checked.unproved {
-            let obligation = &checked.obligations[number];
-            let broken = obligation.condition.not();
-            let parts = [checked.path_condition.clone(), obligation.guard.clone(), broken];
-            let question = Condition::all(self.with_background(parts, true));
-            let variables = condition_variables(&question);
-            let truths = boolean_variables(&question);
-            let numbers = variables.into_iter().filter(|variable| !truths.contains(variable)).collect::<BTreeSet<_>>();
-            let small = numbers.into_iter().flat_map(|variable| {
+    pub(super) fn counterexample(&mut self, statement: &CheckedStatement) -> Option<(usize, Model)> {
+        for &number in &statement.unproved {
+            let obligation = &statement.obligations[number];
+            let violation = obligation.condition.not();
+            let conjuncts = [statement.path_condition.clone(), obligation.guard.clone(), violation];
+            let query = Condition::all(self.with_background(conjuncts, true));
+            let variables = condition_variables(&query);
+            let booleans = boolean_variables(&query);
+            let integers =
+                variables.into_iter().filter(|variable| !booleans.contains(variable)).collect::<BTreeSet<_>>();
+            let bounds = integers.into_iter().flat_map(|variable| {
                 let term = variable_term(variable);
                 [Condition::at_most(&constant(-1), &term), Condition::at_most(&term, &constant(8))]
             });
-            let bounded = Condition::all(small.flatten().chain([question.clone()]));
-            for question in [bounded, question] {
-                if let Satisfiable::Model(model) = self.solver.satisfiable(&question) {
+            let bounded_query = Condition::all(bounds.flatten().chain([query.clone()]));
+            for query in [bounded_query, query] {
+                if let Satisfiable::Model(model) = self.solver.satisfiable(&query) {
                     return Some((number, model));
                 }
             }

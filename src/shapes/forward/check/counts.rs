@@ -36,16 +36,16 @@ impl Additive for VerdictCounts {
 
 impl VerdictCounts {
     /// Counts the obligations of a statement.
-    pub fn add_statement(&mut self, checked: &CheckedStatement) {
-        let (total, open) = (checked.obligations.len(), checked.unproved.len());
+    pub fn add_statement(&mut self, statement: &CheckedStatement) {
+        let (total, unproved_count) = (statement.obligations.len(), statement.unproved.len());
         self.obligations += total;
-        self.hold += total - open;
-        match checked.verdict {
+        self.hold += total - unproved_count;
+        match statement.verdict {
             Verdict::Holds | Verdict::Unreachable => {}
-            Verdict::Fails(..) | Verdict::Contradicts(_) => self.fail += open,
-            Verdict::OnlyIf(_) => self.degenerate += open,
-            Verdict::Assumed => self.assumed += open,
-            Verdict::Undecided(_) => self.undecided += open,
+            Verdict::Fails(..) | Verdict::Contradicts(_) => self.fail += unproved_count,
+            Verdict::OnlyIf(_) => self.degenerate += unproved_count,
+            Verdict::Assumed => self.assumed += unproved_count,
+            Verdict::Undecided(_) => self.undecided += unproved_count,
         }
     }
 
@@ -59,8 +59,8 @@ impl VerdictCounts {
             (self.undecided, "undecided"),
         ];
         let non_zero = labelled_counts.iter().filter(|(count, _)| *count > 0);
-        let parts: Vec<String> = non_zero.map(|(count, word)| format!("{count} {word}")).collect();
+        let phrases: Vec<String> = non_zero.map(|(count, label)| format!("{count} {label}")).collect();
         let total = camfort_diagnostics::counts::counted(self.obligations, "check");
-        if parts.is_empty() { total } else { format!("{total}: {}", parts.join(", ")) }
+        if phrases.is_empty() { total } else { format!("{total}: {}", phrases.join(", ")) }
     }
 }

@@ -34,22 +34,22 @@ impl InstantiatedObligation {
 /// Returns the conditions of several obligations and of their instances in loop iterations, up to a size limit. The
 /// flag is `true` if no instance was omitted.
 fn combined_conditions(obligations: &[InstantiatedObligation]) -> (Vec<Condition>, bool) {
-    let mut parts: Vec<Condition> = obligations.iter().map(|obligation| obligation.condition.clone()).collect();
-    let mut size: usize = parts.iter().map(Condition::size).sum();
+    let mut conditions: Vec<Condition> = obligations.iter().map(|obligation| obligation.condition.clone()).collect();
+    let mut size: usize = conditions.iter().map(Condition::size).sum();
     let max_instances = obligations.iter().map(|obligation| obligation.instances.len()).max().unwrap_or(0);
     for instance in (0..max_instances)
         .flat_map(|index| obligations.iter().filter_map(move |obligation| obligation.instances.get(index)))
     {
-        if parts.contains(&instance.condition) {
+        if conditions.contains(&instance.condition) {
             continue;
         }
         size += instance.condition.size();
         if limits::exceeds!(size, MAX_COMPARISONS) {
-            return (parts, false);
+            return (conditions, false);
         }
-        parts.push(instance.condition.clone());
+        conditions.push(instance.condition.clone());
     }
-    (parts, true)
+    (conditions, true)
 }
 
 /// Returns the conditions that each extent in `operands` is at least 1, followed by the `guards` of the statement's
@@ -66,15 +66,15 @@ const MAX_COMPARISONS: usize = 200;
 /// searches for a counterexample.
 pub fn check_statement(
     point: &mut Point<'_, '_>,
-    collected: StatementObligations,
+    statement_obligations: StatementObligations,
     wants_examples: bool,
 ) -> Option<CheckedStatement> {
     let StatementObligations { obligations, operand_extents: operands, arrays: mut named_arrays, anomalies, .. } =
-        collected;
+        statement_obligations;
     if obligations.is_empty() && anomalies.is_empty() {
         return None;
     }
-    let mut checked = CheckedStatement {
+    let mut statement = CheckedStatement {
         statement: point.statement,
         enclosing_loops: point.enclosing_loops.clone(),
         path_condition: point.path_condition.clone(),
@@ -90,69 +90,69 @@ pub fn check_statement(
     };
     let mut checker = point.unit.checker();
     if checker.solver.is_exhausted() {
-        checked.unproved = (0..checked.obligations.len()).collect();
-        checked.verdict = Verdict::Undecided(Gap::BudgetSpent);
-        return Some(checked);
+        statement.unproved = (0..statement.obligations.len()).collect();
+        statement.verdict = Verdict::Undecided(Gap::BudgetSpent);
+        return Some(statement);
     }
-    checker.find_unproved(&mut checked);
-    checked.anomalies = checker.certain_anomalies(&checked.path_condition, anomalies);
-    if !checked.unproved.is_empty() {
+    checker.find_unproved(&mut statement);
+    statement.anomalies = checker.certain_anomalies(&statement.path_condition, anomalies);
+    if !statement.unproved.is_empty() {
         // An equality is reported for the array with the most open obligations.
-        named_arrays.sort_by_key(|array| std::cmp::Reverse(checked.unproved_subscript_count(&array.name)));
+        named_arrays.sort_by_key(|array| std::cmp::Reverse(statement.unproved_subscript_count(&array.name)));
         let arrays = CandidateArrays { named: named_arrays, dummies: point.unit.shaped_dummies() };
-        point.unit.checker().conclude(&mut checked, &operands, arrays, wants_examples);
+        point.unit.checker().conclude(&mut statement, &operands, arrays, wants_examples);
     }
-    Some(checked)
+    Some(statement)
 }
 
 impl ObligationChecker<'_> {
     /// Sets the verdict of a statement with unproved obligations, and records them as facts for later statements.
     fn conclude(
         &mut self,
-        checked: &mut CheckedStatement,
+        statement: &mut CheckedStatement,
         operands: &[Term],
         arrays: CandidateArrays,
         wants_examples: bool,
     ) {
-        let facts = self.decide(checked, operands, &arrays);
-        if is_reported(&checked.verdict) && self.rests_on_empty_loop(checked) {
-            checked.verdict = Verdict::Assumed;
+        let facts = self.decide(statement, operands, &arrays);
+        if is_reported(&statement.verdict) && self.rests_on_empty_loop(statement) {
+            statement.verdict = Verdict::Assumed;
         }
-        self.blame_harmful(checked);
+        self.blame_harmful(statement);
         // In unreachable code every claim is vacuously certain.
-        if is_reported(&checked.verdict) {
-            let guard = if let Verdict::Fails(number, _) = checked.verdict {
-                checked.obligations[number].guard.clone()
+        if is_reported(&statement.verdict) {
+            let guard = if let Verdict::Fails(number, _) = statement.verdict {
+                statement.obligations[number].guard.clone()
             } else {
                 Condition::True
             };
-            let reachability = self.store.with_definitions(Condition::all([checked.path_condition.clone(), guard]));
+            let reachability = self.store.with_definitions(Condition::all([statement.path_condition.clone(), guard]));
             match self.solver.can_hold(&[reachability]) {
-                Some(true) => checked.arrays = arrays.named,
+                Some(true) => statement.arrays = arrays.named,
                 Some(false) => {
-                    checked.verdict = Verdict::Unreachable;
-                    checked.unproved.clear();
+                    statement.verdict = Verdict::Unreachable;
+                    statement.unproved.clear();
                     return;
                 }
-                None => checked.verdict = Verdict::Undecided(Gap::Unreached),
+                None => statement.verdict = Verdict::Undecided(Gap::Unreached),
             }
         }
-        if wants_examples && matches!(checked.verdict, Verdict::Assumed) {
-            checked.counterexample = self.counterexample(checked);
+        if wants_examples && matches!(statement.verdict, Verdict::Assumed) {
+            statement.counterexample = self.counterexample(statement);
         }
-        facts
-            .into_iter()
-            .for_each(|(index, (premise, conclusion))| self.facts.add(premise, conclusion, (checked.statement, index)));
+        facts.into_iter().for_each(|(index, (premise, conclusion))| {
+            self.facts.add(premise, conclusion, (statement.statement, index))
+        });
     }
 
     /// Finds the statement's obligations that do not always hold, and stores their indices in `unproved`.
-    fn find_unproved(&mut self, checked: &mut CheckedStatement) {
+    fn find_unproved(&mut self, statement: &mut CheckedStatement) {
         // The arrays of a statement often have the same bounds and subscripts.
         let mut results = FxHashMap::default();
-        for (number, obligation) in checked.obligations.iter().enumerate() {
+        for (number, obligation) in statement.obligations.iter().enumerate() {
             let entry = results.entry((&obligation.guard, &obligation.condition));
-            if !*entry.or_insert_with(|| self.always_holds(&checked.path_condition, obligation)) {
-                checked.unproved.push(number);
+            if !*entry.or_insert_with(|| self.always_holds(&statement.path_condition, obligation)) {
+                statement.unproved.push(number);
             }
         }
     }
@@ -166,9 +166,9 @@ impl ObligationChecker<'_> {
         {
             return true;
         }
-        let broken = condition.not();
-        let context = self.store.relevant_conjuncts(path_condition, &[guard.clone(), broken.clone()]);
-        let is_proved = self.is_impossible([context, guard.clone(), broken]);
+        let violation = condition.not();
+        let context = self.store.relevant_conjuncts(path_condition, &[guard.clone(), violation.clone()]);
+        let is_proved = self.is_impossible([context, guard.clone(), violation]);
         if is_proved {
             self.facts.add_proved(path_condition.clone(), claim);
         }
@@ -220,70 +220,73 @@ impl ObligationChecker<'_> {
     /// Sets the verdict and returns the facts that hold after the statement, each with the index of its obligation.
     fn decide(
         &mut self,
-        checked: &mut CheckedStatement,
+        statement: &mut CheckedStatement,
         operands: &[Term],
         arrays: &CandidateArrays,
     ) -> Vec<(usize, Implication)> {
-        checked.verdict = Verdict::Assumed;
-        let obligations = self.instantiate_unproved(checked, &checked.path_condition, CalleeStops::Possible);
-        let mentioned: Vec<Condition> = obligations
+        statement.verdict = Verdict::Assumed;
+        let obligations = self.instantiate_unproved(statement, &statement.path_condition, CalleeStops::Possible);
+        let conditions: Vec<Condition> = obligations
             .iter()
-            .flat_map(|obligation| [obligation.guard.clone(), checked.obligations[obligation.index].condition.clone()])
+            .flat_map(|obligation| {
+                [obligation.guard.clone(), statement.obligations[obligation.index].condition.clone()]
+            })
             .collect();
-        let context = self.store.relevant_conjuncts(&checked.path_condition, &mentioned);
-        let binding = obligations.iter().filter(|obligation| checked.obligations[obligation.index].tolerance.is_none());
+        let context = self.store.relevant_conjuncts(&statement.path_condition, &conditions);
+        let binding =
+            obligations.iter().filter(|obligation| statement.obligations[obligation.index].tolerance.is_none());
         let facts = binding
-            .flat_map(|obligation| obligation.facts(&checked.path_condition).map(|fact| (obligation.index, fact)))
+            .flat_map(|obligation| obligation.facts(&statement.path_condition).map(|fact| (obligation.index, fact)))
             .collect();
         let guards: Vec<Condition> = obligations.iter().map(|obligation| obligation.guard.clone()).collect();
-        let (parts, has_all) = combined_conditions(&obligations);
-        checked.unproved_conditions = parts.clone();
+        let (conditions, has_all) = combined_conditions(&obligations);
+        statement.unproved_conditions = conditions.clone();
         let mut premises: Vec<Condition> =
             std::iter::once(context.clone()).chain(desired_premises(operands, &guards)).collect();
         // If some values satisfy all obligations, only an equality can still be reported.
-        let full_query = self.with_background(premises.iter().chain(&parts).cloned(), true);
+        let full_query = self.with_background(premises.iter().chain(&conditions).cloned(), true);
         // Usually the same query shows that no equality is forced either.
-        let unequal = self.unequal_extents(arrays, &parts);
-        let needs_no_equality = self.solver.is_possible(&[full_query.as_slice(), &unequal].concat());
-        let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&full_query);
+        let inequalities = self.unequal_extents(arrays, &conditions);
+        let needs_no_equality = self.solver.is_possible(&[full_query.as_slice(), &inequalities].concat());
+        let can_hold = needs_no_equality || !inequalities.is_empty() && self.solver.is_possible(&full_query);
         // One call need not reach all statements of the callee.
         let is_direct = |obligation: &&InstantiatedObligation| {
-            !matches!(checked.obligations[obligation.index].subject, Subject::Callee { .. })
+            !matches!(statement.obligations[obligation.index].subject, Subject::Callee { .. })
         };
-        let direct = obligations.iter().filter(|obligation| !can_hold && is_direct(obligation));
-        let direct_guards: Vec<Condition> = direct.map(|obligation| obligation.guard.clone()).collect();
+        let direct_obligations = obligations.iter().filter(|obligation| !can_hold && is_direct(obligation));
+        let direct_guards: Vec<Condition> = direct_obligations.map(|obligation| obligation.guard.clone()).collect();
         let is_empty = !(can_hold && has_all) && self.has_empty_operand(&context, operands);
         let (operands, guards, direct_guards) =
             if is_empty { (&[][..], Vec::new(), Vec::new()) } else { (operands, guards, direct_guards) };
         if !(can_hold && has_all)
-            && let Some(verdict) = self.failing_verdict(checked, &context, operands, obligations)
+            && let Some(verdict) = self.failing_verdict(statement, &context, operands, obligations)
         {
-            checked.verdict = verdict;
+            statement.verdict = verdict;
             return Vec::new();
         }
-        let guarded = Condition::all([checked.path_condition.clone()].into_iter().chain(guards.iter().cloned()));
+        let guarded_path = Condition::all([statement.path_condition.clone()].into_iter().chain(guards.iter().cloned()));
         if !can_hold {
             let joint_premises = self.premises(&context, operands, &direct_guards);
-            if let Some(verdict) = self.contradiction_verdict(&joint_premises, &parts, &guarded) {
-                checked.earlier_obligations = self.contradicting_facts(&[joint_premises, parts].concat());
-                checked.verdict = verdict;
+            if let Some(verdict) = self.contradiction_verdict(&joint_premises, &conditions, &guarded_path) {
+                statement.earlier_obligations = self.contradicting_facts(&[joint_premises, conditions].concat());
+                statement.verdict = verdict;
                 return Vec::new();
             }
             premises = self.premises(&context, operands, &guards);
         }
-        let forced = if needs_no_equality {
+        let forced_equality = if needs_no_equality {
             None
         } else {
-            self.forced_equality(&checked.path_condition, &premises, &parts, arrays)
+            self.forced_equality(&statement.path_condition, &premises, &conditions, arrays)
         };
-        let equality = forced.or_else(|| self.equality_ignoring_stops(checked, &premises, arrays));
+        let equality = forced_equality.or_else(|| self.equality_ignoring_stops(statement, &premises, arrays));
         if let Some(equality) = equality {
-            let gap = self.gap_of_equality(&guarded, &parts, &equality.condition());
+            let gap = self.gap_of_equality(&guarded_path, &conditions, &equality.condition());
             if gap.is_none() {
-                premises.extend([checked.path_condition.clone(), equality.condition().not()]);
-                checked.earlier_obligations = self.contradicting_facts(&[premises, parts].concat());
+                premises.extend([statement.path_condition.clone(), equality.condition().not()]);
+                statement.earlier_obligations = self.contradicting_facts(&[premises, conditions].concat());
             }
-            checked.verdict = gap.map_or(Verdict::OnlyIf(equality), Verdict::Undecided);
+            statement.verdict = gap.map_or(Verdict::OnlyIf(equality), Verdict::Undecided);
         }
         facts
     }
@@ -292,44 +295,45 @@ impl ObligationChecker<'_> {
     /// that assumption, a loop might not reach its last iteration.
     fn equality_ignoring_stops(
         &mut self,
-        checked: &CheckedStatement,
+        statement: &CheckedStatement,
         premises: &[Condition],
         arrays: &CandidateArrays,
     ) -> Option<Equality> {
         let may_stop = |&region: &LoopRegionId| {
             self.store.may_stop_in(region) && !self.store.regions[region].exits.is_left_early()
         };
-        if arrays.named.is_empty() || !checked.enclosing_loops.iter().any(may_stop) {
+        if arrays.named.is_empty() || !statement.enclosing_loops.iter().any(may_stop) {
             return None;
         }
-        let loops = &checked.enclosing_loops;
+        let loops = &statement.enclosing_loops;
         let path_condition =
-            self.exits.without_iteration_returns(&self.store.variables, &checked.path_condition, loops);
-        let obligations = self.instantiate_unproved(checked, &path_condition, CalleeStops::Ignored);
-        let (parts, _) = combined_conditions(&obligations);
+            self.exits.without_iteration_returns(&self.store.variables, &statement.path_condition, loops);
+        let obligations = self.instantiate_unproved(statement, &path_condition, CalleeStops::Ignored);
+        let (conditions, _) = combined_conditions(&obligations);
         // The same instances cannot force anything new.
-        if parts == checked.unproved_conditions {
+        if conditions == statement.unproved_conditions {
             return None;
         }
         let without_returns = |premise| self.exits.without_iteration_returns(&self.store.variables, premise, loops);
         let premises: Vec<Condition> = premises.iter().map(without_returns).collect();
-        self.forced_equality(&path_condition, &premises, &parts, arrays)
+        self.forced_equality(&path_condition, &premises, &conditions, arrays)
     }
 
     /// Instantiates the open obligations of a statement. Equal obligations share their instances.
     fn instantiate_unproved(
         &mut self,
-        checked: &CheckedStatement,
+        statement: &CheckedStatement,
         path_condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<InstantiatedObligation> {
-        let mut obligations: Vec<InstantiatedObligation> = Vec::with_capacity(checked.unproved.len());
+        let mut obligations: Vec<InstantiatedObligation> = Vec::with_capacity(statement.unproved.len());
         let mut first_indices = FxHashMap::default();
-        for &number in &checked.unproved {
-            let Obligation { guard, condition, regions, .. } = &checked.obligations[number];
+        for &number in &statement.unproved {
+            let Obligation { guard, condition, regions, .. } = &statement.obligations[number];
             let first = *first_indices.entry((guard, condition, regions)).or_insert(obligations.len());
-            let equal = obligations.get(first).map(|equal| InstantiatedObligation { index: number, ..equal.clone() });
-            obligations.push(equal.unwrap_or_else(|| self.instantiate(checked, path_condition, number, stops)));
+            let duplicate =
+                obligations.get(first).map(|original| InstantiatedObligation { index: number, ..original.clone() });
+            obligations.push(duplicate.unwrap_or_else(|| self.instantiate(statement, path_condition, number, stops)));
         }
         obligations
     }
@@ -337,15 +341,15 @@ impl ObligationChecker<'_> {
     /// Instantiates an obligation for the first and last iterations of its loops, under a path condition.
     fn instantiate(
         &mut self,
-        checked: &CheckedStatement,
+        statement: &CheckedStatement,
         path_condition: &Condition,
         number: usize,
         stops: CalleeStops,
     ) -> InstantiatedObligation {
-        let obligation = &checked.obligations[number];
-        let chain: Vec<LoopRegionId> = checked.enclosing_loops.iter().chain(&obligation.regions).copied().collect();
+        let obligation = &statement.obligations[number];
+        let loops: Vec<LoopRegionId> = statement.enclosing_loops.iter().chain(&obligation.regions).copied().collect();
         let guarded_path = Condition::all([path_condition.clone(), obligation.guard.clone()]);
-        let mut instances = self.store.instances(&chain, &guarded_path, &obligation.condition, stops);
+        let mut instances = self.store.instances(&loops, &guarded_path, &obligation.condition, stops);
         // The instances apply only under the guard, which other parts of the statement need not share.
         for instance in &mut instances {
             instance.condition = Condition::implies(&obligation.guard, instance.condition.clone());
@@ -358,28 +362,28 @@ impl ObligationChecker<'_> {
     /// obligations.
     fn failing_verdict(
         &mut self,
-        checked: &CheckedStatement,
+        statement: &CheckedStatement,
         context: &Condition,
         operands: &[Term],
         obligations: Vec<InstantiatedObligation>,
     ) -> Option<Verdict> {
         for InstantiatedObligation { index: number, guard, condition, instances } in obligations {
             let premises = self.premises(context, operands, std::slice::from_ref(&guard));
-            let parts: Vec<Condition> =
+            let conditions: Vec<Condition> =
                 instances.iter().map(|instance| instance.condition.clone()).chain([condition]).collect();
-            if !self.is_impossible(premises.iter().chain(&parts).cloned()) {
+            if !self.is_impossible(premises.iter().chain(&conditions).cloned()) {
                 continue;
             }
             // A loop-invariant failure is not attributed to an iteration.
-            let is_loop_dependent = checked.obligations[number]
+            let is_loop_dependent = statement.obligations[number]
                 .condition
                 .any_variable(&mut |variable| self.store.variables.info(variable).region != LoopRegionId::default());
             let failing_instance = instances
                 .into_iter()
                 .filter(|_| is_loop_dependent)
                 .find(|instance| self.is_impossible(premises.iter().cloned().chain([instance.condition.clone()])));
-            let guarded_path = Condition::all([checked.path_condition.clone(), guard]);
-            let gap = self.gap(&guarded_path, &parts);
+            let guarded_path = Condition::all([statement.path_condition.clone(), guard]);
+            let gap = self.gap(&guarded_path, &conditions);
             return Some(gap.map_or(Verdict::Fails(number, failing_instance), Verdict::Undecided));
         }
         None
@@ -389,21 +393,21 @@ impl ObligationChecker<'_> {
     fn contradiction_verdict(
         &mut self,
         premises: &[Condition],
-        parts: &[Condition],
-        guarded: &Condition,
+        conditions: &[Condition],
+        guarded_path: &Condition,
     ) -> Option<Verdict> {
         let mut contradicts = |with_facts: bool| {
-            let question = self.with_background(premises.iter().chain(parts).cloned(), with_facts);
-            self.solver.is_impossible(&question)
+            let query = self.with_background(premises.iter().chain(conditions).cloned(), with_facts);
+            self.solver.is_impossible(&query)
         };
         if !contradicts(true) {
             return None;
         }
         let with_facts = !contradicts(false);
-        let path_conjuncts = guarded.conjuncts().iter().cloned();
+        let path_conjuncts = guarded_path.conjuncts().iter().cloned();
         let reachability_query = self.with_background(premises.iter().cloned().chain(path_conjuncts), with_facts);
         let is_reached = !self.solver.is_impossible(&reachability_query);
-        let gap = if is_reached { self.gap(guarded, parts) } else { Some(Gap::Unreached) };
+        let gap = if is_reached { self.gap(guarded_path, conditions) } else { Some(Gap::Unreached) };
         Some(gap.map_or(Verdict::Contradicts(with_facts), Verdict::Undecided))
     }
 }

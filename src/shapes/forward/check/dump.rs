@@ -10,11 +10,11 @@ use super::verdict::{CheckedStatement, Verdict};
 /// Prints the obligations of each statement with their rule, condition, guard and verdict.
 pub fn dump(
     unit: &SymbolicUnit<'_>,
-    checked: &[CheckedStatement],
+    statements: &[CheckedStatement],
     text: &dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
 ) -> String {
-    let mut out = String::new();
-    for statement in checked {
+    let mut output = String::new();
+    for statement in statements {
         let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[statement.statement].span).1.line;
         let verdict = match &statement.verdict {
             Verdict::Holds => "holds".to_owned(),
@@ -25,11 +25,12 @@ pub fn dump(
             Verdict::Unreachable => "unreachable".to_owned(),
             Verdict::Undecided(gap) => format!("undecided ({})", gap.text(&unit.store.variables)),
         };
-        let _ = writeln!(out, "line {line}: {verdict}");
+        let _ = writeln!(output, "line {line}: {verdict}");
         for (number, obligation) in statement.obligations.iter().enumerate() {
-            let mark = if statement.unproved.contains(&number) { "open" } else { "holds" };
-            let _ = writeln!(out, "  {} {}: {} [{mark}]", number + 1, obligation.rule.code, text(unit, obligation));
+            let status = if statement.unproved.contains(&number) { "open" } else { "holds" };
+            let _ =
+                writeln!(output, "  {} {}: {} [{status}]", number + 1, obligation.rule.code, text(unit, obligation));
         }
     }
-    out
+    output
 }

@@ -49,14 +49,14 @@ impl EqualityCandidate {
         right: Option<(usize, Term)>,
     ) -> Option<Self> {
         let right_extent = right.as_ref().map_or(constant(1), |(_, term)| term.clone());
-        let equal = Condition::equal(&left.1, &right_extent)?;
+        let is_equal = Condition::equal(&left.1, &right_extent)?;
         let far_apart = if right.is_some() {
             let with_slack = |slack: i64| right_extent.clone().checked_add_constant(slack);
             store.within_bounds(&left.1, &with_slack(-MAX_SLACK)?, Some(&with_slack(MAX_SLACK)?))?.not()
         } else {
-            equal.not()
+            is_equal.not()
         };
-        let is_open = !matches!(equal, Condition::True | Condition::False);
+        let is_open = !matches!(is_equal, Condition::True | Condition::False);
         let equality = Equality { array: array.name.clone(), left, right, slack: 0 };
         is_open.then_some(EqualityCandidate { equality, right_extent, far_apart })
     }
@@ -68,16 +68,18 @@ impl ObligationChecker<'_> {
         &mut self,
         path_condition: &Condition,
         premises: &[Condition],
-        parts: &[Condition],
+        requirements: &[Condition],
         arrays: &CandidateArrays,
     ) -> Option<Equality> {
-        let conditions: Vec<Condition> = premises.iter().chain(parts).chain([path_condition]).cloned().collect();
+        let conditions: Vec<Condition> = premises.iter().chain(requirements).chain([path_condition]).cloned().collect();
         let known_conditions = self.background_for(&conditions, true);
         let with_parts: Vec<Condition> = conditions.into_iter().chain(known_conditions.iter().cloned()).collect();
-        let mut candidates = self.candidates(arrays, parts);
+        let mut candidates = self.candidates(arrays, requirements);
         // Nothing follows for extents that the obligations do not mention.
         candidates.retain(|candidate| {
-            !candidate.far_apart.any_variable(&mut |variable| !with_parts.iter().any(|part| part.mentions(variable)))
+            !candidate
+                .far_apart
+                .any_variable(&mut |variable| !with_parts.iter().any(|condition| condition.mentions(variable)))
         });
         // Usually no equality is forced, and one query shows that all can be violated together.
         let all_far = with_parts.iter().chain(candidates.iter().map(|candidate| &candidate.far_apart)).cloned();
@@ -102,15 +104,15 @@ impl ObligationChecker<'_> {
                 continue;
             }
             // Contradictory premises imply everything.
-            let large = Condition::at_most(&constant(LARGE_EXTENT), &right_extent).filter(|_| equality.slack > 0);
-            let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(large);
+            let is_large = Condition::at_most(&constant(LARGE_EXTENT), &right_extent).filter(|_| equality.slack > 0);
+            let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(is_large);
             if !self.solver.is_possible(&[Condition::all(with_equality)]) {
                 continue;
             }
             // An equality that follows from earlier statements alone is not reported here.
-            let unequal = equality.condition().not();
+            let inequality = equality.condition().not();
             let prior_conditions =
-                premises.iter().chain(&known_conditions).chain([path_condition]).cloned().chain([unequal]);
+                premises.iter().chain(&known_conditions).chain([path_condition]).cloned().chain([inequality]);
             let prior_query = Condition::all(prior_conditions);
             if matches!(self.solver.satisfiable(&prior_query), Satisfiable::Model(_)) {
                 return Some(equality);
@@ -120,13 +122,13 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns conditions stating that each pair of extents from `candidates` is neither equal nor nearly equal.
-    pub(super) fn unequal_extents(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Condition> {
-        self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far_apart).collect()
+    pub(super) fn unequal_extents(&mut self, arrays: &CandidateArrays, requirements: &[Condition]) -> Vec<Condition> {
+        self.candidates(arrays, requirements).into_iter().map(|candidate| candidate.far_apart).collect()
     }
 
     /// Returns the possible equalities between extents that the obligations mention. The extents come from the
     /// statement's arrays and the unit's dummy arrays.
-    fn candidates(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<EqualityCandidate> {
+    fn candidates(&mut self, arrays: &CandidateArrays, requirements: &[Condition]) -> Vec<EqualityCandidate> {
         let CandidateArrays { named: named_arrays, dummies } = arrays;
         let arrays = || named_arrays.iter().filter(|array| !array.is_contract);
         let mut pairs = Vec::new();
@@ -141,7 +143,9 @@ impl ObligationChecker<'_> {
                 || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
         });
         pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
-        let is_mentioned = |term| any_variable(term, &mut |variable| parts.iter().any(|part| part.mentions(variable)));
+        let is_mentioned = |term| {
+            any_variable(term, &mut |variable| requirements.iter().any(|requirement| requirement.mentions(variable)))
+        };
         let unit_extent = constant(1);
         let mut seen_pairs = FxHashSet::default();
         pairs.retain(|&(_, (_, left), right)| {
@@ -152,7 +156,7 @@ impl ObligationChecker<'_> {
             let is_intended = || {
                 self.is_set_externally(left)
                     && self.is_set_externally(right_extent)
-                    && are_both_equal_to_another(parts, left, right_extent)
+                    && are_both_equal_to_another(requirements, left, right_extent)
             };
             seen_pairs.insert((left.min(right_extent), left.max(right_extent)))
                 && (is_mentioned(left) || is_mentioned(right_extent))
@@ -161,10 +165,12 @@ impl ObligationChecker<'_> {
                 && !self.is_contract(left, right_extent, named_arrays)
                 && !self.may_be_equal_by_definition(left, right_extent)
         });
-        let owned = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
+        let clone_extent = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
         pairs
             .into_iter()
-            .filter_map(|(array, left, right)| EqualityCandidate::new(self.store, array, owned(left), right.map(owned)))
+            .filter_map(|(array, left, right)| {
+                EqualityCandidate::new(self.store, array, clone_extent(left), right.map(clone_extent))
+            })
             .collect()
     }
 
@@ -176,10 +182,10 @@ impl ObligationChecker<'_> {
                 self.solver.is_impossible(&[Condition::all(conditions.iter().cloned().chain([within_slack.not()]))])
             })
         };
-        let (mut below, mut slack) = (-1, MAX_SLACK);
-        while slack - below > 1 {
-            let middle = if below < 0 { 0 } else { below.midpoint(slack) };
-            if is_forced(middle) { slack = middle } else { below = middle }
+        let (mut unforced_slack, mut slack) = (-1, MAX_SLACK);
+        while slack - unforced_slack > 1 {
+            let middle = if unforced_slack < 0 { 0 } else { unforced_slack.midpoint(slack) };
+            if is_forced(middle) { slack = middle } else { unforced_slack = middle }
         }
         slack
     }
@@ -250,14 +256,14 @@ fn known_extents(array: &NamedArray) -> impl Iterator<Item = (usize, &Term)> {
 }
 
 /// Returns whether two extents are each required to equal the same third term, which makes the equality intentional.
-fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> bool {
+fn are_both_equal_to_another(requirements: &[Condition], left: &Term, right: &Term) -> bool {
     let equal_terms = |extent: &Term| -> BTreeSet<Term> {
-        let solved = parts.iter().flat_map(Condition::conjuncts).filter_map(|part| {
-            let Condition::Compare(Relation::Zero, term) = part else { return None };
+        let solutions = requirements.iter().flat_map(Condition::conjuncts).filter_map(|conjunct| {
+            let Condition::Compare(Relation::Zero, term) = conjunct else { return None };
             let factor = extent.atoms().next().map(|atom| term.coefficient(atom)).filter(|factor| factor.abs() == 1)?;
             extent.clone().checked_add_multiple(term, -factor)
         });
-        solved.collect()
+        solutions.collect()
     };
     !equal_terms(left).is_disjoint(&equal_terms(right))
 }

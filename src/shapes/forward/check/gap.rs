@@ -12,30 +12,32 @@ use crate::forward::store::{Aspect, VariableOrigin, boolean_variables, condition
 
 impl ObligationChecker<'_> {
     /// Returns a reason to leave the verdict undecided if an unmodelled part of the path condition depends on the same
-    /// variables as the obligations in `parts`.
-    pub(super) fn gap(&mut self, path_condition: &Condition, parts: &[Condition]) -> Option<Gap> {
-        let mut relevant: Option<BTreeSet<SymbolicVariable>> = None;
-        for part in path_condition.conjuncts() {
-            let variables = condition_variables(part);
-            let dependencies = self.store.dependency_closure(std::slice::from_ref(part));
-            let sources = self.store.definition_closure(boolean_variables(part));
-            let opaque = sources.iter().copied().find(|&variable| self.store.is_opaque(variable));
-            let is_truth = opaque.is_some();
+    /// variables as the obligations in `requirements`.
+    pub(super) fn gap(&mut self, path_condition: &Condition, requirements: &[Condition]) -> Option<Gap> {
+        let mut relevant_variables: Option<BTreeSet<SymbolicVariable>> = None;
+        for conjunct in path_condition.conjuncts() {
+            let variables = condition_variables(conjunct);
+            let dependencies = self.store.dependency_closure(std::slice::from_ref(conjunct));
+            let sources = self.store.definition_closure(boolean_variables(conjunct));
+            let opaque_variable = sources.iter().copied().find(|&variable| self.store.is_opaque(variable));
+            let is_truth = opaque_variable.is_some();
             // An unmodelled number also has inputs.
             let read: Vec<SymbolicVariable> =
                 variables.iter().flat_map(|&variable| self.store.inputs_of(variable)).copied().collect();
             if !is_truth && !read.is_empty() {
-                let relevant = relevant.get_or_insert_with(|| self.store.dependency_closure(parts));
-                if read.iter().any(|variable| relevant.contains(variable)) {
+                let relevant_variables =
+                    relevant_variables.get_or_insert_with(|| self.store.dependency_closure(requirements));
+                if read.iter().any(|variable| relevant_variables.contains(variable)) {
                     return variables.into_iter().find(|&variable| self.store.is_opaque(variable)).map(Gap::Opaque);
                 }
             }
             if is_truth {
-                let relevant = relevant.get_or_insert_with(|| self.store.dependency_closure(parts));
+                let relevant_variables =
+                    relevant_variables.get_or_insert_with(|| self.store.dependency_closure(requirements));
                 let is_other =
                     |variable: &&SymbolicVariable| !self.store.is_opaque(**variable) || !sources.contains(variable);
-                if dependencies.iter().filter(is_other).any(|variable| relevant.contains(variable)) {
-                    return opaque.map(Gap::Opaque);
+                if dependencies.iter().filter(is_other).any(|variable| relevant_variables.contains(variable)) {
+                    return opaque_variable.map(Gap::Opaque);
                 }
             }
         }
@@ -47,7 +49,7 @@ impl ObligationChecker<'_> {
     pub(super) fn gap_of_equality(
         &mut self,
         path_condition: &Condition,
-        parts: &[Condition],
+        requirements: &[Condition],
         equality: &Condition,
     ) -> Option<Gap> {
         // An unmodelled truth value may depend on sizes, unless it is a test of data.
@@ -58,40 +60,46 @@ impl ObligationChecker<'_> {
                 false
             }
         };
-        let unknown = boolean_variables(path_condition).into_iter().find(|&variable| !is_data_test(variable));
-        let gap = self.gap(path_condition, parts).or(unknown.map(Gap::Opaque))?;
-        let relevant = self.store.dependency_closure(parts);
-        let modelled_condition = self.without_related_unknowns(path_condition, &relevant);
-        let question = self.store.with_definitions(Condition::all([modelled_condition, equality.not()]));
-        (!matches!(self.solver.satisfiable(&question), Satisfiable::Model(_))).then_some(gap)
+        let unknown_variable = boolean_variables(path_condition).into_iter().find(|&variable| !is_data_test(variable));
+        let gap = self.gap(path_condition, requirements).or(unknown_variable.map(Gap::Opaque))?;
+        let relevant_variables = self.store.dependency_closure(requirements);
+        let modelled_condition = self.without_related_unknowns(path_condition, &relevant_variables);
+        let query = self.store.with_definitions(Condition::all([modelled_condition, equality.not()]));
+        (!matches!(self.solver.satisfiable(&query), Satisfiable::Model(_))).then_some(gap)
     }
 
     /// Returns a condition that implies `condition` and contains no unmodelled value that may depend on the variables
-    /// in `relevant`.
-    fn without_related_unknowns(&mut self, condition: &Condition, relevant: &BTreeSet<SymbolicVariable>) -> Condition {
+    /// in `relevant_variables`.
+    fn without_related_unknowns(
+        &mut self,
+        condition: &Condition,
+        relevant_variables: &BTreeSet<SymbolicVariable>,
+    ) -> Condition {
         match condition {
-            Condition::All(parts) => {
-                Condition::all(parts.iter().map(|part| self.without_related_unknowns(part, relevant)))
-            }
-            Condition::Any(parts) => {
-                Condition::any(parts.iter().map(|part| self.without_related_unknowns(part, relevant)))
-            }
+            Condition::All(conjuncts) => Condition::all(
+                conjuncts.iter().map(|conjunct| self.without_related_unknowns(conjunct, relevant_variables)),
+            ),
+            Condition::Any(disjuncts) => Condition::any(
+                disjuncts.iter().map(|disjunct| self.without_related_unknowns(disjunct, relevant_variables)),
+            ),
             Condition::Logical(..) | Condition::Compare(..) => {
                 let sources = self.store.definition_closure(condition_variables(condition));
                 let is_truth = matches!(condition, Condition::Logical(..));
                 let is_dependent = |variable: &SymbolicVariable| {
                     let reads = self.store.inputs_of(*variable);
                     match &self.store.variables.info(*variable).origin {
-                        VariableOrigin::Data(_) => reads.iter().any(|read| relevant.contains(read)),
-                        VariableOrigin::Opaque(_) => is_truth || reads.iter().any(|read| relevant.contains(read)),
+                        VariableOrigin::Data(_) => reads.iter().any(|read| relevant_variables.contains(read)),
+                        VariableOrigin::Opaque(_) => {
+                            is_truth || reads.iter().any(|read| relevant_variables.contains(read))
+                        }
                         VariableOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
                         VariableOrigin::Element | VariableOrigin::Counter | VariableOrigin::Joined => false,
                     }
                 };
-                let leading: Vec<_> =
+                let call_conditions: Vec<_> =
                     sources.iter().filter_map(|source| self.exits.call_conditions.get(source)).cloned().collect();
-                let may_depend =
-                    sources.iter().any(is_dependent) || !self.store.dependency_closure(&leading).is_disjoint(relevant);
+                let may_depend = sources.iter().any(is_dependent)
+                    || !self.store.dependency_closure(&call_conditions).is_disjoint(relevant_variables);
                 if may_depend { Condition::False } else { condition.clone() }
             }
             Condition::True | Condition::False => condition.clone(),

@@ -10,11 +10,11 @@ use crate::forward::store::{CalleeStops, VariableOrigin, boolean_variables, cond
 impl ObligationChecker<'_> {
     /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual
     /// argument.
-    pub fn exceeds_tolerance(&mut self, checked: &CheckedStatement, obligation: &Obligation) -> bool {
+    pub fn exceeds_tolerance(&mut self, statement: &CheckedStatement, obligation: &Obligation) -> bool {
         let Some(Tolerance::UnusedSurplus(fit_condition)) = &obligation.tolerance else { return false };
-        let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
-        let chain = [checked.enclosing_loops.as_slice(), &obligation.regions].concat();
-        let instances = self.store.instances(&chain, &guarded_path, fit_condition, CalleeStops::Possible);
+        let guarded_path = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
+        let loops = [statement.enclosing_loops.as_slice(), &obligation.regions].concat();
+        let instances = self.store.instances(&loops, &guarded_path, fit_condition, CalleeStops::Possible);
         let conditions = instances.into_iter().map(|instance| instance.condition);
         let context = self.store.relevant_conjuncts(&guarded_path, std::slice::from_ref(fit_condition));
         self.is_impossible(conditions.chain([context, fit_condition.clone()]))
@@ -22,44 +22,44 @@ impl ObligationChecker<'_> {
 
     /// If the verdict blames an obligation whose violation may be harmless, blames a harmful obligation of the same
     /// statement instead, if there is one.
-    pub(super) fn blame_harmful(&mut self, checked: &mut CheckedStatement) {
-        let Verdict::Fails(blamed_index, _) = checked.verdict else { return };
-        if checked.obligations[blamed_index].tolerance.is_none() {
+    pub(super) fn blame_harmful(&mut self, statement: &mut CheckedStatement) {
+        let Verdict::Fails(blamed_index, _) = statement.verdict else { return };
+        if statement.obligations[blamed_index].tolerance.is_none() {
             return;
         }
-        let mut unproved = checked.unproved.iter().copied();
-        let harmful = unproved.find(|&index| self.exceeds_tolerance(checked, &checked.obligations[index]));
-        if let Some(harmful) = harmful.filter(|&harmful| harmful != blamed_index) {
-            checked.verdict = Verdict::Fails(harmful, None);
+        let mut indices = statement.unproved.iter().copied();
+        let harmful_index = indices.find(|&index| self.exceeds_tolerance(statement, &statement.obligations[index]));
+        if let Some(index) = harmful_index.filter(|&index| index != blamed_index) {
+            statement.verdict = Verdict::Fails(index, None);
         }
     }
 
     /// Returns whether a verdict assumes that a loop in a callee runs, although the loop would run only if a size were
     /// zero or negative. For example, `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
-    pub(super) fn rests_on_empty_loop(&mut self, checked: &CheckedStatement) -> bool {
-        let blamed_indices = if let Verdict::Fails(number, _) = &checked.verdict {
+    pub(super) fn rests_on_empty_loop(&mut self, statement: &CheckedStatement) -> bool {
+        let blamed_indices = if let Verdict::Fails(number, _) = &statement.verdict {
             std::slice::from_ref(number)
         } else {
-            &checked.unproved
+            &statement.unproved
         };
-        let mut obligations = blamed_indices.iter().map(|&index| &checked.obligations[index]);
+        let mut obligations = blamed_indices.iter().map(|&index| &statement.obligations[index]);
         obligations.any(|obligation| {
             matches!(obligation.subject, Subject::Callee { .. })
-                && self.needs_size_below_one(&checked.path_condition, &obligation.guard)
+                && self.needs_size_below_one(&statement.path_condition, &obligation.guard)
         })
     }
 
     fn needs_size_below_one(&mut self, path_condition: &Condition, guard: &Condition) -> bool {
-        let (mut sizes, truths) = (condition_variables(guard), boolean_variables(guard));
+        let (mut sizes, booleans) = (condition_variables(guard), boolean_variables(guard));
         sizes.retain(|variable| {
-            !truths.contains(variable) && self.store.variables.info(*variable).origin != VariableOrigin::Counter
+            !booleans.contains(variable) && self.store.variables.info(*variable).origin != VariableOrigin::Counter
         });
         if sizes.is_empty() {
             return false;
         }
-        let positive = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &variable_term(size)));
+        let lower_bounds = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &variable_term(size)));
         let conjuncts = self.store.relevant_conjuncts(path_condition, std::slice::from_ref(guard));
-        let context = Condition::all(positive.chain([conjuncts]));
+        let context = Condition::all(lower_bounds.chain([conjuncts]));
         let with_guard = self.with_background([context.clone(), guard.clone()], false);
         let without_guard = self.with_background([context], false);
         self.solver.is_impossible(&with_guard) && !self.solver.is_impossible(&without_guard)

@@ -53,8 +53,8 @@ pub(super) fn differ_by_at_most(left: &Term, right: &Term, slack: i64) -> Option
     if slack == 0 {
         return Condition::equal(left, right);
     }
-    let (above, below) = (sum(right, &constant(slack))?, sum(left, &constant(slack))?);
-    Some(Condition::all([Condition::at_most(left, &above)?, Condition::at_most(right, &below)?]))
+    let (left_limit, right_limit) = (sum(right, &constant(slack))?, sum(left, &constant(slack))?);
+    Some(Condition::all([Condition::at_most(left, &left_limit)?, Condition::at_most(right, &right_limit)?]))
 }
 
 /// A statement with its obligations and their verdict.

@@ -33,8 +33,8 @@ impl<'t> UnitCode<'t> {
 
     /// Returns the properties of the last component of a reference.
     pub fn component_properties(&self, id: StatementId, reference: &Reference) -> Option<Properties> {
-        let (last, before) = reference.parts.split_last()?;
-        let owner = Reference { parts: before.iter().cloned().collect() };
+        let (last, prefix) = reference.parts.split_last()?;
+        let owner = Reference { parts: prefix.iter().cloned().collect() };
         let type_ = self.resolved.type_of(self.tree, id, &owner)?.derived()?;
         Some(self.resolved.component(type_, self.tree.names.text(last.name.name))?.attributes)
     }

@@ -25,7 +25,7 @@ impl<'t> UnitCode<'t> {
         let sites = callees.sites(id).iter().filter(|site| site.form != CallForm::Undeclared);
         let calls = sites.map(|site| ProcedureCall { site, callees: callees.summaries(site) });
         let (explicit_calls, operations): (Vec<_>, Vec<_>) = calls.partition(|call| call.site.reference.is_some());
-        let (mut unchanged, mut changed) = (BTreeSet::new(), BTreeSet::new());
+        let (mut unchanged, mut changed_keys) = (BTreeSet::new(), BTreeSet::new());
         let mut shared_changes = SharedChanges::default();
         for call in &explicit_calls {
             let dummies = changed_arguments_per_callee(call, &mut shared_changes);
@@ -34,11 +34,11 @@ impl<'t> UnitCode<'t> {
             }
             for (position, argument) in call.site.arguments.iter().enumerate() {
                 let key = argument.reference().and_then(|reference| self.key_of(id, reference));
-                let may_change = dummies.as_ref().is_none_or(|dummies| dummies.iter().any(|changed| changed[position]));
-                if may_change { changed.extend(key) } else { unchanged.extend(key) }
+                let may_change = dummies.as_ref().is_none_or(|dummies| dummies.iter().any(|changes| changes[position]));
+                if may_change { changed_keys.extend(key) } else { unchanged.extend(key) }
             }
         }
-        unchanged.retain(|key| !changed.contains(key));
+        unchanged.retain(|key| !changed_keys.contains(key));
         // An unparsed statement or a namelist group of a module has the effects of a call.
         if explicit_calls.is_empty() && has_effects {
             shared_changes = SharedChanges::everything();
@@ -64,21 +64,22 @@ impl<'t> UnitCode<'t> {
         })
     }
 
-    /// Returns the shared variables that calls may change. `summarised` holds the changes in their callees' summaries.
-    fn changed_shared(&self, calls: &[ProcedureCall<'_>], summarised: &SharedChanges) -> FixedBitSet {
-        if summarised.is_empty() {
+    /// Returns the shared variables that calls may change. `summary_changes` holds the changes in their callees'
+    /// summaries.
+    fn changed_shared(&self, calls: &[ProcedureCall<'_>], summary_changes: &SharedChanges) -> FixedBitSet {
+        if summary_changes.is_empty() {
             return FixedBitSet::new();
         }
         let changes: Vec<_> = calls.iter().map(|call| self.callees.changes(call.site)).collect();
         let may_reach = |name: &str| changes.is_empty() || changes.iter().any(|changes| changes.may_change(name));
-        let shared = self.shared_variables();
-        let mut changed = FixedBitSet::with_capacity(shared.len());
-        for (index, variable) in shared.iter().enumerate() {
+        let variables = self.shared_variables();
+        let mut changed_indices = FixedBitSet::with_capacity(variables.len());
+        for (index, variable) in variables.iter().enumerate() {
             let in_common = self.resolved.symbol(variable.symbol).in_common;
             let is_reachable = || variable.name.as_deref().is_none_or(may_reach);
-            changed.set(index, summarised.may_change(in_common, &variable.root) && is_reachable());
+            changed_indices.set(index, summary_changes.may_change(in_common, &variable.root) && is_reachable());
         }
-        changed
+        changed_indices
     }
 
     /// Returns whether a function in the condition of a logical IF, or in the bounds of a loop, may change a variable
@@ -132,9 +133,10 @@ impl<'t> UnitCode<'t> {
             | declarative!() => return false,
         };
         self.calls(id).all.iter().filter(|call| call.site.span.start < end).any(|call| {
-            let mut shared = SharedChanges::default();
-            changed_arguments_per_callee(call, &mut shared).is_none_or(|changed| changed.concat().contains(&true))
-                || !shared.is_empty()
+            let mut shared_changes = SharedChanges::default();
+            changed_arguments_per_callee(call, &mut shared_changes)
+                .is_none_or(|changes| changes.concat().contains(&true))
+                || !shared_changes.is_empty()
         })
     }
 
@@ -146,7 +148,7 @@ impl<'t> UnitCode<'t> {
         calls: &[ProcedureCall<'_>],
         unchanged_arguments: &BTreeSet<ArrayKey>,
     ) -> BTreeSet<SymbolId> {
-        let mut reshaped = BTreeSet::new();
+        let mut symbols = BTreeSet::new();
         for call in calls {
             let site = call.site;
             let (interface, symbol) = (site.interface, site.symbol);
@@ -173,17 +175,16 @@ impl<'t> UnitCode<'t> {
                     }
                 };
                 if !keeps_shape {
-                    reshaped.insert(key.symbol);
+                    symbols.insert(key.symbol);
                 }
             }
         }
         if matches!(self.tree.statements[id].kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
             for name in camfort_semantics::flow::names_in_text(self.tree, &self.tree.statements[id]) {
-                reshaped
-                    .extend(self.resolved.symbol_at(id, name).map(|symbol| canonical_symbol(self.resolved, symbol)));
+                symbols.extend(self.resolved.symbol_at(id, name).map(|symbol| canonical_symbol(self.resolved, symbol)));
             }
         }
-        reshaped
+        symbols
     }
 }
 
@@ -198,16 +199,19 @@ fn keeps_bounds(call: &ProcedureCall<'_>, argument: usize) -> bool {
 }
 
 /// Returns, for each procedure that a call may invoke, which of the arguments it may change, and adds its other side
-/// effects to `shared`. Returns `None` if the effects are not known.
-fn changed_arguments_per_callee(call: &ProcedureCall<'_>, shared: &mut SharedChanges) -> Option<Vec<Vec<bool>>> {
+/// effects to `shared_changes`. Returns `None` if the effects are not known.
+fn changed_arguments_per_callee(
+    call: &ProcedureCall<'_>,
+    shared_changes: &mut SharedChanges,
+) -> Option<Vec<Vec<bool>>> {
     if let [None] = call.callees.as_slice() {
         return Some(vec![changed_by_library(call.site)?]);
     }
     let changes_per_callee = call.callees.iter().filter_map(|callee| match callee {
         Some(callee) => {
-            let changed = changed_arguments(callee, call.site)?;
-            shared.add_all(&callee.shared_changes);
-            Some(Some(changed))
+            let changes = changed_arguments(callee, call.site)?;
+            shared_changes.add_all(&callee.shared_changes);
+            Some(Some(changes))
         }
         None => Some(None),
     });
@@ -226,8 +230,8 @@ fn changed_by_library(site: &CallSite<'_>) -> Option<Vec<bool>> {
         }
     };
     let is_changed = |position: Option<usize>| match procedure {
-        LibraryProcedure::ChangesOnly(changed) => {
-            site.has_keywords() || position.is_none_or(|index| changed.contains(&index))
+        LibraryProcedure::ChangesOnly(positions) => {
+            site.has_keywords() || position.is_none_or(|index| positions.contains(&index))
         }
         LibraryProcedure::ChangesAnyArgument => {
             let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));

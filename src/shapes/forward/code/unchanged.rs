@@ -65,7 +65,7 @@ impl UnitCode<'_> {
             return self.resolved.integer_constant(self.tree, statement, value).map(constant);
         }
         let ExpressionKind::Literal(literal) = &value.kind else { return None };
-        let LiteralKind::Logical(truth) = literal.kind else { return None };
-        (type_.base == BaseType::Logical).then(|| constant(i64::from(truth)))
+        let LiteralKind::Logical(value) = literal.kind else { return None };
+        (type_.base == BaseType::Logical).then(|| constant(i64::from(value)))
     }
 }

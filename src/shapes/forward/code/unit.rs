@@ -140,8 +140,8 @@ impl<'t> UnitCode<'t> {
                 name: variable_name(self.tree, self.resolved, symbol),
                 root: self.root(symbol),
             };
-            let shared = self.mentioned.symbols().filter(|&symbol| self.is_shared(symbol));
-            shared.filter(is_variable).map(variable).collect()
+            let symbols = self.mentioned.symbols().filter(|&symbol| self.is_shared(symbol));
+            symbols.filter(is_variable).map(variable).collect()
         })
     }
 
@@ -211,8 +211,8 @@ impl<'t> UnitCode<'t> {
     /// Returns the variable and components of a reference, if only its last part has subscripts.
     pub fn key_of(&self, id: StatementId, reference: &Reference) -> Option<ArrayKey> {
         let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
-        let (_, before) = reference.parts.split_last()?;
-        let is_single_object = before.iter().all(|part| part.lists.is_empty());
+        let (_, prefix) = reference.parts.split_last()?;
+        let is_single_object = prefix.iter().all(|part| part.lists.is_empty());
         is_single_object
             .then(|| ArrayKey::canonical(self.resolved, canonical_symbol(self.resolved, symbol), &reference.parts))
     }

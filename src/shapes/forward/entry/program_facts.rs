@@ -86,15 +86,20 @@ impl<'t> EntryValues<'t> {
     ) -> Option<()> {
         let (value, name, origin) = (variable_term(variable), variables.info(variable).text.clone(), &fact.origin);
         let (condition, source) = match &fact.kind {
-            DataFactKind::Initial(initial) => (
-                Condition::equal(&value, &constant(*initial))?,
-                format!("'{name}' is initialised to {initial} at {origin} and never changed"),
+            DataFactKind::Initial(initial_value) => (
+                Condition::equal(&value, &constant(*initial_value))?,
+                format!("'{name}' is initialised to {initial_value} at {origin} and never changed"),
             ),
-            DataFactKind::Range(least, greatest) => {
-                let limits =
-                    [Condition::at_most(&constant(*least), &value)?, Condition::at_most(&value, &constant(*greatest))?];
-                let values =
-                    if least == greatest { least.to_string() } else { format!("constants from {least} to {greatest}") };
+            DataFactKind::Range(lower_bound, greatest) => {
+                let limits = [
+                    Condition::at_most(&constant(*lower_bound), &value)?,
+                    Condition::at_most(&value, &constant(*greatest))?,
+                ];
+                let values = if lower_bound == greatest {
+                    lower_bound.to_string()
+                } else {
+                    format!("constants from {lower_bound} to {greatest}")
+                };
                 (Condition::all(limits), format!("'{name}' is only ever set to {values}, as at {origin}"))
             }
             DataFactKind::Relation(sum) => {

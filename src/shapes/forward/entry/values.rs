@@ -86,9 +86,9 @@ impl<'t> EntryValues<'t> {
         reference: &Reference,
     ) -> Option<Term> {
         let symbol = self.code.resolved.symbol_at(statement, reference.as_name()?.name)?;
-        let declared = self.code.resolved.symbol(symbol);
-        let is_data = declared.type_.is_none_or(|type_| !type_.is_integer() && type_.base != BaseType::Logical);
-        if !matches!(declared.kind, SymbolKind::Parameter(None)) || declared.shape.is_some() || is_data {
+        let declaration = self.code.resolved.symbol(symbol);
+        let is_data = declaration.type_.is_none_or(|type_| !type_.is_integer() && type_.base != BaseType::Logical);
+        if !matches!(declaration.kind, SymbolKind::Parameter(None)) || declaration.shape.is_some() || is_data {
             return None;
         }
         let key = ArrayKey::new(symbol, &[]);

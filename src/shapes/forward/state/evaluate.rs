@@ -101,12 +101,12 @@ impl SymbolicUnit<'_> {
     /// Returns the dimensions of an array that may have been allocated again.
     fn renewed_dimensions(&mut self, id: KeyId, key: &ArrayKey, region: LoopRegionId) -> Option<Dimensions> {
         let rank = self.history.ranks.get(&id).copied().or(self.code.rank_of(key).map(usize::from))?;
-        let unknown = self.fresh_dimensions(key, rank, region);
+        let dimensions = self.fresh_dimensions(key, rank, region);
         if !key.components.is_empty() {
-            return Some(unknown);
+            return Some(dimensions);
         }
         // Only the bounds of a component can refer to the values in a state.
-        Some(self.with_allocation_bounds(key, unknown, Some(&SymbolicState::default())))
+        Some(self.with_allocation_bounds(key, dimensions, Some(&SymbolicState::default())))
     }
 
     /// Creates dimensions with unknown bounds.
@@ -142,7 +142,7 @@ impl SymbolicUnit<'_> {
             return Some(shapes[0].clone());
         }
         let (name, conditions, region) = (self.code.name_of(key), junction.conditions(), junction.region);
-        let mut joined = Vec::with_capacity(rank);
+        let mut joined_bounds = Vec::with_capacity(rank);
         for index in 0..rank {
             let lower_bounds = shapes.iter().map(|dimensions| dimensions[index].lower.clone()).collect();
             let lower =
@@ -152,9 +152,9 @@ impl SymbolicUnit<'_> {
             let extent = self.store.joined_value(|| extent_name(&name, index + 1, rank), conditions, extents, region);
             let is_open = shapes.iter().any(|dimensions| dimensions[index].upper.is_none());
             let bounds = from_extent(lower, extent)?;
-            joined.push(if is_open { DimensionBounds { upper: None, ..bounds } } else { bounds });
+            joined_bounds.push(if is_open { DimensionBounds { upper: None, ..bounds } } else { bounds });
         }
-        Some(joined.into())
+        Some(joined_bounds.into())
     }
 }
 

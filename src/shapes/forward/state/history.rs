@@ -170,29 +170,29 @@ impl<'t> StateHistory<'t> {
     /// Gives unknown bounds to the allocatable and pointer arrays in a variable, including the variable itself.
     pub(crate) fn renew_shapes(
         &self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         symbol: SymbolId,
         renewal: Renewal,
     ) {
-        self.renew_shapes_in(before, state, self.code.mentioned.parts(&ArrayKey::new(symbol, &[])), renewal);
+        self.renew_shapes_in(old_state, state, self.code.mentioned.parts(&ArrayKey::new(symbol, &[])), renewal);
     }
 
     /// Gives unknown values and bounds to all parts of a variable.
     pub(crate) fn renew_all(
         &self,
-        before: &SymbolicState,
+        old_state: &SymbolicState,
         state: &mut SymbolicState,
         parts: KeyRange,
         renewal: Renewal,
     ) {
         parts.ids().for_each(|part| state.values.set(part, renewal.value));
-        self.renew_shapes_in(before, state, parts, renewal);
+        self.renew_shapes_in(old_state, state, parts, renewal);
     }
 
-    fn renew_shapes_in(&self, before: &SymbolicState, state: &mut SymbolicState, parts: KeyRange, renewal: Renewal) {
+    fn renew_shapes_in(&self, old_state: &SymbolicState, state: &mut SymbolicState, parts: KeyRange, renewal: Renewal) {
         for id in parts.ids() {
-            let (key, old) = (&self.keys[id], before.shapes.get(id));
+            let (key, old) = (&self.keys[id], old_state.shapes.get(id));
             if !key.components.is_empty() {
                 state.shapes.set(id, if self.has_shape(id, old) { renewal.shape } else { UNKNOWN_SHAPE });
                 continue;
@@ -230,24 +230,24 @@ impl<'t> StateHistory<'t> {
             rest.iter().flat_map(|(_, state)| first.values.differing_keys(&state.values)).collect();
         let mut shapes: Vec<KeyId> =
             rest.iter().flat_map(|(_, state)| first.shapes.differing_keys(&state.shapes)).collect();
-        let mut joined = first.clone();
+        let mut joined_state = first.clone();
         if values.is_empty() && shapes.is_empty() {
-            return joined;
+            return joined_state;
         }
         let conditions = paths.iter().map(|(condition, _)| condition.clone()).collect();
         let junction = Rc::new(Junction { region, paths: conditions, conditions: OnceCell::new() });
         let sources = paths.iter().map(|(_, state)| state.values.clone()).collect();
         let version = self.values.changes.push(Change::Joined(Rc::clone(&junction), sources));
-        values.into_iter().for_each(|id| joined.values.set(id, version));
+        values.into_iter().for_each(|id| joined_state.values.set(id, version));
         let sources = paths.iter().map(|(_, state)| state.shapes.clone()).collect();
         let version = self.shapes.changes.push(Change::Joined(junction, sources));
         shapes.sort_unstable();
         shapes.dedup();
         for id in shapes {
             let is_known = paths.iter().all(|(_, state)| self.has_shape(id, state.shapes.get(id)));
-            joined.shapes.set(id, if is_known { version } else { UNKNOWN_SHAPE });
+            joined_state.shapes.set(id, if is_known { version } else { UNKNOWN_SHAPE });
         }
-        joined
+        joined_state
     }
 
     /// Records that `state` begins an arbitrary iteration of a loop, and that `first` begins the first iteration.

@@ -51,12 +51,13 @@ impl Versions {
         if Rc::ptr_eq(&self.0, &other.0) {
             return keys;
         }
-        let unchanged = Rc::default();
+        let default_chunk = Rc::default();
         for number in 0..self.0.len().max(other.0.len()) {
-            let (left, right) = (self.0.get(number).unwrap_or(&unchanged), other.0.get(number).unwrap_or(&unchanged));
+            let (left, right) =
+                (self.0.get(number).unwrap_or(&default_chunk), other.0.get(number).unwrap_or(&default_chunk));
             if !Rc::ptr_eq(left, right) {
-                let differing = (0..CHUNK_LENGTH).filter(|&index| left[index] != right[index]);
-                keys.extend(differing.map(|index| KeyId::new(number * CHUNK_LENGTH + index)));
+                let indices = (0..CHUNK_LENGTH).filter(|&index| left[index] != right[index]);
+                keys.extend(indices.map(|index| KeyId::new(number * CHUNK_LENGTH + index)));
             }
         }
         keys

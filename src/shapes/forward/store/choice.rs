@@ -64,10 +64,11 @@ fn without_common_conjuncts<'c>(conditions: impl Iterator<Item = &'c Condition> 
     let mut iterator = conditions.clone();
     let Some(first) = iterator.next() else { return Vec::new() };
     let other_conditions: Vec<&Condition> = iterator.collect();
-    let is_common = |part: &&Condition| other_conditions.iter().all(|condition| condition.conjuncts().contains(part));
-    let common: Vec<&Condition> = first.conjuncts().iter().filter(is_common).collect();
+    let is_common =
+        |conjunct: &&Condition| other_conditions.iter().all(|condition| condition.conjuncts().contains(conjunct));
+    let common_conjuncts: Vec<&Condition> = first.conjuncts().iter().filter(is_common).collect();
     let rest = |condition: &Condition| {
-        Condition::all(condition.conjuncts().iter().filter(|part| !common.contains(part)).cloned())
+        Condition::all(condition.conjuncts().iter().filter(|conjunct| !common_conjuncts.contains(conjunct)).cloned())
     };
     conditions.map(rest).collect()
 }

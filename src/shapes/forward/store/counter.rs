@@ -19,10 +19,10 @@ impl ValueStore {
     ) -> (Condition, Term) {
         let variable = self.variables.fresh(name.as_str(), region, VariableOrigin::Counter);
         let number = variable_term(variable);
-        let runs = step.and_then(|step| {
+        let runs_if = step.and_then(|step| {
             if step > 0 { Condition::at_most(&lower, &upper) } else { Condition::at_most(&upper, &lower) }
         });
-        let direct = |first: Term, last: Option<Term>, value: Term| Counter {
+        let new_counter = |first: Term, last: Option<Term>, value: Term| Counter {
             variable,
             name: name.clone(),
             value,
@@ -30,27 +30,27 @@ impl ValueStore {
             last,
             lower: lower.clone(),
             upper: upper.clone(),
-            runs_if: runs.clone().unwrap_or(Condition::True),
+            runs_if: runs_if.clone().unwrap_or(Condition::True),
             is_descending: step == Some(-1),
         };
-        let in_order = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
+        let in_order = |conjuncts: [Option<Condition>; 2]| Condition::all(conjuncts.into_iter().flatten());
         let (range, counter) = match step {
             Some(1) => {
-                let parts = [Condition::at_most(&lower, &number), Condition::at_most(&number, &upper)];
-                (in_order(parts), direct(lower.clone(), Some(upper.clone()), number))
+                let conjuncts = [Condition::at_most(&lower, &number), Condition::at_most(&number, &upper)];
+                (in_order(conjuncts), new_counter(lower.clone(), Some(upper.clone()), number))
             }
             Some(-1) => {
-                let parts = [Condition::at_most(&number, &lower), Condition::at_most(&upper, &number)];
-                (in_order(parts), direct(lower.clone(), Some(upper.clone()), number))
+                let conjuncts = [Condition::at_most(&number, &lower), Condition::at_most(&upper, &number)];
+                (in_order(conjuncts), new_counter(lower.clone(), Some(upper.clone()), number))
             }
             Some(step) if step != 0 => {
                 let value = number.clone().checked_mul(step).and_then(|distance| sum(&lower, &distance));
                 let value = value.unwrap_or_else(|| number.clone());
                 let bound_test =
                     if step > 0 { Condition::at_most(&value, &upper) } else { Condition::at_most(&upper, &value) };
-                let parts = [Condition::at_most(&constant(0), &number), bound_test];
+                let conjuncts = [Condition::at_most(&constant(0), &number), bound_test];
                 let last = self.last_iteration(region, &lower, &upper, step);
-                (in_order(parts), direct(constant(0), last, value))
+                (in_order(conjuncts), new_counter(constant(0), last, value))
             }
             // Whether the loop runs at all depends on the step.
             _ => {
@@ -58,7 +58,7 @@ impl ValueStore {
                 [&lower, &upper].into_iter().for_each(|bound| collect_variables(bound, &mut reads));
                 let origin = VariableOrigin::Opaque(reads.into());
                 let exists = self.variables.fresh(format!("an iteration for {name}"), region, origin);
-                (Condition::Logical(exists, true), direct(lower.clone(), None, number))
+                (Condition::Logical(exists, true), new_counter(lower.clone(), None, number))
             }
         };
         let value = counter.value.clone();

@@ -15,10 +15,10 @@ pub(super) enum DeferredDefinition {
     Join(Rc<[Condition]>, Vec<Term>),
 }
 
-/// Builds the condition that `joined` equals `terms[i]` if `conditions[i]` holds. If no condition holds, `joined` is
-/// unconstrained.
-pub(super) fn choice_condition(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
-    let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
+/// Builds the condition that `joined_value` equals `terms[i]` if `conditions[i]` holds. If no condition holds,
+/// `joined_value` is unconstrained.
+pub(super) fn choice_condition(joined_value: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
+    let is_this = |term: &Term| Condition::equal(joined_value, term).unwrap_or(Condition::True);
     let branches = conditions.iter().zip(terms);
     if is_exclusive(conditions) {
         return Condition::all(branches.map(|(condition, term)| Condition::implies(condition, is_this(term))));
@@ -30,18 +30,18 @@ pub(super) fn choice_condition(joined: &Term, conditions: &[Condition], terms: &
 
 /// Returns an upper bound on the number of comparisons that [`choice_condition`] builds from these conditions.
 pub(super) fn size_of_choice(conditions: &[Condition]) -> usize {
-    let times = if is_exclusive(conditions) { 1 } else { 2 };
-    conditions.iter().map(|condition| times * condition.size() + 1).sum()
+    let copies = if is_exclusive(conditions) { 1 } else { 2 };
+    conditions.iter().map(|condition| copies * condition.size() + 1).sum()
 }
 
 /// Returns whether conditions are evidently mutually exclusive: in each pair, one has a conjunct that the other
 /// negates.
 fn is_exclusive(conditions: &[Condition]) -> bool {
-    let has_all = |conjunction: &Condition, parts: &Condition| {
-        parts.conjuncts().iter().all(|part| conjunction.conjuncts().binary_search(part).is_ok())
+    let has_all = |conjunction: &Condition, required_conjuncts: &Condition| {
+        required_conjuncts.conjuncts().iter().all(|conjunct| conjunction.conjuncts().binary_search(conjunct).is_ok())
     };
     let excludes =
-        |left: &Condition, right: &Condition| left.conjuncts().iter().any(|part| has_all(right, &part.not()));
+        |left: &Condition, right: &Condition| left.conjuncts().iter().any(|conjunct| has_all(right, &conjunct.not()));
     conditions
         .iter()
         .enumerate()
@@ -51,7 +51,7 @@ fn is_exclusive(conditions: &[Condition]) -> bool {
 pub fn boolean_variables(condition: &Condition) -> Vec<SymbolicVariable> {
     match condition {
         Condition::Logical(variable, _) => vec![*variable],
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().flat_map(boolean_variables).collect(),
+        Condition::All(operands) | Condition::Any(operands) => operands.iter().flat_map(boolean_variables).collect(),
         Condition::True | Condition::False | Condition::Compare(..) => Vec::new(),
     }
 }

@@ -13,8 +13,9 @@ const MAX_GUARD_CONJUNCT_SIZE: usize = 4;
 impl ValueStore {
     /// Returns the conjuncts of `condition` that are short and depend only on values on entry.
     pub fn entry_conjuncts(&self, condition: &Condition) -> Condition {
-        let is_entry_test = |part: &&Condition| {
-            part.size() <= MAX_GUARD_CONJUNCT_SIZE && !part.any_variable(&mut |variable| !self.is_entry_value(variable))
+        let is_entry_test = |conjunct: &&Condition| {
+            conjunct.size() <= MAX_GUARD_CONJUNCT_SIZE
+                && !conjunct.any_variable(&mut |variable| !self.is_entry_value(variable))
         };
         Condition::all(condition.conjuncts().iter().filter(is_entry_test).cloned())
     }
@@ -27,22 +28,22 @@ impl ValueStore {
     ///
     /// Returns `None` unless the term is linear in the loops' counters and the result depends only on values on entry.
     pub fn largest_value(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
-        let largest = self.largest_in_loops(loops, term)?;
-        let is_unknown = any_variable(&largest, &mut |variable| !self.is_entry_value(variable));
-        (!is_unknown).then_some(largest)
+        let maximum = self.largest_in_loops(loops, term)?;
+        let is_unknown = any_variable(&maximum, &mut |variable| !self.is_entry_value(variable));
+        (!is_unknown).then_some(maximum)
     }
 
     /// Replaces each loop counter in a linear term with the loop bound that maximises the term. `loops` is ordered
     /// outermost first.
     pub fn largest_in_loops(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
-        let mut largest = term.clone();
+        let mut maximum = term.clone();
         for counter in loops.iter().rev().flat_map(|&region| self.regions[region].counters.iter().rev()) {
-            let slope = largest.coefficient(&Atom::SymbolicVariable(counter.variable));
+            let slope = maximum.coefficient(&Atom::SymbolicVariable(counter.variable));
             if slope != 0 {
                 let end = if (slope > 0) == counter.is_descending { &counter.first } else { counter.last.as_ref()? };
-                largest = substitute(&largest, &|variable| (variable == counter.variable).then(|| end.clone()))?;
+                maximum = substitute(&maximum, &|variable| (variable == counter.variable).then(|| end.clone()))?;
             }
         }
-        Some(largest)
+        Some(maximum)
     }
 }

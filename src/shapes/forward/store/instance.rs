@@ -49,14 +49,14 @@ impl ValueStore {
     /// Instantiates an obligation for the first and last iterations of the enclosing loops.
     pub fn instances(
         &mut self,
-        chain: &[LoopRegionId],
+        loops: &[LoopRegionId],
         path_condition: &Condition,
         condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<Instance> {
         let mut instances: Vec<Instance> = Vec::new();
         let mut size = 0;
-        for iterations in self.iterations_to_check(chain, path_condition, condition, stops) {
+        for iterations in self.iterations_to_check(loops, path_condition, condition, stops) {
             if limits::reached!(MAX_INSTANCES, instances.len() >= MAX_INSTANCES) {
                 return instances;
             }
@@ -76,28 +76,28 @@ impl ValueStore {
     /// combinations in which no counter has its last value unless the obligation mentions that counter.
     fn iterations_to_check(
         &self,
-        chain: &[LoopRegionId],
+        loops: &[LoopRegionId],
         path_condition: &Condition,
         condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<Iterations> {
-        let counting = self.loops_depended_on(chain, condition);
-        let splits = || (0..chain.len()).rev();
+        let relevant_loops = self.loops_depended_on(loops, condition);
+        let splits = || (0..loops.len()).rev();
         // The path condition holds in every iteration of a loop on which it does not depend.
         let changes = |region: LoopRegionId| {
             self.regions[region].first_values.iter().any(|(variable, _)| condition.mentions(*variable))
         };
-        let is_relevant = |split: &usize| counting.contains(&chain[*split]) || changes(chain[*split]);
-        let combine = |split: usize| self.iteration_combinations(&chain[split..], &counting, stops);
+        let is_relevant = |split: &usize| relevant_loops.contains(&loops[*split]) || changes(loops[*split]);
+        let combine = |split: usize| self.iteration_combinations(&loops[split..], &relevant_loops, stops);
         let mut combinations: Vec<Iterations> = splits().filter(is_relevant).flat_map(combine).collect();
-        if counting.len() == chain.len() {
+        if relevant_loops.len() == loops.len() {
             return combinations;
         }
         let needs_last_iteration = |region: &LoopRegionId| {
-            counting.contains(region) || self.may_differ_at_last(*region, path_condition, condition)
+            relevant_loops.contains(region) || self.may_differ_at_last(*region, path_condition, condition)
         };
-        let with_last: Vec<LoopRegionId> = chain.iter().copied().filter(needs_last_iteration).collect();
-        for iterations in splits().flat_map(|split| self.iteration_combinations(&chain[split..], &with_last, stops)) {
+        let with_last: Vec<LoopRegionId> = loops.iter().copied().filter(needs_last_iteration).collect();
+        for iterations in splits().flat_map(|split| self.iteration_combinations(&loops[split..], &with_last, stops)) {
             if combinations.len() >= 2 * MAX_INSTANCES {
                 break;
             }
@@ -112,44 +112,49 @@ impl ValueStore {
     /// obligation does not mention the counter. This happens if a test other than the loop's range test mentions the
     /// counter, or if a value defined in the loop may depend on the counter.
     fn may_differ_at_last(&self, region: LoopRegionId, path_condition: &Condition, condition: &Condition) -> bool {
-        let tests = |variable: SymbolicVariable| {
-            path_condition.conjuncts().iter().filter(|part| part.mentions(variable)).map(Condition::size).sum::<usize>()
+        let test_count = |variable: SymbolicVariable| {
+            path_condition
+                .conjuncts()
+                .iter()
+                .filter(|conjunct| conjunct.mentions(variable))
+                .map(Condition::size)
+                .sum::<usize>()
         };
         let mut is_defined_inside = |variable: SymbolicVariable| {
             let info = self.variables.info(variable);
             is_within(&self.regions, info.region, region) && self.is_defined(variable)
         };
-        self.regions[region].counters.iter().any(|counter| tests(counter.variable) > 2)
+        self.regions[region].counters.iter().any(|counter| test_count(counter.variable) > 2)
             || condition.any_variable(&mut is_defined_inside)
             || path_condition.any_variable(&mut is_defined_inside)
     }
 
     /// Returns the loops whose counters a condition depends on, directly or through the bounds of an inner loop.
-    fn loops_depended_on(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
+    fn loops_depended_on(&self, loops: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
         let mut variables = condition_variables(condition);
-        let mut counting = Vec::new();
-        for &region in chain.iter().rev() {
+        let mut relevant_loops = Vec::new();
+        for &region in loops.iter().rev() {
             let counters = &self.regions[region].counters;
             if counters.iter().any(|counter| variables.contains(&counter.variable)) {
-                counting.push(region);
+                relevant_loops.push(region);
                 for counter in counters {
                     collect_variables(&counter.first, &mut variables);
                     counter.last.iter().for_each(|last| collect_variables(last, &mut variables));
                 }
             }
         }
-        counting
+        relevant_loops
     }
 
     /// Returns the combinations of iterations to examine. `with_last` lists the loops whose last iteration is included.
     fn iteration_combinations(
         &self,
-        chain: &[LoopRegionId],
+        loops: &[LoopRegionId],
         with_last: &[LoopRegionId],
         stops: CalleeStops,
     ) -> Vec<Iterations> {
         let mut combinations: Vec<Iterations> = vec![Iterations::new()];
-        for &region in chain {
+        for &region in loops {
             let loop_region = &self.regions[region];
             let count = if with_last.contains(&region) { loop_region.counters.len().min(MAX_COUNTERS) } else { 0 };
             // If a callee may end the program, the last iterations need not be executed.
@@ -162,17 +167,17 @@ impl ValueStore {
             };
             let ends = (0..1 << count).filter(|&last_mask| is_available(last_mask)).map(|last_mask| {
                 let end = Iteration { region, last_value_bits: last_mask, shift: 0 };
-                let shift = self.shift_to_running_iteration(end, chain).filter(|_| comes_to_end).unwrap_or(0);
+                let shift = self.shift_to_running_iteration(end, loops).filter(|_| comes_to_end).unwrap_or(0);
                 Iteration { shift, ..end }
             });
             let ends: SmallVec<[Iteration; 2]> = ends.collect();
             if let [end] = *ends {
-                combinations.iter_mut().for_each(|before| before.push(end));
+                combinations.iter_mut().for_each(|combination| combination.push(end));
                 continue;
             }
             combinations = combinations
                 .iter()
-                .flat_map(|before| ends.iter().map(|&end| before.iter().copied().chain([end]).collect()))
+                .flat_map(|combination| ends.iter().map(|&end| combination.iter().copied().chain([end]).collect()))
                 .collect();
             combinations.truncate(MAX_INSTANCES);
         }
@@ -181,10 +186,10 @@ impl ValueStore {
 
     /// Returns the offset from a loop's first or last iteration to the nearest iteration in which the inner loops run.
     /// Applies only if the inner loops certainly do not run in iteration `end`.
-    fn shift_to_running_iteration(&self, end: Iteration, chain: &[LoopRegionId]) -> Option<i64> {
+    fn shift_to_running_iteration(&self, end: Iteration, loops: &[LoopRegionId]) -> Option<i64> {
         let [counter] = self.regions[end.region].counters.as_slice() else { return None };
-        let shifts = chain.iter().flat_map(|&region| &self.regions[region].counters).filter_map(|inner| {
-            let Condition::Compare(_, margin) = &inner.runs_if else { return None };
+        let shifts = loops.iter().flat_map(|&region| &self.regions[region].counters).filter_map(|inner_counter| {
+            let Condition::Compare(_, margin) = &inner_counter.runs_if else { return None };
             let slope =
                 Some(margin.coefficient(&Atom::SymbolicVariable(counter.variable))).filter(|slope| slope.abs() == 1)?;
             let value = end.value(&self.regions, 0)?;
@@ -224,11 +229,11 @@ impl ValueStore {
         if instance_path.not_reached == Condition::True {
             return None;
         }
-        let required = self.replaced_condition(replacement, condition)?;
-        if instance_path.unknown_variables.iter().any(|&variable| !required.mentions(variable)) {
+        let requirement = self.replaced_condition(replacement, condition)?;
+        if instance_path.unknown_variables.iter().any(|&variable| !requirement.mentions(variable)) {
             return None;
         }
-        let condition = Condition::any([instance_path.not_reached.clone(), required]);
+        let condition = Condition::any([instance_path.not_reached.clone(), requirement]);
         let path_condition = instance_path.context.clone();
         (condition != Condition::True).then_some(Instance { iterations, condition, path_condition })
     }
@@ -255,26 +260,27 @@ impl ValueStore {
         iterations: &[Iteration],
         path_condition: &Condition,
     ) -> Option<IterationPathCondition> {
-        let (mut premises, mut unreached, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
-        for part in path_condition.conjuncts() {
-            let instantiated_part = self.replaced_condition(replacement, part)?;
+        let (mut premises, mut negations, mut unknown_variables) = (Vec::new(), Vec::new(), Vec::new());
+        for conjunct in path_condition.conjuncts() {
+            let instantiated_part = self.replaced_condition(replacement, conjunct)?;
             // The loop-invariant conditions hold, and each loop runs with its current bounds.
             let mut counters = iterations.iter().flat_map(|iteration| &self.regions[iteration.region].counters);
-            if instantiated_part == *part
-                || counters.any(|counter| counter.runs_if == instantiated_part && part.mentions(counter.variable))
+            if instantiated_part == *conjunct
+                || counters.any(|counter| counter.runs_if == instantiated_part && conjunct.mentions(counter.variable))
             {
                 premises.push(instantiated_part);
                 continue;
             }
             if matches!(instantiated_part, Condition::Compare(..) | Condition::Logical(..)) {
                 instantiated_part.for_each_variable(|variable| {
-                    unknown.extend((self.is_opaque(variable) && !self.is_defined(variable)).then_some(variable))
+                    unknown_variables
+                        .extend((self.is_opaque(variable) && !self.is_defined(variable)).then_some(variable))
                 });
             }
-            unreached.push(instantiated_part.not());
+            negations.push(instantiated_part.not());
         }
-        let (context, not_reached) = (Condition::all(premises), Condition::any(unreached));
-        Some(IterationPathCondition { context, not_reached, unknown_variables: unknown })
+        let (context, not_reached) = (Condition::all(premises), Condition::any(negations));
+        Some(IterationPathCondition { context, not_reached, unknown_variables })
     }
 
     /// Returns whether a variable has a definition, which may still be deferred.

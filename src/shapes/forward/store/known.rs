@@ -26,14 +26,14 @@ impl ValueStore {
     /// Returns the conjuncts of a path condition that are related to `conditions` by shared variables: directly,
     /// through definitions, or through one other conjunct.
     pub fn relevant_conjuncts(&mut self, path_condition: &Condition, conditions: &[Condition]) -> Condition {
-        let parts = path_condition.conjuncts();
-        if parts.len() <= MAX_UNFILTERED_CONJUNCTS {
+        let conjuncts = path_condition.conjuncts();
+        if conjuncts.len() <= MAX_UNFILTERED_CONJUNCTS {
             return path_condition.clone();
         }
         let mut visited: FxHashSet<SymbolicVariable> = FxHashSet::with_capacity_and_hasher(56, FxBuildHasher);
         let mut pending: Vec<SymbolicVariable> = Vec::with_capacity(128);
         conditions.iter().for_each(|condition| condition.collect_variables(&mut pending));
-        let mut selection = vec![false; parts.len()];
+        let mut selection = vec![false; conjuncts.len()];
         for _ in 0..2 {
             while let Some(variable) = pending.pop() {
                 if visited.insert(variable)
@@ -42,14 +42,22 @@ impl ValueStore {
                     definition.collect_variables(&mut pending);
                 }
             }
-            for (index, part) in parts.iter().enumerate().filter(|(_, part)| part.size() <= MAX_CONJUNCT_SIZE) {
-                if !selection[index] && part.any_variable(&mut |variable| visited.contains(&variable)) {
+            for (index, conjunct) in
+                conjuncts.iter().enumerate().filter(|(_, conjunct)| conjunct.size() <= MAX_CONJUNCT_SIZE)
+            {
+                if !selection[index] && conjunct.any_variable(&mut |variable| visited.contains(&variable)) {
                     selection[index] = true;
-                    part.collect_variables(&mut pending);
+                    conjunct.collect_variables(&mut pending);
                 }
             }
         }
-        Condition::all(parts.iter().zip(selection).filter(|(_, selected)| *selected).map(|(part, _)| part.clone()))
+        Condition::all(
+            conjuncts
+                .iter()
+                .zip(selection)
+                .filter(|(_, is_selected)| *is_selected)
+                .map(|(conjunct, _)| conjunct.clone()),
+        )
     }
 
     /// Extends a condition with the definitions of all variables on which it depends, without a size limit.
@@ -77,18 +85,18 @@ impl ValueStore {
         let mut used_facts = Vec::new();
         // For each variable that has been met, the facts about it.
         let mut related_facts: Vec<&[usize]> = Vec::new();
-        let mut defined = 0;
+        let mut total_size = 0;
         loop {
             while let Some(variable) = pending.pop() {
                 if !visited.insert(variable) {
                     continue;
                 }
                 related_facts.extend(facts.and_then(|facts| facts.by_variable.get(&variable)).map(Vec::as_slice));
-                if defined < most_defined
+                if total_size < most_defined
                     && let Some(definition) = self.definition(variable)
-                    && !limits::exceeds!(defined + definition.size(), most_defined)
+                    && !limits::exceeds!(total_size + definition.size(), most_defined)
                 {
-                    defined += definition.size();
+                    total_size += definition.size();
                     definition.collect_variables(&mut pending);
                     premises.push(definition);
                 }
@@ -98,10 +106,10 @@ impl ValueStore {
                 break;
             }
             // The latest facts are the most relevant.
-            let latest = related_facts
+            let latest_indices = related_facts
                 .iter()
                 .filter_map(|indices| indices.iter().copied().rfind(|index| !used_facts.contains(index)));
-            let Some(index) = latest.max() else { break };
+            let Some(index) = latest_indices.max() else { break };
             let fact = &facts.facts[index];
             used_facts.push(index);
             pending.extend(&fact.variables);

@@ -81,8 +81,8 @@ impl ValueStore {
     /// and conditions that are built only once are also negated only once and compared by their address.
     pub fn within_bounds(&mut self, value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
         let build = || {
-            let to = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
-            Some(Condition::all([Condition::at_most(lower, value)?, to]))
+            let upper_test = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
+            Some(Condition::all([Condition::at_most(lower, value)?, upper_test]))
         };
         self.ranges.entry((value.clone(), lower.clone(), upper.cloned())).or_insert_with(build).clone()
     }

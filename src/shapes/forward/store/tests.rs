@@ -85,9 +85,9 @@ fn a_joined_value_is_that_of_a_path_whose_condition_holds() {
         let paths =
             [at_most(&variable_term(selector), &constant(limit)), at_most(&constant(1), &variable_term(selector))];
         let conditions = BranchConditions::new(paths.iter());
-        let joined =
+        let joined_value =
             store.joined_value(|| "y".to_owned(), &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
-        let definitions = store.with_definitions(at_most(&constant(0), &joined));
+        let definitions = store.with_definitions(at_most(&constant(0), &joined_value));
         for x in -2..=2 {
             let is_possible = |&y: &i64| {
                 definitions

@@ -118,10 +118,10 @@ pub(super) struct CircuitSearch<'c> {
 }
 
 impl<'c> CircuitSearch<'c> {
-    /// Creates a search in which all inputs of the circuit are false. Only the gates in `observed` may later be passed
-    /// to `require` or `holds`.
-    pub(super) fn new(circuit: &'c Circuit, observed: &[Gate]) -> Self {
-        let is_needed = circuit.dependency_cone(observed);
+    /// Creates a search in which all inputs of the circuit are false. Only the gates in `observed_gates` may later be
+    /// passed to `require` or `holds`.
+    pub(super) fn new(circuit: &'c Circuit, observed_gates: &[Gate]) -> Self {
+        let is_needed = circuit.dependency_cone(observed_gates);
         let conjunctions = circuit.nodes.iter().enumerate().filter_map(|(index, node)| match *node {
             CircuitNode::And(left, right) if is_needed[index] => Some((index, left, right)),
             _ => None,
@@ -156,30 +156,30 @@ impl<'c> CircuitSearch<'c> {
     /// Sets further inputs so that these gates and all gates required earlier are true. Returns false, and changes
     /// nothing, if no such inputs are found.
     pub(super) fn require(&mut self, gates: &[Gate]) -> bool {
-        let earlier = self.required.len();
+        let earlier_count = self.required.len();
         self.required.extend(gates);
         // The inputs that this call has decided. Each is tried as `SET` first and as `CLEARED` second.
-        let mut decided: Vec<usize> = Vec::new();
-        let mut decisions = 0;
+        let mut decided_inputs: Vec<usize> = Vec::new();
+        let mut decision_count = 0;
         loop {
-            let failing = self.required.iter().copied().filter(|&gate| !self.holds(gate));
-            let Some(hardest_gate) = failing.max_by_key(|&gate| self.cost(gate)) else {
+            let failing_gates = self.required.iter().copied().filter(|&gate| !self.holds(gate));
+            let Some(hardest_gate) = failing_gates.max_by_key(|&gate| self.cost(gate)) else {
                 // An input that was cleared as a dead end may still serve a later requirement.
-                decided.retain(|&input| !self.states[input].value);
-                self.release(&decided);
+                decided_inputs.retain(|&input| !self.states[input].value);
+                self.release(&decided_inputs);
                 return true;
             };
-            if self.cost(hardest_gate) != IMPOSSIBLE && !limits::exceeds!(decisions, MAX_DECISIONS) {
+            if self.cost(hardest_gate) != IMPOSSIBLE && !limits::exceeds!(decision_count, MAX_DECISIONS) {
                 let input = self.cheapest_input(hardest_gate);
                 self.states[input] = SET;
-                decided.push(input);
-                decisions += 1;
-            } else if let Some(last) = decided.iter().rposition(|&input| self.states[input].value) {
-                decided.drain(last + 1..).for_each(|input| self.states[input] = FREE);
-                self.states[decided[last]] = CLEARED;
+                decided_inputs.push(input);
+                decision_count += 1;
+            } else if let Some(last) = decided_inputs.iter().rposition(|&input| self.states[input].value) {
+                decided_inputs.drain(last + 1..).for_each(|input| self.states[input] = FREE);
+                self.states[decided_inputs[last]] = CLEARED;
             } else {
-                self.required.truncate(earlier);
-                self.release(&decided);
+                self.required.truncate(earlier_count);
+                self.release(&decided_inputs);
                 return false;
             }
             self.evaluate();
@@ -260,8 +260,8 @@ mod tests {
             let mut search = CircuitSearch::new(&circuit, &gates);
             for &goal in &gates {
                 let is_satisfiable = (0..16).any(|bits| {
-                    let set: Vec<Gate> = (0..4).filter(|bit| bits >> bit & 1 == 1).map(|bit| inputs[bit]).collect();
-                    search.restart(&set);
+                    let true_inputs: Vec<Gate> = (0..4).filter(|bit| bits >> bit & 1 == 1).map(|bit| inputs[bit]).collect();
+                    search.restart(&true_inputs);
                     search.holds(goal)
                 });
                 search.restart(&[]);

@@ -40,13 +40,13 @@ impl BranchModel {
         let inputs = self.inputs.iter().filter(|(_, macro_override)| overrides.contains(macro_override));
         let inputs: Vec<Gate> = inputs.map(|(gate, _)| *gate).collect();
         search.restart(&inputs);
-        let active = self.runs.iter().filter(|run| search.holds(run.is_active)).collect();
+        let active_lines = self.runs.iter().filter(|run| search.holds(run.is_active)).collect();
         NamedCombinations {
             model: self,
             search,
             constraints,
             inputs,
-            active_lines: active,
+            active_lines,
             inputs_by_branch: FxHashMap::default(),
         }
     }
@@ -72,18 +72,18 @@ impl NamedCombinations<'_> {
         let finding_branch = finding_run.map_or(Gate::TRUE, |run| run.is_active);
         // The branches that remain to be tried, the nearest last. Most findings need only their own branch.
         let (mut branches, mut has_others) = (vec![finding_branch], false);
-        let (mut tried_branches, mut proposed) = (FxHashSet::default(), Vec::new());
+        let (mut tried_branches, mut proposals) = (FxHashSet::default(), Vec::new());
         std::iter::from_fn(move || {
-            while proposed.len() < MAX_NAMED_COMBINATIONS && !self.is_exhausted() {
+            while proposals.len() < MAX_NAMED_COMBINATIONS && !self.is_exhausted() {
                 if branches.is_empty() && !std::mem::replace(&mut has_others, true) {
                     branches = self.branches_by_distance(locations);
                 }
                 let branch = branches.pop()?;
                 if tried_branches.insert(branch)
                     && let Some(combination) = self.combination(branch, finding_branch)
-                    && !proposed.contains(&combination)
+                    && !proposals.contains(&combination)
                 {
-                    proposed.push(combination.clone());
+                    proposals.push(combination.clone());
                     return Some(combination);
                 }
             }
@@ -107,8 +107,8 @@ impl NamedCombinations<'_> {
 
     /// Returns the overrides that a branch needs, if it needs any and they also make the gate `finding_branch` true.
     fn combination(&mut self, branch: Gate, finding_branch: Gate) -> Option<Configuration> {
-        let minimal = || self.search.minimal_inputs(&self.inputs, &[&self.constraints[..], &[branch]].concat());
-        let required_inputs = self.inputs_by_branch.entry(branch).or_insert_with(minimal);
+        let minimal_inputs = || self.search.minimal_inputs(&self.inputs, &[&self.constraints[..], &[branch]].concat());
+        let required_inputs = self.inputs_by_branch.entry(branch).or_insert_with(minimal_inputs);
         self.search.restart(required_inputs);
         (!required_inputs.is_empty() && self.search.holds(finding_branch))
             .then(|| self.model.configuration(&self.search))

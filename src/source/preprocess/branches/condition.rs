@@ -20,10 +20,10 @@ pub(super) enum BranchCondition {
 impl BranchCondition {
     /// Parses the condition that follows `#if`, `#ifdef`, `#ifndef` or `#elif`.
     pub(super) fn parse(directive: &[u8], text: &[u8]) -> Self {
-        let defined = || BranchCondition::Defined(split_word(text).0.to_vec());
+        let defined_test = || BranchCondition::Defined(split_word(text).0.to_vec());
         match directive {
-            b"ifdef" => defined(),
-            b"ifndef" => BranchCondition::Not(Box::new(defined())),
+            b"ifdef" => defined_test(),
+            b"ifndef" => BranchCondition::Not(Box::new(defined_test())),
             _ => parse_expression(text, 0),
         }
     }
@@ -52,8 +52,9 @@ fn parse_expression(text: &[u8], depth: u32) -> BranchCondition {
         return BranchCondition::Integer(text.to_vec());
     }
     let operands = |operator: &[u8]| {
-        let parts = split_outside_parentheses(text, operator);
-        (parts.len() > 1).then(|| parts.into_iter().map(|part| parse_expression(part, depth + 1)).collect())
+        let operand_texts = split_outside_parentheses(text, operator);
+        (operand_texts.len() > 1)
+            .then(|| operand_texts.into_iter().map(|operand| parse_expression(operand, depth + 1)).collect())
     };
     operands(b"||")
         .map(BranchCondition::Any)
@@ -93,14 +94,14 @@ fn inside_parentheses(text: &[u8]) -> Option<&[u8]> {
 }
 
 fn split_outside_parentheses<'t>(text: &'t [u8], operator: &[u8]) -> Vec<&'t [u8]> {
-    let (mut parts, mut start, mut depth) = (Vec::new(), 0, 0_i64);
+    let (mut operands, mut start, mut depth) = (Vec::new(), 0, 0_i64);
     for (index, &byte) in text.iter().enumerate() {
         depth += i64::from(byte == b'(') - i64::from(byte == b')');
         if depth == 0 && index >= start && byte == operator[0] && text[index..].starts_with(operator) {
-            parts.push(&text[start..index]);
+            operands.push(&text[start..index]);
             start = index + operator.len();
         }
     }
-    parts.push(&text[start..]);
-    parts
+    operands.push(&text[start..]);
+    operands
 }

@@ -129,19 +129,19 @@ impl<'u> MacroStates<'u> {
     fn integer_condition(&mut self, text: &[u8]) -> Gate {
         let mut result = Gate::FALSE;
         let mut pending: Vec<(Gate, MacroChoices)> = vec![(Gate::TRUE, Vec::new())];
-        let mut visited = 0;
-        while let Some((guard, chosen)) = pending.pop() {
-            visited += 1;
-            if limits::exceeds!(visited, MAX_COMBINATIONS) {
+        let mut visit_count = 0;
+        while let Some((guard, choices)) = pending.pop() {
+            visit_count += 1;
+            if limits::exceeds!(visit_count, MAX_COMBINATIONS) {
                 break;
             }
-            let bodies = chosen.iter().filter_map(|(_, value)| match value {
+            let bodies = choices.iter().filter_map(|(_, value)| match value {
                 MacroValue::Text(body) => Some(&body[..]),
                 MacroValue::Undefined | MacroValue::Number(_) => None,
             });
             let mut names = bodies.chain([text]).flat_map(words).filter(|word| !word[0].is_ascii_digit());
-            let Some(name) = names.find(|name| chosen.iter().all(|(chosen_name, _)| chosen_name != name)) else {
-                if is_true_with(text, &chosen) {
+            let Some(name) = names.find(|name| choices.iter().all(|(chosen_name, _)| chosen_name != name)) else {
+                if is_true_with(text, &choices) {
                     result = self.circuit.or(result, guard);
                 }
                 continue;
@@ -149,7 +149,7 @@ impl<'u> MacroStates<'u> {
             for (gate, value) in self.state(name).values.clone() {
                 let value_guard = self.circuit.and(guard, gate);
                 if value_guard != Gate::FALSE {
-                    pending.push((value_guard, [&chosen[..], &[(name.to_vec(), value)]].concat()));
+                    pending.push((value_guard, [&choices[..], &[(name.to_vec(), value)]].concat()));
                 }
             }
         }
@@ -167,18 +167,18 @@ impl<'u> MacroStates<'u> {
     /// Creates a circuit input for each possible override of a macro, and returns the macro's state at the start of the
     /// file.
     fn initial_state(&mut self, name: &[u8]) -> SymbolicMacro {
-        let predefined = self.predefined.get(name).cloned();
+        let predefined_value = self.predefined.get(name).cloned();
         let (candidates, options) = (self.candidates.get(name), self.option_lines.get(name));
         let mut settings = Vec::new();
         if !self.fixed_macros.contains(name) {
             settings.extend(candidates.map_or(&[MacroSetting::Example(1)][..], Vec::as_slice));
-            settings.extend((predefined.is_some() || options.is_some()).then_some(MacroSetting::Undefined));
+            settings.extend((predefined_value.is_some() || options.is_some()).then_some(MacroSetting::Undefined));
         }
         let mut state = SymbolicMacro {
-            is_defined: if predefined.is_some() { Gate::TRUE } else { Gate::FALSE },
+            is_defined: if predefined_value.is_some() { Gate::TRUE } else { Gate::FALSE },
             is_overridden: Gate::FALSE,
             values: candidates
-                .map_or_else(Vec::new, |_| vec![(Gate::TRUE, predefined.unwrap_or(MacroValue::Undefined))]),
+                .map_or_else(Vec::new, |_| vec![(Gate::TRUE, predefined_value.unwrap_or(MacroValue::Undefined))]),
         };
         let (circuit, first_input) = (&mut self.circuit, self.inputs.len());
         // The settings are applied from the last to the first, so that the first takes precedence.
@@ -224,7 +224,7 @@ fn is_true_with(text: &[u8], values: &[(Vec<u8>, MacroValue)]) -> bool {
             MacroValue::Undefined => {}
             MacroValue::Number(number) => table.define_example(name, *number),
             MacroValue::Text(text) => {
-                Macro::parse(&[name, &text[..]].concat()).map_or((), |parsed| table.define(parsed))
+                Macro::parse(&[name, &text[..]].concat()).map_or((), |definition| table.define(definition))
             }
         }
     }
@@ -237,14 +237,14 @@ fn candidate_settings<'u>(
     unit: &'u UnitOutline,
     mut bodies: Vec<(&'u [u8], &'u [u8])>,
 ) -> FxHashMap<&'u [u8], Vec<MacroSetting>> {
-    let mut numbers: FxHashMap<&[u8], Vec<MacroSetting>> = FxHashMap::default();
+    let mut candidates: FxHashMap<&[u8], Vec<MacroSetting>> = FxHashMap::default();
     let mut pending: Vec<&[u8]> = Vec::new();
     let mut visit = |text: &'u [u8]| {
         let is_equality = text.windows(2).any(|pair| matches!(pair, b"==" | b"!="));
         let literals: Vec<i64> = words(text).filter_map(|word| parse_integer(word).ok()).take(MAX_VALUES).collect();
         for name in words(text).filter(|word| !word[0].is_ascii_digit()) {
             let setting = if is_equality { MacroSetting::Exact } else { MacroSetting::Example };
-            numbers.entry(name).or_default().extend(literals.iter().copied().map(setting));
+            candidates.entry(name).or_default().extend(literals.iter().copied().map(setting));
             pending.push(name);
         }
     };
@@ -260,11 +260,11 @@ fn candidate_settings<'u>(
         names_in_bodies.entry(name).or_default().extend(words(body).filter(|word| !word[0].is_ascii_digit()));
     }
     while let Some(name) = pending.pop() {
-        numbers.entry(name).or_default();
+        candidates.entry(name).or_default();
         pending.extend(names_in_bodies.remove(name).unwrap_or_default());
     }
-    numbers.values_mut().for_each(|settings| *settings = with_neighbours(settings));
-    numbers
+    candidates.values_mut().for_each(|settings| *settings = with_neighbours(settings));
+    candidates
 }
 
 /// Removes the settings with duplicate numbers, and appends the neighbours of the remaining numbers. The neighbours are
@@ -276,18 +276,18 @@ fn with_neighbours(settings: &[MacroSetting]) -> Vec<MacroSetting> {
     };
     let neighbours = settings.iter().map(number).flat_map(|number| [number.saturating_add(1), number - 1]);
     let examples = [1, 0].into_iter().chain(neighbours).map(MacroSetting::Example);
-    let mut distinct: Vec<MacroSetting> = Vec::new();
+    let mut distinct_settings: Vec<MacroSetting> = Vec::new();
     for setting in settings.iter().copied().chain(examples) {
-        if distinct.iter().all(|existing_setting| number(existing_setting) != number(&setting))
-            && !limits::reached!(MAX_VALUES, distinct.len() == MAX_VALUES)
+        if distinct_settings.iter().all(|existing_setting| number(existing_setting) != number(&setting))
+            && !limits::reached!(MAX_VALUES, distinct_settings.len() == MAX_VALUES)
         {
-            distinct.push(setting);
+            distinct_settings.push(setting);
         }
     }
     // A macro that only has to be defined should not get a value that is expanded in the code.
-    if distinct.iter().any(|setting| matches!(setting, MacroSetting::Exact(_))) {
-        distinct.retain(|setting| *setting != MacroSetting::Example(1));
-        distinct.insert(0, MacroSetting::Example(1));
+    if distinct_settings.iter().any(|setting| matches!(setting, MacroSetting::Exact(_))) {
+        distinct_settings.retain(|setting| *setting != MacroSetting::Example(1));
+        distinct_settings.insert(0, MacroSetting::Example(1));
     }
-    distinct
+    distinct_settings
 }

@@ -66,16 +66,16 @@ impl BranchModel {
         let (mut runs, mut errors) = (Vec::new(), Vec::new());
         let mut is_active = Gate::TRUE;
         // The open conditionals of the current text, and those of the texts that include it.
-        let (mut open, mut including): (Vec<OpenConditional>, Vec<_>) = (Vec::new(), Vec::new());
+        let (mut open_conditionals, mut includers): (Vec<OpenConditional>, Vec<_>) = (Vec::new(), Vec::new());
         for &step in &unit.steps {
             let (text, index) = match step {
                 UnitStep::Item(text, index) => (text, index),
                 UnitStep::Enter => {
-                    including.push((std::mem::take(&mut open), is_active));
+                    includers.push((std::mem::take(&mut open_conditionals), is_active));
                     continue;
                 }
                 UnitStep::Leave => {
-                    (open, is_active) = including.pop().unwrap_or((Vec::new(), Gate::TRUE));
+                    (open_conditionals, is_active) = includers.pop().unwrap_or((Vec::new(), Gate::TRUE));
                     continue;
                 }
             };
@@ -85,13 +85,16 @@ impl BranchModel {
                     let mut conditional =
                         OpenConditional { enclosing_condition: is_active, remaining_condition: is_active };
                     is_active = conditional.next_branch(Some(condition), &mut macros);
-                    open.push(conditional);
+                    open_conditionals.push(conditional);
                 }
                 OutlineItem::Else(condition) => {
-                    is_active =
-                        open.last_mut().map_or(is_active, |open| open.next_branch(condition.as_ref(), &mut macros));
+                    is_active = open_conditionals
+                        .last_mut()
+                        .map_or(is_active, |conditional| conditional.next_branch(condition.as_ref(), &mut macros));
                 }
-                OutlineItem::Endif => is_active = open.pop().map_or(is_active, |closed| closed.enclosing_condition),
+                OutlineItem::Endif => {
+                    is_active = open_conditionals.pop().map_or(is_active, |conditional| conditional.enclosing_condition)
+                }
                 OutlineItem::Include(_) => {}
                 OutlineItem::Error => errors.push(is_active),
                 OutlineItem::Macro(directive) => {

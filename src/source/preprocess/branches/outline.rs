@@ -214,15 +214,15 @@ impl TextOutline {
 /// Returns, for each item that opens an `#if` branch, the distance to the item that ends the branch. The distance is 0
 /// for all other items.
 fn branch_lengths(items: &[OutlineItem]) -> Vec<usize> {
-    let (mut lengths, mut open) = (vec![0; items.len()], Vec::new());
+    let (mut lengths, mut open_branches) = (vec![0; items.len()], Vec::new());
     for (index, item) in items.iter().enumerate() {
         if matches!(item, OutlineItem::Else(_) | OutlineItem::Endif)
-            && let Some(start) = open.pop()
+            && let Some(start) = open_branches.pop()
         {
             lengths[start] = index - start;
         }
         if matches!(item, OutlineItem::If(_) | OutlineItem::Else(_)) {
-            open.push(index);
+            open_branches.push(index);
         }
     }
     lengths

@@ -17,14 +17,16 @@ impl BranchModel {
     /// configuration. Each configuration activates as many lines as possible that are inactive in the primary
     /// configuration and in the earlier results. No configuration reaches an `#error` that can be avoided.
     pub fn additional_configurations(&self, scope: BranchScope, max_configurations: usize) -> Vec<Configuration> {
-        let mut unseen = self.goals(scope);
-        let (mut search, constraints) = self.start_search(&unseen);
-        unseen.retain(|&goal| !search.holds(goal));
+        let mut remaining_goals = self.goals(scope);
+        let (mut search, constraints) = self.start_search(&remaining_goals);
+        remaining_goals.retain(|&goal| !search.holds(goal));
         let mut configurations = Vec::new();
-        while !unseen.is_empty() && !limits::reached!(max_configurations, configurations.len() == max_configurations) {
+        while !remaining_goals.is_empty()
+            && !limits::reached!(max_configurations, configurations.len() == max_configurations)
+        {
             search.restart(&[]);
             let mut is_started = false;
-            unseen.retain(|&goal| {
+            remaining_goals.retain(|&goal| {
                 if limits::exceeds!(search.steps, MAX_SEARCH_STEPS) {
                     return false;
                 }
@@ -35,7 +37,7 @@ impl BranchModel {
                 is_started = search.require(&[&constraints[..], &[goal]].concat());
                 false
             });
-            unseen.retain(|&goal| !search.holds(goal));
+            remaining_goals.retain(|&goal| !search.holds(goal));
             if is_started {
                 configurations.push(self.configuration(&search));
             }
@@ -69,10 +71,10 @@ impl BranchModel {
     /// `#error` lines. An `#error` that cannot be avoided has no gate.
     pub(super) fn start_search(&self, goals: &[Gate]) -> (CircuitSearch<'_>, Vec<Gate>) {
         let mut search = CircuitSearch::new(&self.circuit, &[goals, &self.errors].concat());
-        let (mut constraints, violated): (Vec<Gate>, Vec<Gate>) =
+        let (mut constraints, violations): (Vec<Gate>, Vec<Gate>) =
             self.errors.iter().map(|&error| !error).partition(|&constraint| search.holds(constraint));
         search.require(&constraints);
-        for constraint in violated {
+        for constraint in violations {
             if !limits::exceeds!(search.steps, MAX_SEARCH_STEPS) && search.require(&[constraint]) {
                 constraints.push(constraint);
             }
@@ -83,8 +85,8 @@ impl BranchModel {
 
     /// Returns the configuration in which the inputs have their current values in a search.
     pub(super) fn configuration(&self, search: &CircuitSearch<'_>) -> Configuration {
-        let set = self.inputs.iter().filter(|(gate, _)| search.holds(*gate));
-        let mut overrides: Vec<MacroOverride> = set.map(|(_, macro_override)| macro_override.clone()).collect();
+        let true_inputs = self.inputs.iter().filter(|(gate, _)| search.holds(*gate));
+        let mut overrides: Vec<MacroOverride> = true_inputs.map(|(_, macro_override)| macro_override.clone()).collect();
         overrides.dedup_by(|duplicate, first| duplicate.name == first.name);
         Configuration { overrides, has_openmp: false }
     }

@@ -87,13 +87,13 @@ impl OutlineReader<'_> {
                 self.file_macros.insert(directive.name.clone(), directive.value().to_vec());
             }
             if let OutlineItem::Include(operand) = item
-                && let Some(included) = self.find_included(text, operand)
-                && !self.open_files.contains(&included)
+                && let Some(included_index) = self.find_included(text, operand)
+                && !self.open_files.contains(&included_index)
                 && !limits::exceeds!(self.open_files.len(), MAX_DEPTH)
                 && !limits::exceeds!(self.unit.steps.len(), MAX_STEPS)
             {
                 self.unit.steps.push(UnitStep::Enter);
-                self.read(included);
+                self.read(included_index);
                 self.unit.steps.push(UnitStep::Leave);
             }
         }
@@ -101,11 +101,11 @@ impl OutlineReader<'_> {
     }
 
     /// Returns the index of the file that an include line refers to.
-    fn find_included(&mut self, including: usize, operand: &[u8]) -> Option<usize> {
+    fn find_included(&mut self, includer: usize, operand: &[u8]) -> Option<usize> {
         let name = unquoted_name(self.file_macros.get(operand).map_or(operand, Vec::as_slice))?;
         let (name, texts) = (String::from_utf8_lossy(name), &mut self.unit.texts);
         let included_text =
-            find_included(&texts[including].0, name.trim(), self.options, &mut self.include_cache).ok()?;
+            find_included(&texts[includer].0, name.trim(), self.options, &mut self.include_cache).ok()?;
         texts.iter().position(|(path, _)| *path == included_text.path).or_else(|| {
             texts.push((included_text.path, Rc::new(TextOutline::new(&included_text.bytes, self.form))));
             Some(texts.len() - 1)

@@ -10,13 +10,13 @@ use crate::computations::{BasedIndex, WrittenSubscript};
 /// Generates the changes of a reference that give one subscript another constant or another base of the statement, or
 /// that swap the constants of two subscripts.
 pub(super) fn based_subscript_changes(
-    checked: &CheckedStatement<'_>,
+    statement: &CheckedStatement<'_>,
     written_subscripts: &[WrittenSubscript],
     texts: &[String],
 ) -> Vec<NewSubscript> {
     let read_indices =
-        checked.all_reads().flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
-    let based_indices = read_indices.chain(checked.computation.left.bases().map(|(_, index)| index));
+        statement.all_reads().flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
+    let based_indices = read_indices.chain(statement.computation.left.bases().map(|(_, index)| index));
     let bases: BTreeSet<_> =
         based_indices.filter(|index| index.name.is_some()).filter_map(|index| index.with_offset(0)).collect();
     let change = |mistake, edits: &[(usize, &BasedIndex, i64)]| {
@@ -29,18 +29,24 @@ pub(super) fn based_subscript_changes(
         Some(NewSubscript { mistake, edit: CoordinateEdit::Rebase(indices), texts })
     };
     let subscripts = written_subscripts.iter().enumerate();
-    let based = subscripts.filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
+    let based_subscripts = subscripts.filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
     let mut candidates = Vec::new();
-    for (dimension, index) in based.clone() {
+    for (dimension, index) in based_subscripts.clone() {
         let offset = index.offset;
         if index.name.is_some() {
             candidates.extend(change(Mistake::Sign, &[(dimension, index, offset.saturating_neg())]));
             candidates.extend(bases.iter().filter_map(|base| change(Mistake::Variable, &[(dimension, base, offset)])));
         }
-        let shifted = |shift| change(mistake_for_shift(shift), &[(dimension, index, offset.checked_add(shift)?)]);
-        candidates.extend(shift_amounts().filter_map(shifted));
-        for (before, earlier) in based.clone().take_while(|&(before, _)| before < dimension) {
-            candidates.extend(change(Mistake::Swap, &[(dimension, index, earlier.offset), (before, earlier, offset)]));
+        let shifted_change =
+            |shift| change(mistake_for_shift(shift), &[(dimension, index, offset.checked_add(shift)?)]);
+        candidates.extend(shift_amounts().filter_map(shifted_change));
+        for (earlier_dimension, earlier_index) in
+            based_subscripts.clone().take_while(|&(candidate, _)| candidate < dimension)
+        {
+            candidates.extend(change(
+                Mistake::Swap,
+                &[(dimension, index, earlier_index.offset), (earlier_dimension, earlier_index, offset)],
+            ));
         }
     }
     candidates

@@ -81,8 +81,8 @@ impl<'t> SectionText<'t> {
         if excesses.iter().all(|&excess| excess == shift) && !(excesses.is_empty() && self.is_open()) {
             upper_bounds.push(upper.to_owned());
         }
-        let ends = upper_bounds.iter().filter(|_| !lower.is_empty());
-        ends.map(|upper| format!("{}:{upper}{stride}", shifted_bound(lower, shift))).collect()
+        let upper_texts = upper_bounds.iter().filter(|_| !lower.is_empty());
+        upper_texts.map(|upper| format!("{}:{upper}{stride}", shifted_bound(lower, shift))).collect()
     }
 }
 

@@ -70,8 +70,9 @@ pub(crate) struct Change {
 impl Change {
     /// Returns the change in the length of the reference's subscripts, in characters.
     pub(crate) fn length_change(&self) -> isize {
-        let [before, after] = self.subscripts.each_ref().map(|texts| texts.iter().map(String::len).sum::<usize>());
-        after.cast_signed() - before.cast_signed()
+        let [old_length, new_length] =
+            self.subscripts.each_ref().map(|texts| texts.iter().map(String::len).sum::<usize>());
+        new_length.cast_signed() - old_length.cast_signed()
     }
 }
 
@@ -102,9 +103,9 @@ impl CoordinateEdit {
                     subscripts[*dimension].based = None;
                 }
             }
-            CoordinateEdit::Permute(from) => {
-                *coordinates = from.iter().map(|&dimension| coordinates[dimension].clone()).collect();
-                *subscripts = from.iter().map(|&dimension| subscripts[dimension].clone()).collect();
+            CoordinateEdit::Permute(permutation) => {
+                *coordinates = permutation.iter().map(|&dimension| coordinates[dimension].clone()).collect();
+                *subscripts = permutation.iter().map(|&dimension| subscripts[dimension].clone()).collect();
             }
             CoordinateEdit::Rebase(new) => {
                 for (dimension, index) in new {
@@ -119,23 +120,22 @@ impl CoordinateEdit {
 /// Generates the candidate changes to the subscripts of one reference.
 pub(super) fn reference_changes(
     input: CheckInput<'_>,
-    checked: &CheckedStatement<'_>,
+    statement: &CheckedStatement<'_>,
     array: ArrayId,
     span: Span,
 ) -> Vec<Change> {
-    let original_reads = checked.reads(array);
+    let original_reads = statement.reads(array);
     // A read that is not written at this span cannot be changed here.
     let Some(pattern) = original_reads.iter().find(|read| read.span == span && read.ordinal == 0) else {
         return Vec::new();
     };
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
-    let variables = checked.variables_at(pattern.statement);
-    let conforming = |axis| aligned_sections(input, checked, axis, span);
-    let candidates =
-        subscript_changes(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &conforming);
-    for new in candidates.into_iter().chain(based::based_subscript_changes(checked, &pattern.subscripts, &texts)) {
-        if moves_lower_bound(input, checked.key(array), &texts, &new.texts) {
+    let variables = statement.variables_at(pattern.statement);
+    let sections = |axis| aligned_sections(input, statement, axis, span);
+    let candidates = subscript_changes(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &sections);
+    for new in candidates.into_iter().chain(based::based_subscript_changes(statement, &pattern.subscripts, &texts)) {
+        if moves_lower_bound(input, statement.key(array), &texts, &new.texts) {
             continue;
         }
         let mut reads = original_reads.to_vec();
@@ -147,10 +147,17 @@ pub(super) fn reference_changes(
         else {
             continue;
         };
-        let changed = ChangedComputation { left: None, reads: [(array, reads)].into() };
+        let changed_computation = ChangedComputation { left: None, reads: [(array, reads)].into() };
         let subscripts = [texts.clone(), new.texts];
         let site = ChangeSite::Reference(array);
-        changes.push(Change { mistake: new.mistake, site, span, replacement, subscripts, changed });
+        changes.push(Change {
+            mistake: new.mistake,
+            site,
+            span,
+            replacement,
+            subscripts,
+            changed: changed_computation,
+        });
     }
     changes
 }
@@ -171,43 +178,50 @@ pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
 }
 
 /// Generates the candidate changes to the subscripts of the left side.
-pub(super) fn left_side_changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>) -> Vec<Change> {
-    let left = &checked.computation.left;
+pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -> Vec<Change> {
+    let left = &statement.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
     // A neighbourhood index may be written out; any other stays as it is, since the kind of computation depends on it.
-    let mut written = pattern.subscripts.clone();
-    for (subscript, axis) in written.iter_mut().zip(&left.subscripts) {
+    let mut written_subscripts = pattern.subscripts.clone();
+    for (subscript, axis) in written_subscripts.iter_mut().zip(&left.subscripts) {
         if subscript.form != WrittenForm::Several {
             subscript.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
         }
     }
-    let variables = checked.variables_at(checked.computation.statement);
-    let conforming = |axis| aligned_sections(input, checked, axis, pattern.span);
-    let candidates = subscript_changes(input, &written, &coordinates, &texts, &variables, &conforming);
-    for new in candidates.into_iter().chain(based::based_subscript_changes(checked, &written, &texts)) {
+    let variables = statement.variables_at(statement.computation.statement);
+    let sections = |axis| aligned_sections(input, statement, axis, pattern.span);
+    let candidates = subscript_changes(input, &written_subscripts, &coordinates, &texts, &variables, &sections);
+    for new in candidates.into_iter().chain(based::based_subscript_changes(statement, &written_subscripts, &texts)) {
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
         }
-        let mut changed = left.clone();
-        let mut after = coordinates.clone();
-        new.edit.apply(&mut after, &mut changed.written.insert(pattern.clone()).subscripts);
-        changed.axes.clear();
+        let mut new_left = left.clone();
+        let mut new_coordinates = coordinates.clone();
+        new.edit.apply(&mut new_coordinates, &mut new_left.written.insert(pattern.clone()).subscripts);
+        new_left.axes.clear();
         let mut is_possible = true;
-        for (subscript, coordinate) in changed.subscripts.iter_mut().zip(&after) {
+        for (subscript, coordinate) in new_left.subscripts.iter_mut().zip(&new_coordinates) {
             *subscript = coordinate.axis();
             if let Coordinate::Relative(axis, offset) = *coordinate {
-                is_possible &= *changed.axes.entry(axis).or_insert(offset) == offset;
+                is_possible &= *new_left.axes.entry(axis).or_insert(offset) == offset;
             }
         }
         let replacement =
             notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts);
         let Some(replacement) = replacement.filter(|_| is_possible) else { continue };
-        let changed = ChangedComputation { left: Some(changed), ..ChangedComputation::default() };
+        let changed_computation = ChangedComputation { left: Some(new_left), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
         let (site, span) = (ChangeSite::LeftSide, pattern.span);
-        changes.push(Change { mistake: new.mistake, site, span, replacement, subscripts, changed });
+        changes.push(Change {
+            mistake: new.mistake,
+            site,
+            span,
+            replacement,
+            subscripts,
+            changed: changed_computation,
+        });
     }
     changes
 }
@@ -228,20 +242,26 @@ fn subscript_texts(input: CheckInput<'_>, subscripts: &[WrittenSubscript]) -> Op
 
 /// Returns the texts of the array sections in an assignment that correspond to the section `axis` of the left side. The
 /// sections in the reference at the span `reference` are omitted.
-fn aligned_sections(input: CheckInput<'_>, checked: &CheckedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
+fn aligned_sections(
+    input: CheckInput<'_>,
+    statement: &CheckedStatement<'_>,
+    axis: Axis,
+    reference: Span,
+) -> Vec<String> {
     // A section in an array constructor is only part of the conforming operand.
     let mut has_constructor = false;
-    if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[checked.computation.statement].kind) {
-        walk_subexpressions(value, &mut |part| {
-            has_constructor |= matches!(part.kind, ExpressionKind::ArrayConstructor { .. })
+    if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[statement.computation.statement].kind) {
+        walk_subexpressions(value, &mut |expression| {
+            has_constructor |= matches!(expression.kind, ExpressionKind::ArrayConstructor { .. })
         });
     }
     if has_constructor {
         return Vec::new();
     }
-    let left = &checked.computation.left;
+    let left = &statement.computation.left;
     let on_left = left.written.iter().flat_map(|target| target.subscripts.iter().zip(left.subscripts.iter().copied()));
-    let reads = checked.all_reads().filter(|read| read.statement == checked.computation.statement && read.ordinal == 0);
+    let reads =
+        statement.all_reads().filter(|read| read.statement == statement.computation.statement && read.ordinal == 0);
     let on_right = reads.flat_map(|read| read.subscripts.iter().zip(read.coordinates.iter().map(Coordinate::axis)));
     let other_sections = on_left
         .chain(on_right)
@@ -253,7 +273,7 @@ fn aligned_sections(input: CheckInput<'_>, checked: &CheckedStatement<'_>, axis:
 /// returns the array sections that a changed section must conform with.
 fn subscript_changes(
     input: CheckInput<'_>,
-    written: &[WrittenSubscript],
+    written_subscripts: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
     variables: &[Axis],
@@ -266,7 +286,7 @@ fn subscript_changes(
             texts[dimension] = text;
             candidates.push(NewSubscript { mistake, edit: CoordinateEdit::Set(vec![(dimension, coordinate)]), texts });
         };
-        let WrittenSubscript { span, constant, form, .. } = written[dimension];
+        let WrittenSubscript { span, constant, form, .. } = written_subscripts[dimension];
         let is_direct = form == WrittenForm::Direct;
         match coordinate {
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
@@ -295,7 +315,7 @@ fn subscript_changes(
             }
             Coordinate::Absolute(AbsoluteIndex { encoded: code, form }) if code.is_some() || is_direct => {
                 if let Some(DecodedIndex::Fixed(value)) = code.map(DecodedIndex::decode)
-                    && written[dimension].based.is_none()
+                    && written_subscripts[dimension].based.is_none()
                 {
                     for value in shift_amounts().filter_map(|shift| value.checked_add(shift)) {
                         let coordinate = Coordinate::Absolute(AbsoluteIndex::constant(value));
@@ -303,8 +323,8 @@ fn subscript_changes(
                     }
                 }
                 // `k+1`, with the variable of a finished loop, may be meant to be `i+1`.
-                let retained = if is_direct && form.as_constant().is_none() { constant } else { 0 };
-                for (axis, offset) in variables.iter().flat_map(|axis| [(axis, 0), (axis, retained)]) {
+                let retained_offset = if is_direct && form.as_constant().is_none() { constant } else { 0 };
+                for (axis, offset) in variables.iter().flat_map(|axis| [(axis, 0), (axis, retained_offset)]) {
                     let text = notation::axis_offset_text(input, *axis, None, offset);
                     add(Mistake::Variable, Coordinate::Relative(*axis, offset), text);
                 }
@@ -312,7 +332,7 @@ fn subscript_changes(
             Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
         }
     }
-    candidates.extend(subscript_swaps(input, written, coordinates, texts));
+    candidates.extend(subscript_swaps(input, written_subscripts, coordinates, texts));
     candidates
 }
 
@@ -327,14 +347,14 @@ pub(super) fn mistake_for_shift(shift: i64) -> Mistake {
 /// Generates the candidate repairs that swap two subscripts of a reference, or swap only their constant terms.
 fn subscript_swaps(
     input: CheckInput<'_>,
-    written: &[WrittenSubscript],
+    subscripts: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
 ) -> Vec<NewSubscript> {
     // Returns the coordinate and the text of the subscript in `dimension`, with the constant term of the one in
     // `source`.
     let with_constant_of = |dimension: usize, source: usize| {
-        let (subscript, constant) = (&written[dimension], written[source].constant);
+        let (subscript, constant) = (&subscripts[dimension], subscripts[source].constant);
         let Coordinate::Relative(axis, offset) = coordinates[dimension] else { return None };
         if subscript.form != WrittenForm::Direct || subscript.constant == constant {
             return None;
@@ -346,7 +366,7 @@ fn subscript_swaps(
     let mut candidates = Vec::new();
     for later in 0..coordinates.len() {
         for earlier in 0..later {
-            if let Some(edit) = swap_edit(written, texts, earlier, later) {
+            if let Some(edit) = swap_edit(subscripts, texts, earlier, later) {
                 let mut texts = texts.to_vec();
                 texts.swap(earlier, later);
                 candidates.push(NewSubscript { mistake: Mistake::Swap, edit, texts });
@@ -368,57 +388,70 @@ fn subscript_swaps(
 /// different array sections, because sections are matched with the sections of the left side by their order.
 fn swap_edit(subscripts: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
     let is_section = |dimension: usize| subscripts[dimension].form == WrittenForm::Several;
-    let mut from: Vec<usize> = (0..subscripts.len()).collect();
-    from.swap(first, last);
+    let mut permutation: Vec<usize> = (0..subscripts.len()).collect();
+    permutation.swap(first, last);
     // The n-th section keeps the coordinate of the n-th section.
     let sections = (0..subscripts.len()).filter(|&dimension| is_section(dimension));
-    for (source, section) in from.iter_mut().filter(|dimension| is_section(**dimension)).zip(sections) {
+    for (source, section) in permutation.iter_mut().filter(|dimension| is_section(**dimension)).zip(sections) {
         if texts[*source] != texts[section] {
             return None;
         }
         *source = section;
     }
-    Some(CoordinateEdit::Permute(from))
+    Some(CoordinateEdit::Permute(permutation))
 }
 
 /// Returns whether a repair moves a section without a lower bound, such as `:`, to an array dimension that has a
 /// different declared lower bound.
-fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[String], after: &[String]) -> bool {
+fn moves_lower_bound(
+    input: CheckInput<'_>,
+    array: Option<&ArrayKey>,
+    old_texts: &[String],
+    new_texts: &[String],
+) -> bool {
     let shape = array.and_then(|array| input.scopes.resolved.symbol(array.symbol).shape.as_ref());
-    let omitted = |texts: &[String]| -> Vec<Option<i64>> {
+    let omitted_bounds = |texts: &[String]| -> Vec<Option<i64>> {
         let dimensions = texts.iter().zip(shape.iter().flat_map(|shape| &shape.bounds));
         dimensions.filter(|(text, _)| text.starts_with(':')).map(|(_, bounds)| bounds.lower).collect()
     };
-    omitted(before) != omitted(after)
+    omitted_bounds(old_texts) != omitted_bounds(new_texts)
 }
 
 /// Returns the repair that renames the array in one reference, such as `a(i)` to `c(i)`. Returns `None` if the read
 /// cannot be transferred to the other array, as with a read inside a function.
 pub(super) fn rename_change(
     input: CheckInput<'_>,
-    checked: &CheckedStatement<'_>,
-    from: ArrayId,
-    to: ArrayId,
+    statement: &CheckedStatement<'_>,
+    old_array: ArrayId,
+    new_array: ArrayId,
     span: Span,
 ) -> Option<Change> {
     let (moved_reads, remaining_reads): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
-        checked.reads(from).iter().cloned().partition(|read| read.span == span);
-    if checked.is_partly_described(from) || moved_reads.iter().any(|read| read.ordinal != 0) {
+        statement.reads(old_array).iter().cloned().partition(|read| read.span == span);
+    if statement.is_partly_described(old_array) || moved_reads.iter().any(|read| read.ordinal != 0) {
         return None;
     }
-    let mut reads = checked.reads(to).to_vec();
+    let mut reads = statement.reads(new_array).to_vec();
     reads.extend(moved_reads);
-    let replacement = renamed_reference(input, span, checked.spelling(from), checked.spelling(to))?;
-    let changed = ChangedComputation { left: None, reads: [(from, remaining_reads), (to, reads)].into() };
-    let site = ChangeSite::Reference(from);
-    Some(Change { mistake: Mistake::Name, site, span, replacement, subscripts: Default::default(), changed })
+    let replacement = renamed_reference(input, span, statement.spelling(old_array), statement.spelling(new_array))?;
+    let changed_computation =
+        ChangedComputation { left: None, reads: [(old_array, remaining_reads), (new_array, reads)].into() };
+    let site = ChangeSite::Reference(old_array);
+    Some(Change {
+        mistake: Mistake::Name,
+        site,
+        span,
+        replacement,
+        subscripts: Default::default(),
+        changed: changed_computation,
+    })
 }
 
-/// Returns the text of the reference at `span` with the array name `from` replaced by `to`. Names with intermediate
-/// components are not supported.
-fn renamed_reference(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<String> {
+/// Returns the text of the reference at `span` with the array name `old_name` replaced by `new_name`. Names with
+/// intermediate components are not supported.
+fn renamed_reference(input: CheckInput<'_>, span: Span, old_name: &str, new_name: &str) -> Option<String> {
     let source = notation::compact_text(input.scopes.tree, span)?;
-    let head = source.get(..from.len())?;
-    let rest = source.get(from.len()..)?;
-    (head.eq_ignore_ascii_case(from) && rest.starts_with('(')).then(|| format!("{to}{rest}"))
+    let head = source.get(..old_name.len())?;
+    let rest = source.get(old_name.len()..)?;
+    (head.eq_ignore_ascii_case(old_name) && rest.starts_with('(')).then(|| format!("{new_name}{rest}"))
 }

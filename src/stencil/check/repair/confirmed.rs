@@ -21,24 +21,24 @@ pub(crate) struct ConfirmedReads {
 }
 
 impl ConfirmedReads {
-    /// Collects the confirmed reads of the statements in `conforming`, which must have no findings.
+    /// Collects the confirmed reads of the statements in `statements`, which must have no findings.
     pub(crate) fn new<'j, 's: 'j>(
         input: CheckInput<'_>,
-        conforming: impl Iterator<Item = &'j CheckedStatement<'s>>,
+        statements: impl Iterator<Item = &'j CheckedStatement<'s>>,
     ) -> Self {
-        let mut confirmed = ConfirmedReads::default();
-        for checked in conforming {
-            for (number, group) in checked.groups.iter().enumerate() {
+        let mut confirmed_reads = ConfirmedReads::default();
+        for statement in statements {
+            for (number, group) in statement.groups.iter().enumerate() {
                 if !group.claims.iter().any(|claim| claim.specification.approximation == Approximation::Exact) {
                     continue;
                 }
-                for read in checked.reads(checked.array_of(number)) {
-                    confirmed.references.insert(read.span);
-                    let scalars = subscript_scalars(input, read).map(|name| (checked.computation.unit, name));
-                    confirmed.subscript_scalars.extend(scalars);
+                for read in statement.reads(statement.array_of(number)) {
+                    confirmed_reads.references.insert(read.span);
+                    let scalars = subscript_scalars(input, read).map(|name| (statement.computation.unit, name));
+                    confirmed_reads.subscript_scalars.extend(scalars);
                 }
             }
         }
-        confirmed
+        confirmed_reads
     }
 }

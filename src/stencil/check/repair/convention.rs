@@ -39,16 +39,16 @@ impl<'s> Conventions<'s> {
 
     /// Returns by how much a repair increases the number of unconventional subscripts. A subscript is unconventional if
     /// no other reference to the array uses its variable in that dimension, or if its reference repeats the variable.
-    pub(crate) fn deviation(&self, checked: &CheckedStatement<'s>, change: &Change) -> isize {
+    pub(crate) fn deviation(&self, statement: &CheckedStatement<'s>, change: &Change) -> isize {
         let array = match change.site {
-            ChangeSite::Reference(array) => checked.key(array),
-            ChangeSite::LeftSide => checked.computation.left.array.as_ref(),
+            ChangeSite::Reference(array) => statement.key(array),
+            ChangeSite::LeftSide => statement.computation.left.array.as_ref(),
             ChangeSite::Definition => None,
         };
         let Some(array) = array else { return 0 };
-        let [before, after] =
+        let [old_count, new_count] =
             change.subscripts.each_ref().map(|texts| self.unconventional_count(array, change.span, texts));
-        after.cast_signed() - before.cast_signed()
+        new_count.cast_signed() - old_count.cast_signed()
     }
 
     /// Counts the unconventional subscripts of a reference. A subscript counts if no other reference to the array uses

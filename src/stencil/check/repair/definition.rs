@@ -16,14 +16,14 @@ use crate::computations::{ClassifiedRead, Coordinate};
 /// is skipped if a statement that satisfies its specification also uses it.
 pub(super) fn definition_changes(
     input: CheckInput<'_>,
-    checked: &CheckedStatement<'_>,
+    statement: &CheckedStatement<'_>,
     arrays: &[ArrayId],
     is_confirmed: impl Fn(&str) -> bool,
 ) -> Vec<Change> {
-    let reads = arrays.iter().flat_map(|&array| checked.reads(array));
+    let reads = arrays.iter().flat_map(|&array| statement.reads(array));
     let mut names: BTreeSet<String> = reads.flat_map(|read| subscript_scalars(input, read)).collect();
     names.retain(|name| !is_confirmed(name));
-    names.iter().flat_map(|name| scalar_shifts(input, checked, arrays, name)).collect()
+    names.iter().flat_map(|name| scalar_shifts(input, statement, arrays, name)).collect()
 }
 
 /// Returns the lower-case names of the scalars that form a whole subscript of a read and are computed from a loop
@@ -42,33 +42,38 @@ fn subscript_scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usi
     is_name.then(|| text.to_ascii_lowercase())
 }
 
-fn scalar_shifts(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[ArrayId], name: &str) -> Vec<Change> {
-    let Some(span) = only_definition(input, checked, name) else { return Vec::new() };
+fn scalar_shifts(
+    input: CheckInput<'_>,
+    statement: &CheckedStatement<'_>,
+    arrays: &[ArrayId],
+    name: &str,
+) -> Vec<Change> {
+    let Some(span) = only_definition(input, statement, name) else { return Vec::new() };
     let Some(text) = notation::compact_text(input.scopes.tree, span) else { return Vec::new() };
     let shifted_change = |shift: i64| {
-        let mut changed = ChangedComputation::default();
+        let mut changed_computation = ChangedComputation::default();
         for &array in arrays {
-            let mut reads = checked.reads(array).to_vec();
-            let mut moves = false;
+            let mut reads = statement.reads(array).to_vec();
+            let mut has_moved = false;
             for read in &mut reads {
                 for dimension in 0..read.subscripts.len() {
                     if subscript_scalar(input, read, dimension).as_deref() == Some(name)
                         && let Coordinate::Relative(_, offset) = &mut read.coordinates[dimension]
                     {
                         *offset = offset.checked_add(shift)?;
-                        moves = true;
+                        has_moved = true;
                     }
                 }
             }
-            if moves {
-                changed.reads.insert(array, reads);
+            if has_moved {
+                changed_computation.reads.insert(array, reads);
             }
         }
         let replacement = shifted_bound(&text, shift);
         let flips_sign = split_number(&text).1.checked_mul(-2) == Some(shift);
         let mistake = if flips_sign { Mistake::Sign } else { mistake_for_shift(shift) };
         let site = ChangeSite::Definition;
-        Some(Change { mistake, site, span, replacement, subscripts: Default::default(), changed })
+        Some(Change { mistake, site, span, replacement, subscripts: Default::default(), changed: changed_computation })
     };
     shift_amounts().filter_map(shifted_change).collect()
 }

@@ -65,25 +65,25 @@ impl<'j, 's> Repairs<'j, 's> {
     /// Finds the repairs for a statement with findings.
     pub(super) fn new(
         input: CheckInput<'_>,
-        checked: &'j CheckedStatement<'s>,
+        statement: &'j CheckedStatement<'s>,
         conventions: &Conventions<'s>,
-        confirmed: &ConfirmedReads,
+        confirmed_reads: &ConfirmedReads,
     ) -> Self {
         let mut candidates: Vec<Candidate> = Vec::new();
-        if limits::exceeds!(checked.all_reads().count(), MAX_READS) {
-            return Repairs { checked, candidates };
+        if limits::exceeds!(statement.all_reads().count(), MAX_READS) {
+            return Repairs { checked: statement, candidates };
         }
-        for change in candidate_changes(input, checked, confirmed) {
+        for change in candidate_changes(input, statement, confirmed_reads) {
             let is_new = |(_, candidate): &Candidate| {
                 (candidate.span, &candidate.replacement) != (change.span, &change.replacement)
             };
-            if conforms(input, checked, &change.changed) && candidates.iter().all(is_new) {
-                let deviation = conventions.deviation(checked, &change);
-                let disorder = order::disorder(checked, &change);
+            if conforms(input, statement, &change.changed) && candidates.iter().all(is_new) {
+                let deviation = conventions.deviation(statement, &change);
+                let disorder = order::disorder(statement, &change);
                 candidates.push((Likelihood { deviation, mistake: change.mistake, disorder }, change));
             }
         }
-        Repairs { checked, candidates }
+        Repairs { checked: statement, candidates }
     }
 
     pub(super) fn finding_indices(&self) -> impl Iterator<Item = usize> {
@@ -132,9 +132,9 @@ impl<'j, 's> Repairs<'j, 's> {
 /// different reads. Copying any of the other reads would then be equally plausible.
 fn repeats_one_of_several(change: &Change) -> bool {
     change.changed.reads.values().any(|reads| {
-        let (changed, other_reads): (Vec<_>, Vec<_>) = reads.iter().partition(|read| read.span == change.span);
+        let (changed_reads, other_reads): (Vec<_>, Vec<_>) = reads.iter().partition(|read| read.span == change.span);
         let other_coordinates: BTreeSet<_> = other_reads.iter().map(|read| &read.coordinates).collect();
-        other_coordinates.len() > 1 && changed.iter().any(|read| other_coordinates.contains(&read.coordinates))
+        other_coordinates.len() > 1 && changed_reads.iter().any(|read| other_coordinates.contains(&read.coordinates))
     })
 }
 
@@ -179,36 +179,41 @@ struct Likelihood {
 }
 
 /// Returns all candidate changes that might remove every finding of a statement.
-fn candidate_changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, confirmed: &ConfirmedReads) -> Vec<Change> {
-    let failing = checked.failing_arrays();
-    let spans = |array: ArrayId| checked.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
+fn candidate_changes(
+    input: CheckInput<'_>,
+    statement: &CheckedStatement<'_>,
+    confirmed_reads: &ConfirmedReads,
+) -> Vec<Change> {
+    let failing_arrays = statement.failing_arrays();
+    let spans = |array: ArrayId| statement.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut candidates = Vec::new();
-    if let [array] = failing.as_slice() {
-        for span in world::suspect_spans(input, checked, *array) {
-            candidates.extend(change::reference_changes(input, checked, *array, span));
+    if let [array] = failing_arrays.as_slice() {
+        for span in world::suspect_spans(input, statement, *array) {
+            candidates.extend(change::reference_changes(input, statement, *array, span));
         }
     }
-    let read = (0..checked.computation.arrays.len()).map(ArrayId::Read);
+    let read = (0..statement.computation.arrays.len()).map(ArrayId::Read);
     let arrays: Vec<ArrayId> =
-        read.chain(failing.iter().copied().filter(|array| matches!(array, ArrayId::Missing(_)))).collect();
-    for &from in &arrays {
-        for &to in arrays.iter().filter(|to| **to != from) {
-            if failing.iter().all(|array| [from, to].contains(array)) {
-                let rename = |span| change::rename_change(input, checked, from, to, span);
-                candidates.extend(spans(from).into_iter().filter_map(rename));
+        read.chain(failing_arrays.iter().copied().filter(|array| matches!(array, ArrayId::Missing(_)))).collect();
+    for &old_array in &arrays {
+        for &new_array in arrays.iter().filter(|candidate| **candidate != old_array) {
+            if failing_arrays.iter().all(|array| [old_array, new_array].contains(array)) {
+                let rename = |span| change::rename_change(input, statement, old_array, new_array, span);
+                candidates.extend(spans(old_array).into_iter().filter_map(rename));
             }
         }
     }
     // Specifications often do not determine the variable of a subscript.
     let is_open = |change: &Change| matches!(change.mistake, Mistake::Variable | Mistake::Swap);
-    candidates.retain(|change| is_open(change) || !confirmed.references.contains(&change.span));
-    let is_confirmed = |name: &str| confirmed.subscript_scalars.contains(&(checked.computation.unit, name.to_owned()));
-    candidates.extend(definition::definition_changes(input, checked, &arrays, is_confirmed));
+    candidates.retain(|change| is_open(change) || !confirmed_reads.references.contains(&change.span));
+    let is_confirmed =
+        |name: &str| confirmed_reads.subscript_scalars.contains(&(statement.computation.unit, name.to_owned()));
+    candidates.extend(definition::definition_changes(input, statement, &arrays, is_confirmed));
     // One finding is no evidence against the left side if the cause may be a read for which no change is tried.
     let is_tried =
-        |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed.references.contains(&read.span);
-    if !matches!(failing.as_slice(), [array] if !checked.reads(*array).iter().all(is_tried)) {
-        candidates.extend(change::left_side_changes(input, checked));
+        |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed_reads.references.contains(&read.span);
+    if !matches!(failing_arrays.as_slice(), [array] if !statement.reads(*array).iter().all(is_tried)) {
+        candidates.extend(change::left_side_changes(input, statement));
     }
     candidates
 }

@@ -127,17 +127,21 @@ pub(crate) struct ChangedComputation {
 }
 
 /// Returns whether all claims on a computation hold after a change.
-pub(super) fn conforms(input: CheckInput<'_>, checked: &CheckedStatement<'_>, changed: &ChangedComputation) -> bool {
-    let left = changed.left.as_ref().unwrap_or(&checked.computation.left);
-    (0..checked.groups.len()).all(|number| {
-        let group = &checked.groups[number];
-        let array = checked.array_of(number);
-        let reads = match changed.reads.get(&array) {
+pub(super) fn conforms(
+    input: CheckInput<'_>,
+    statement: &CheckedStatement<'_>,
+    changed_computation: &ChangedComputation,
+) -> bool {
+    let left = changed_computation.left.as_ref().unwrap_or(&statement.computation.left);
+    (0..statement.groups.len()).all(|number| {
+        let group = &statement.groups[number];
+        let array = statement.array_of(number);
+        let reads = match changed_computation.reads.get(&array) {
             Some(reads) => reads,
-            None if changed.left.is_some() => checked.reads(array),
+            None if changed_computation.left.is_some() => statement.reads(array),
             None => return group.finding.is_none(),
         };
-        let stays_open = checked.is_partly_described(array) && reads.iter().any(has_any_index);
+        let stays_open = statement.is_partly_described(array) && reads.iter().any(has_any_index);
         !stays_open && specifications_hold(input, left, &group.claims, reads)
     })
 }
@@ -150,15 +154,16 @@ fn has_any_index(read: &ClassifiedRead) -> bool {
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
 /// that the specification disallows, or two identical reads that must differ, or all reads if the only fault is a
 /// missing read. The set is empty if one change cannot be enough.
-pub(super) fn suspect_spans(input: CheckInput<'_>, checked: &CheckedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
-    let reads = checked.reads(array);
-    if checked.is_partly_described(array) {
+pub(super) fn suspect_spans(input: CheckInput<'_>, statement: &CheckedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
+    let reads = statement.reads(array);
+    if statement.is_partly_described(array) {
         return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();
     }
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
-    let groups = (0..checked.groups.len()).filter(|&group| checked.array_of(group) == array);
-    let claims: Vec<&AttachedSpecification> = groups.flat_map(|group| &checked.groups[group].claims).copied().collect();
-    let Some(relation) = relative_reads(input, &checked.computation.left, &claims, reads) else { return suspects };
+    let groups = (0..statement.groups.len()).filter(|&group| statement.array_of(group) == array);
+    let claims: Vec<&AttachedSpecification> =
+        groups.flat_map(|group| &statement.groups[group].claims).copied().collect();
+    let Some(relation) = relative_reads(input, &statement.computation.left, &claims, reads) else { return suspects };
     // The default loop variable of a dimension depends on all reads, so one mistake can make the others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
@@ -166,17 +171,22 @@ pub(super) fn suspect_spans(input: CheckInput<'_>, checked: &CheckedStatement<'_
         return suspects;
     }
     let mut narrow_to = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
-    for attached in claims {
-        let specification = &attached.specification;
+    for attachment in claims {
+        let specification = &attachment.specification;
         if specification.approximation != Approximation::AtLeast
-            && let Ok(denotation) =
-                claim::evaluate_region(input, attached, relation.default_dimensions.len(), &relation.default_dimensions)
+            && let Ok(denotation) = claim::evaluate_region(
+                input,
+                attachment,
+                relation.default_dimensions.len(),
+                &relation.default_dimensions,
+            )
         {
-            let outside = ComparedSets::new(&relation.reads, &denotation.union).reads_outside();
-            let offending: BTreeSet<Span> = outside.into_iter().map(|index| relation.reads[index].span).collect();
-            match offending.len() {
+            let outside_indices = ComparedSets::new(&relation.reads, &denotation.union).reads_outside();
+            let offending_spans: BTreeSet<Span> =
+                outside_indices.into_iter().map(|index| relation.reads[index].span).collect();
+            match offending_spans.len() {
                 0 => {}
-                1 => narrow_to(&offending),
+                1 => narrow_to(&offending_spans),
                 _ => return BTreeSet::new(),
             }
         }
@@ -215,10 +225,10 @@ fn specifications_hold(
 ) -> bool {
     let Some(relation) = relative_reads(input, left, claims, reads) else { return false };
     let rank = relation.default_dimensions.len();
-    claims.iter().all(|attached| {
-        claim::evaluate_region(input, attached, rank, &relation.default_dimensions).is_ok_and(|denotation| {
+    claims.iter().all(|attachment| {
+        claim::evaluate_region(input, attachment, rank, &relation.default_dimensions).is_ok_and(|denotation| {
             let solver = &mut Native::default();
-            specification_violation((&relation).into(), &attached.specification, &denotation.union, solver).is_none()
+            specification_violation((&relation).into(), &attachment.specification, &denotation.union, solver).is_none()
         })
     })
 }

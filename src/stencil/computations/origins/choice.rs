@@ -38,9 +38,9 @@ impl<'t> GridDimensions<'t> {
 
     /// Returns whether the file indexes a dimension with an offset, as in `a(i+1)` or `a(1:n-1)`.
     fn has_offsets(&self, array: &ArrayKey, dimension: usize) -> bool {
-        let shifted = self.shifted.get_or_init(|| shifted_dimensions(self.tree));
+        let shifted_dimensions = self.shifted.get_or_init(|| shifted_dimensions(self.tree));
         let name = array.components.last().copied().unwrap_or(self.resolved.symbol(array.symbol).name);
-        shifted.contains(&(name, dimension))
+        shifted_dimensions.contains(&(name, dimension))
     }
 
     /// Returns whether a dimension has a small constant extent. An extent of 1 is the old way to write `*`.
@@ -115,19 +115,19 @@ fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
         let Some((target, value, _)) = assignment_of(&statement.kind) else { continue };
         let scalar = target.as_name().map(|scalar| scalar.name);
         scalars.extend(scalar.filter(|_| is_shifted(value) && ShiftedExpression::new(value).name != scalar));
-        let has_offset = |item: &Argument| {
-            if let ArgumentValue::Section(section) = &item.value {
+        let has_offset = |subscript: &Argument| {
+            if let ArgumentValue::Section(section) = &subscript.value {
                 return section.lower.iter().chain(&section.upper).any(|bound| is_shifted(bound));
             }
-            item.expression().is_some_and(|index| {
+            subscript.expression().is_some_and(|index| {
                 is_shifted(index) || ShiftedExpression::new(index).name.is_some_and(|name| scalars.contains(&name))
             })
         };
         walk_references(&tree.names, &statement.kind, &mut |reference, _| {
             let Some(last) = reference.parts.last() else { return };
-            let items = reference.parts.iter().filter_map(|part| part.lists.first()).flat_map(|list| &list.items);
-            let shifted = items.enumerate().filter(|(_, item)| has_offset(item));
-            dimensions.extend(shifted.map(|(dimension, _)| (last.name.name, dimension)));
+            let subscripts = reference.parts.iter().filter_map(|part| part.lists.first()).flat_map(|list| &list.items);
+            let shifted_subscripts = subscripts.enumerate().filter(|(_, subscript)| has_offset(subscript));
+            dimensions.extend(shifted_subscripts.map(|(dimension, _)| (last.name.name, dimension)));
         });
     }
     dimensions
@@ -144,13 +144,13 @@ pub(crate) fn may_have_offset(tree: &Tree, statement: StatementId) -> bool {
     let kind = tree.statements[statement].kind.executed_statement();
     let Some((target, ..)) = assignment_of(kind) else { return false };
     let has_number = |reference: &Reference| {
-        let items = reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
-        items.filter_map(Argument::expression).any(|index| ShiftedExpression::new(index).base.is_none())
+        let subscripts = reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
+        subscripts.filter_map(Argument::expression).any(|index| ShiftedExpression::new(index).base.is_none())
     };
     let (assigns_row, mut has_offset) = (has_number(target), false);
-    walk_expressions(&tree.names, kind, &mut |part| {
-        let reads_row = || matches!(&part.kind, ExpressionKind::Reference(read) if has_number(read));
-        has_offset = has_offset || is_shifted(part) || assigns_row && reads_row();
+    walk_expressions(&tree.names, kind, &mut |expression| {
+        let reads_row = || matches!(&expression.kind, ExpressionKind::Reference(read) if has_number(read));
+        has_offset = has_offset || is_shifted(expression) || assigns_row && reads_row();
     });
     has_offset
 }
@@ -196,23 +196,23 @@ impl<'u, 't> Origins<'u, 't> {
             .iter()
             .flat_map(|(&array_index, candidates)| std::iter::repeat(&by_array[array_index].0).zip(&candidates.reads));
         let rows = self.grids.grid_dimensions(left, reads);
-        let mut measured: Vec<(usize, ArrayAccess)> = Vec::new();
-        for (&array_index, possible) in &*interpretations {
-            let (array, reads) = (&by_array[array_index].0, &possible.reads);
+        let mut accesses: Vec<(usize, ArrayAccess)> = Vec::new();
+        for (&array_index, candidates) in &*interpretations {
+            let (array, reads) = (&by_array[array_index].0, &candidates.reads);
             let is_grid =
                 |dimension| reads.iter().any(|read| self.grids.has_grid_origin(left, &rows, array, read, dimension));
-            let chosen: Vec<_> = (0..possible.rank())
+            let choices: Vec<_> = (0..candidates.rank())
                 .map(|dimension| Interpretation { uses_offsets: is_grid(dimension), uses_names: false })
                 .collect();
-            if chosen.iter().any(|interpretation| interpretation.uses_offsets) {
-                measured.extend(possible.describe(left, &chosen).ok().map(|access| (array_index, access)));
+            if choices.iter().any(|interpretation| interpretation.uses_offsets) {
+                accesses.extend(candidates.describe(left, &choices).ok().map(|access| (array_index, access)));
             }
         }
         let is_wanted = left.bases().any(|(_, index)| index.kind == BaseKind::List)
             || arrays.iter().flatten().any(ArrayAccess::reads_neighbour)
-            || measured.iter().flat_map(|(_, access)| access.distances()).any(|distance| distance <= MAX_DISTANCE);
-        if is_wanted && !measured.is_empty() {
-            measured.into_iter().for_each(|(array_index, access)| arrays[array_index] = Ok(access));
+            || accesses.iter().flat_map(|(_, access)| access.distances()).any(|distance| distance <= MAX_DISTANCE);
+        if is_wanted && !accesses.is_empty() {
+            accesses.into_iter().for_each(|(array_index, access)| arrays[array_index] = Ok(access));
             computation.index_lists = self.index_lists(by_array, computation);
         }
     }
@@ -227,8 +227,9 @@ impl<'u, 't> Origins<'u, 't> {
         let effects = &self.unit.values.flow.effects;
         let sets_origin = |contribution: &&Contribution| {
             let definitions = effects.definitions_at(contribution.position).iter();
-            let mut defined = definitions.map(|definition| effects.variables.symbol(definition.variable));
-            contribution.read.ordinal == 0 && defined.any(|symbol| origins.contains(&&IndexAtom::Variable(symbol)))
+            let mut defined_symbols = definitions.map(|definition| effects.variables.symbol(definition.variable));
+            contribution.read.ordinal == 0
+                && defined_symbols.any(|symbol| origins.contains(&&IndexAtom::Variable(symbol)))
         };
         let is_list = |&array_index: &usize| {
             by_array[array_index].1.iter().all(sets_origin)

@@ -78,13 +78,13 @@ impl<'u, 't> Bases<'u, 't> {
         // A name in an inlined function belongs to another scope.
         let written_scalar = subscript.name_with_offset.filter(|_| reference.read.ordinal == 0);
         let written_scalar = written_scalar.and_then(|(name, offset)| self.scalar_use(position, name, offset));
-        let Ok(possible) = classify_subscript(values, root, position, &reference.distance, subscript) else {
+        let Ok(candidates) = classify_subscript(values, root, position, &reference.distance, subscript) else {
             let scalar = written_scalar
                 .or_else(|| self.passed_scalar(position, indices).filter(|_| reference.read.ordinal != 0))?;
             let source = self.trace_to_source(root, scalar).filter(|_| reference.distance.is_empty())?;
             return self.is_set_in_loop(source).then(|| self.based_index(BaseKind::List, source, subscript.span));
         };
-        let ([index], Some(Coordinate::Absolute(_))) = (indices.as_slice(), possible.first_interior()) else {
+        let ([index], Some(Coordinate::Absolute(_))) = (indices.as_slice(), candidates.first_interior()) else {
             return None;
         };
         let mut symbols = index.variables().chain(index.inside.arrays.iter().copied());
@@ -131,22 +131,22 @@ impl<'u, 't> Bases<'u, 't> {
     fn passed_scalar(&self, position: FlowPosition, indices: &[Index]) -> Option<ScalarUse> {
         let ([index], values) = (indices, &self.unit.values) else { return None };
         let effects = &values.flow.effects;
-        let matching = |use_index: usize| {
+        let matching_use = |use_index: usize| {
             let symbol = effects.variables.symbol(effects.uses[use_index].variable);
             let scalar_values = values.scalar_values(position, symbol).filter(|candidates| candidates.len() == 1)?;
             Some(ScalarUse { position, symbol, offset: index.form.distance_from(&scalar_values[0].form)? })
         };
-        as_scalar(position, &index.form).or_else(|| values.flow.uses_at(position).find_map(matching))
+        as_scalar(position, &index.form).or_else(|| values.flow.uses_at(position).find_map(matching_use))
     }
 
     /// Follows assignments such as `ip = i + 1` back to the first scalar that still has its value at the root.
     fn trace_to_source(&self, root: FlowPosition, mut scalar: ScalarUse) -> Option<ScalarUse> {
         let is_current = |scalar: &ScalarUse| self.is_unchanged(scalar.symbol, scalar.position, root);
-        let mut copies = 0;
-        while let Some(earlier) = self.substitute_copy(scalar).filter(is_current)
-            && !limits::exceeds!(copies, MAX_COPIES)
+        let mut copy_count = 0;
+        while let Some(source) = self.substitute_copy(scalar).filter(is_current)
+            && !limits::exceeds!(copy_count, MAX_COPIES)
         {
-            (scalar, copies) = (earlier, copies + 1);
+            (scalar, copy_count) = (source, copy_count + 1);
         }
         Some(scalar).filter(is_current)
     }
@@ -160,8 +160,8 @@ impl<'u, 't> Bases<'u, 't> {
         let (_, right) =
             values.assignment(definition.position).filter(|_| definition.kind == DefinitionKind::Assignment)?;
         let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(right);
-        let earlier = self.scalar_use(definition.position, name?, offset.checked_add(scalar.offset)?)?;
-        values.is_integer(earlier.symbol).then_some(earlier)
+        let source = self.scalar_use(definition.position, name?, offset.checked_add(scalar.offset)?)?;
+        values.is_integer(source.symbol).then_some(source)
     }
 
     fn use_index(&self, symbol: SymbolId, position: FlowPosition) -> Option<usize> {
@@ -171,23 +171,23 @@ impl<'u, 't> Bases<'u, 't> {
     }
 
     /// Returns whether a variable has the same value at a root as at a statement that flows to the root.
-    fn is_unchanged(&self, symbol: SymbolId, from: FlowPosition, root: FlowPosition) -> bool {
+    fn is_unchanged(&self, symbol: SymbolId, use_position: FlowPosition, root: FlowPosition) -> bool {
         let values = &self.unit.values;
-        if from == root || !values.changes_in_unit(symbol) {
+        if use_position == root || !values.changes_in_unit(symbol) {
             return true;
         }
-        let (effects, declared) = (&values.flow.effects, values.resolved.symbol(symbol));
-        let change = effects.changes.get(effects.changes.partition_point(|&change| change < (symbol, from)));
-        let call = effects.calls.get(effects.calls.partition_point(|&call| call < from));
-        let is_shared = declared.in_common || !self.is_local(symbol) || values.changed_by_internal.contains(&symbol);
-        let has_aliases = declared.is_equivalenced || declared.is_pointer || declared.is_target || declared.is_volatile;
+        let (effects, variable) = (&values.flow.effects, values.resolved.symbol(symbol));
+        let change = effects.changes.get(effects.changes.partition_point(|&change| change < (symbol, use_position)));
+        let call = effects.calls.get(effects.calls.partition_point(|&call| call < use_position));
+        let is_shared = variable.in_common || !self.is_local(symbol) || values.changed_by_internal.contains(&symbol);
+        let has_aliases = variable.is_equivalenced || variable.is_pointer || variable.is_target || variable.is_volatile;
         // A definition after the root may reach it through an inner loop.
         let value = |position| self.use_index(symbol, position).map(|index| values.flow.values.value_by_use[index]);
-        from < root
+        use_position < root
             && !has_aliases
             && change.is_none_or(|&change| change >= (symbol, root))
             && call.is_none_or(|&call| !is_shared || call >= root)
-            && value(root).is_none_or(|root_value| value(from) == Some(root_value))
+            && value(root).is_none_or(|root_value| value(use_position) == Some(root_value))
     }
 
     fn is_local(&self, symbol: SymbolId) -> bool {
@@ -210,12 +210,12 @@ impl<'u, 't> Bases<'u, 't> {
     }
 
     fn is_point(&self, symbol: SymbolId) -> bool {
-        let (values, declared) = (&self.unit.values, self.unit.values.resolved.symbol(symbol));
-        declared.is_dummy
+        let (values, variable) = (&self.unit.values, self.unit.values.resolved.symbol(symbol));
+        variable.is_dummy
             && self.is_local(symbol)
             && values.is_integer(symbol)
             && !values.changes_in_unit(symbol)
-            && !self.names_in_bounds.get_or_init(|| names_in_bounds(values)).contains(&declared.name)
+            && !self.names_in_bounds.get_or_init(|| names_in_bounds(values)).contains(&variable.name)
     }
 }
 
@@ -231,7 +231,9 @@ fn names_in_bounds(values: &ValueContext<'_>) -> FxHashSet<Name> {
     for kind in values.flow.statements.iter().map(|&id| tree.statements[id].kind.executed_statement()) {
         let is_concurrent = matches!(kind, ForallConstruct(_) | Do { control: DoControl::Concurrent(_), .. });
         if is_concurrent || matches!(kind, TypeDeclaration(_) | AttributeStatement { .. } | Allocate { .. }) {
-            walk_expressions(&tree.names, kind, &mut |part| names.extend(ShiftedExpression::new(part).name));
+            walk_expressions(&tree.names, kind, &mut |expression| {
+                names.extend(ShiftedExpression::new(expression).name)
+            });
             continue;
         }
         let mut add_range = |ends: [Option<&Expression>; 2]| {
@@ -242,8 +244,8 @@ fn names_in_bounds(values: &ValueContext<'_>) -> FxHashSet<Name> {
             add_range([Some(&**lower), Some(&**upper)]);
         }
         walk_references(&tree.names, kind, &mut |reference, _| {
-            for item in reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
-                if let ArgumentValue::Section(section) = &item.value {
+            for argument in reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
+                if let ArgumentValue::Section(section) = &argument.value {
                     add_range([section.lower.as_deref(), section.upper.as_deref()]);
                 }
             }

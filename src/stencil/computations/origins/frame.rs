@@ -39,20 +39,20 @@ impl Interpretations {
     /// # Errors
     ///
     /// The reason why no specification can describe the reads in this way.
-    pub fn describe(&self, left: &LeftSide, chosen: &[Interpretation]) -> Result<ArrayAccess, UndescribedArray> {
+    pub fn describe(&self, left: &LeftSide, choices: &[Interpretation]) -> Result<ArrayAccess, UndescribedArray> {
         let is_applicable = |(dimension, interpretation): (usize, &Interpretation)| {
             interpretation.uses_names || interpretation.uses_offsets && has_origin(left, &self.reads, dimension)
         };
-        if !chosen.iter().enumerate().any(is_applicable) {
+        if !choices.iter().enumerate().any(is_applicable) {
             return self.plain.clone();
         }
         let (Ok(ArrayAccess { array, spelling, .. }) | Err(UndescribedArray { array, spelling, .. })) = &self.plain;
-        let (array, spelling, classified) = (array.clone(), spelling.clone(), self.reads.clone());
-        match relate_to_origins(left, &classified, chosen) {
-            Ok(relation) => Ok(ArrayAccess::new(array, spelling, relation, classified)),
+        let (array, spelling, reads) = (array.clone(), spelling.clone(), self.reads.clone());
+        match relate_to_origins(left, &reads, choices) {
+            Ok(relation) => Ok(ArrayAccess::new(array, spelling, relation, reads)),
             Err((Reason::LoopVaryingIndex, _)) => self.plain.clone(),
             Err((reason, span)) => {
-                Err(UndescribedArray { classified, ..UndescribedArray::new(array, spelling, reason, span) })
+                Err(UndescribedArray { classified: reads, ..UndescribedArray::new(array, spelling, reason, span) })
             }
         }
     }
@@ -66,26 +66,26 @@ impl Interpretations {
 pub fn relate_to_origins(
     left: &LeftSide,
     reads: &[ClassifiedRead],
-    chosen: &[Interpretation],
+    choices: &[Interpretation],
 ) -> Result<RelativeReads, (Reason, Span)> {
-    if let Some(mismatched_read) = reads.iter().find(|read| read.coordinates.len() != chosen.len()) {
+    if let Some(mismatched_read) = reads.iter().find(|read| read.coordinates.len() != choices.len()) {
         return Err((Reason::InconsistentInductionVariables, mismatched_read.span));
     }
-    let measured: Vec<usize> = (0..chosen.len())
-        .filter(|&dimension| chosen[dimension].uses_offsets && has_origin(left, reads, dimension))
+    let offset_dimensions: Vec<usize> = (0..choices.len())
+        .filter(|&dimension| choices[dimension].uses_offsets && has_origin(left, reads, dimension))
         .collect();
     let mut left = left.clone();
     let assigns_point = left.bases().any(|(_, index)| index.kind != BaseKind::Row);
-    if measured.iter().any(|&dimension| assigns_point || follows_left(&left, reads, dimension)) {
+    if offset_dimensions.iter().any(|&dimension| assigns_point || follows_left(&left, reads, dimension)) {
         left.kind = ComputationKind::Stencil;
     }
     // Under `d(1,j)`, `pointed(dim=1)` must not describe both `c(j)` and `c(1)`, so the second needs `along`.
     let is_used =
         |axis| reads.iter().flat_map(|read| &read.coordinates).any(|coordinate| coordinate.axis() == Some(axis));
-    let has_default = measured.len() > 1 || left.axes.keys().copied().all(is_used);
+    let has_default = offset_dimensions.len() > 1 || left.axes.keys().copied().all(is_used);
     let mut adjusted_reads = reads.to_vec();
-    for (dimension, interpretation) in chosen.iter().enumerate() {
-        if measured.contains(&dimension) {
+    for (dimension, interpretation) in choices.iter().enumerate() {
+        if offset_dimensions.contains(&dimension) {
             convert_to_offsets(&left, &mut adjusted_reads, dimension, has_default)?;
             continue;
         }
@@ -99,7 +99,7 @@ pub fn relate_to_origins(
         }
     }
     let mut relation = relate(&left, &adjusted_reads, false)?;
-    for dimension in measured.into_iter().filter(|_| has_default && left.kind == ComputationKind::Stencil) {
+    for dimension in offset_dimensions.into_iter().filter(|_| has_default && left.kind == ComputationKind::Stencil) {
         relation.default_dimensions[dimension] = Some(dimension + 1);
     }
     Ok(relation)
@@ -113,7 +113,7 @@ fn convert_to_offsets(
     has_default: bool,
 ) -> Result<(), (Reason, Span)> {
     let follows_left = follows_left(left, reads, dimension);
-    let mut free: Option<BasedIndex> = None;
+    let mut free_base: Option<BasedIndex> = None;
     for read in reads {
         let Some(index) = read.based_index(dimension) else { continue };
         let (direction, offset) = match origin_on_left(left, read, dimension) {
@@ -123,7 +123,7 @@ fn convert_to_offsets(
                 identify_by_name(read, dimension);
                 continue;
             }
-            None if index.distance_from(free.get_or_insert_with(|| index.clone())).is_none() => {
+            None if index.distance_from(free_base.get_or_insert_with(|| index.clone())).is_none() => {
                 return Err((Reason::InconsistentInductionVariables, read.span));
             }
             None if left.kind == ComputationKind::Access => (Direction::Usual, index.offset),

@@ -31,9 +31,9 @@ impl Distances {
         if let Some(&cached_id) = self.ids.get(distance) {
             return cached_id;
         }
-        let (id, shared) = (self.all.len() as DistanceId, SharedDistance::from(distance));
-        self.all.push(Rc::clone(&shared));
-        self.ids.insert(shared, id);
+        let (id, shared_distance) = (self.all.len() as DistanceId, SharedDistance::from(distance));
+        self.all.push(Rc::clone(&shared_distance));
+        self.ids.insert(shared_distance, id);
         id
     }
 

@@ -168,12 +168,12 @@ impl<'a, 't> FlowSearch<'a, 't> {
             consumer = NodeIndex::new(consumer.index() + 1);
         }
         self.computed_count = computed_before;
-        let mut ordered = Vec::with_capacity(assignments.len());
+        let mut order = Vec::with_capacity(assignments.len());
         for mut cycle in kosaraju_scc(&graph) {
             cycle.sort_unstable();
-            ordered.extend(cycle.iter().rev().filter_map(|node| assignments.get(node.index())));
+            order.extend(cycle.iter().rev().filter_map(|node| assignments.get(node.index())));
         }
-        ordered
+        order
     }
 
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
@@ -236,8 +236,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         let mut reached_by: FxHashMap<FlowNodeId, Vec<FlowNodeId>> = FxHashMap::default();
         for &node in &visited {
-            let reaching = self.reaching_definitions(node).unwrap_or_default();
-            reaching.edges.iter().for_each(|edge| reached_by.entry(edge.node).or_default().push(node));
+            let inflow = self.reaching_definitions(node).unwrap_or_default();
+            inflow.edges.iter().for_each(|edge| reached_by.entry(edge.node).or_default().push(node));
         }
         let mut excluded_nodes: BTreeSet<FlowNodeId> = pending.iter().copied().collect();
         while let Some(node) = pending.pop() {
@@ -291,10 +291,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         // A statement in progress counts as not plain, because reaching it again means that there is a cycle.
         self.is_plain_cache[node] = Some(false);
-        let Some(reaching) = self.followed_definitions(node) else { return false };
-        let mut path = vec![(node, reaching, 0)];
-        while let Some((node, reaching, next)) = path.last_mut() {
-            let Some(&edge) = reaching.edges.get(*next) else {
+        let Some(inflow) = self.followed_definitions(node) else { return false };
+        let mut path = vec![(node, inflow, 0)];
+        while let Some((node, inflow, next)) = path.last_mut() {
+            let Some(&edge) = inflow.edges.get(*next) else {
                 self.is_plain_cache[*node] = Some(true);
                 path.pop();
                 continue;
@@ -306,7 +306,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 None => {
                     self.is_plain_cache[edge.node] = Some(false);
                     match self.followed_definitions(edge.node) {
-                        Some(reaching) => path.push((edge.node, reaching, 0)),
+                        Some(inflow) => path.push((edge.node, inflow, 0)),
                         None => drop(path.pop()),
                     }
                 }
@@ -324,9 +324,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
         visited.push(node);
         while let Some(&node) = visited.get(next) {
             next += 1;
-            let reaching = self.record_reads(root, node, distance);
-            self.examined_count += reaching.edges.len();
-            for edge in &reaching.edges {
+            let inflow = self.record_reads(root, node, distance);
+            self.examined_count += inflow.edges.len();
+            for edge in &inflow.edges {
                 let node_visits = self.state.record_visit(edge.node, distance);
                 let is_searched =
                     node_visits.iter().any(|visit| visit.distance == distance && visit.searched.is_some());
@@ -340,8 +340,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Pushes an assignment on the search path, records its reads, and finds the definitions that reach it.
     fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
-        let reaching = self.record_reads(root, node, distance);
-        self.state.enter(node, variable, distance, reaching);
+        let inflow = self.record_reads(root, node, distance);
+        self.state.enter(node, variable, distance, inflow);
     }
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
@@ -352,30 +352,30 @@ impl<'a, 't> FlowSearch<'a, 't> {
             return Rc::default();
         }
         let position = self.nodes.get(node).position();
-        let shared = self.distances.get(distance);
+        let shared_distance = self.distances.get(distance);
         let contribution = |read: &Rc<ArrayReference>| Contribution {
             read: Rc::clone(read),
             position,
-            distance: Rc::clone(&shared),
+            distance: Rc::clone(&shared_distance),
             is_passed_to_unknown: read.is_passed_to_unknown,
         };
         let root_position = root.position;
         let relevant_reads =
             own_reads.reads.iter().filter(|read| belongs_to_root(self.unit, root_position, position, read));
         root.contributions.extend(relevant_reads.map(contribution));
-        let reaching = self.reaching_definitions(node).unwrap_or_else(|| {
+        let inflow = self.reaching_definitions(node).unwrap_or_else(|| {
             root.is_incomplete = true;
             Rc::default()
         });
-        root.unparsed.extend(&reaching.unparsed);
-        root.entry_variables.extend(&reaching.entry_variables);
-        reaching
+        root.unparsed.extend(&inflow.unparsed);
+        root.entry_variables.extend(&inflow.entry_variables);
+        inflow
     }
 
     /// Returns the array reads in the statement of a node.
     fn statement_reads(&mut self, node: FlowNodeId) -> Rc<StatementReads> {
-        if let Some(cached) = &self.statement_reads[node] {
-            return Rc::clone(cached);
+        if let Some(cached_reads) = &self.statement_reads[node] {
+            return Rc::clone(cached_reads);
         }
         let unit = self.unit;
         let own_reads = match self.nodes.get(node) {

@@ -37,7 +37,7 @@ impl FlowSearch<'_, '_> {
             }
             return;
         }
-        let (before, zero_distance) = (root.contributions.len(), self.distances.get(0));
+        let (first_new, zero_distance) = (root.contributions.len(), self.distances.get(0));
         for node in self.nodes_flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
             let own_reads = self.statement_reads[node].as_ref();
@@ -51,7 +51,7 @@ impl FlowSearch<'_, '_> {
                 is_passed_to_unknown: true,
             }));
         }
-        let new_contributions = &root.contributions[before..];
+        let new_contributions = &root.contributions[first_new..];
         if !root.is_incomplete && self.cached_count < MAX_CACHED_DEFINITIONS {
             self.cached_count += key.1.len() + new_contributions.len();
             self.passed_to_unknown.insert(key, new_contributions.to_vec());
@@ -80,25 +80,25 @@ impl FlowSearch<'_, '_> {
         self.possibly_missed.as_deref().unwrap_or_default()
     }
 
-    /// Returns the nodes in `outer` and the nodes whose values flow into them. Nodes inside a loop that does not
+    /// Returns the nodes in `outer_nodes` and the nodes whose values flow into them. Nodes inside a loop that does not
     /// contain `root` are skipped. Marks `root` as incomplete if the work limit is reached.
     ///
     /// A node can use values from its own loop and from the enclosing ones. The loops are therefore searched from the
     /// inside out, so that no value has to be visited twice.
-    fn nodes_flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
+    fn nodes_flowing_into(&mut self, root: &mut Root, mut outer_nodes: Vec<FlowNodeId>) -> FixedBitSet {
         let flow = self.unit.values.flow;
         let mut visited_nodes = FixedBitSet::with_capacity(self.nodes.count());
         let mut visited_values = FixedBitSet::with_capacity(flow.values.all.len());
         for enclosing_loop in flow.loops.self_and_ancestors(flow.loops.innermost(root.position)).map(Some).chain([None])
         {
-            let mut pending = std::mem::take(&mut outer);
+            let mut pending = std::mem::take(&mut outer_nodes);
             while let Some(id) = pending.pop() {
                 if visited_nodes.contains(id.index()) {
                     continue;
                 }
                 let node = self.nodes.get(id);
                 if flow.loops.innermost(node.position()) != enclosing_loop {
-                    outer.push(id);
+                    outer_nodes.push(id);
                     continue;
                 }
                 visited_nodes.insert(id.index());
@@ -116,8 +116,8 @@ impl FlowSearch<'_, '_> {
                 self.examined_count +=
                     collect_unvisited_inputs(self.unit, &self.nodes, node, scalars, &mut visited_values, &mut pending);
             }
-            outer.sort_unstable();
-            outer.dedup();
+            outer_nodes.sort_unstable();
+            outer_nodes.dedup();
         }
         visited_nodes
     }

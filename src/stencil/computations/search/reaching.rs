@@ -53,7 +53,7 @@ pub(super) fn reaching_definitions(
         }
         let definitions = unit.values.reaching_definitions(index);
         inflow.edges.reserve(definitions.len());
-        let overwriting = LazyCell::new(|| unit.values.overwriting_loops(node.position(), &definitions));
+        let overwriting_loops = LazyCell::new(|| unit.values.overwriting_loops(node.position(), &definitions));
         for &reaching in &definitions {
             let definition = effects.definitions[reaching.definition];
             if !may_belong(unit, enclosing_loop, definition.position) || is_own_result(unit, node, definition) {
@@ -64,7 +64,7 @@ pub(super) fn reaching_definitions(
             }
             if let Some(node) = node_of(unit, nodes, definition) {
                 let distance = unit.values.distance(index, reaching);
-                if distance.iter().any(|(id, _)| overwriting.contains(id)) {
+                if distance.iter().any(|(id, _)| overwriting_loops.contains(id)) {
                     continue;
                 }
                 let distance = distances.intern(&distance);
@@ -118,7 +118,7 @@ fn input_uses(
         let is_wanted = match node {
             FlowNode::Statement(_) => true,
             FlowNode::CallResult(..) => input_scalars.is_none_or(|scalars| scalars.contains(&variable)),
-            FlowNode::ReturnedValue(_, returned) => variable == returned,
+            FlowNode::ReturnedValue(_, returned_variable) => variable == returned_variable,
         };
         // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
         let symbol = flow.effects.variables.symbol(variable);
@@ -152,10 +152,10 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
 
 /// Returns whether a definition can contribute reads to a root in the loop `use_loop`, which encloses the use of the
 /// value. The definition must be in that loop or an enclosing loop, unless the use is in no loop.
-fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, defined: FlowPosition) -> bool {
+fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, position: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
-    let defined = loops.innermost(defined);
+    let defining_loop = loops.innermost(position);
     unit.values.is_summarising
-        || defined == use_loop
-        || defined.is_some_and(|id| loops.self_and_ancestors(use_loop).any(|enclosing_loop| enclosing_loop == id))
+        || defining_loop == use_loop
+        || defining_loop.is_some_and(|id| loops.self_and_ancestors(use_loop).any(|enclosing_loop| enclosing_loop == id))
 }

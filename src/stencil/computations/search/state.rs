@@ -56,12 +56,12 @@ pub(super) struct Visit {
 
 impl SearchState {
     /// Creates the empty state for a unit with these numbers of nodes and variables.
-    pub(super) fn new(nodes: usize, variables: usize) -> Self {
+    pub(super) fn new(node_count: usize, variables: usize) -> Self {
         SearchState {
             path: Vec::new(),
-            level: index_vec![None; nodes],
+            level: index_vec![None; node_count],
             defined_at: index_vec![None; variables],
-            visits: (0..nodes).map(|_| SmallVec::new()).collect(),
+            visits: (0..node_count).map(|_| SmallVec::new()).collect(),
             visited_nodes: Vec::new(),
             unknown_calls: Vec::new(),
         }
@@ -97,14 +97,23 @@ impl SearchState {
         node: FlowNodeId,
         variable: Option<VariableId>,
         distance: DistanceId,
-        reaching: Rc<Inflow>,
+        inflow: Rc<Inflow>,
     ) {
         let level = self.path.len();
         self.level[node] = Some(level);
         let previous_level = variable.and_then(|variable| self.defined_at[variable].replace(level));
         self.record_searched(node, distance, Some(Pruning::default()));
-        let (pending, pruning, waiting) = (reaching.edges.len(), Pruning::default(), Vec::new());
-        self.path.push(PathStep { node, variable, distance, previous_level, reaching, pending, pruning, waiting });
+        let (pending, pruning, waiting) = (inflow.edges.len(), Pruning::default(), Vec::new());
+        self.path.push(PathStep {
+            node,
+            variable,
+            distance,
+            previous_level,
+            reaching: inflow,
+            pending,
+            pruning,
+            waiting,
+        });
     }
 
     /// Records the result of searching a statement at an iteration distance. `searched` is `None` if the statement must
@@ -125,11 +134,11 @@ impl SearchState {
             return true;
         }
         let visit = self.visits[node].iter().find(|visit| visit.distance == distance);
-        let searched = visit.and_then(|visit| visit.searched.clone());
-        if let Some(below) = &searched {
-            self.record_pruning(|pruning| pruning.join(below));
+        let outcome = visit.and_then(|visit| visit.searched.clone());
+        if let Some(subtree_pruning) = &outcome {
+            self.record_pruning(|pruning| pruning.join(subtree_pruning));
         }
-        searched.is_some()
+        outcome.is_some()
     }
 
     /// Returns the depth of the deepest statement on the search path that makes the search skip a definition, if any.
@@ -140,50 +149,50 @@ impl SearchState {
         self.level[edge.node].max(same_variable)
     }
 
-    /// Calls `note` to record why the search skipped a definition below the last statement on the search path.
-    pub(super) fn record_pruning(&mut self, note: impl FnOnce(&mut Pruning)) {
+    /// Calls `update` to record why the search skipped a definition below the last statement on the search path.
+    pub(super) fn record_pruning(&mut self, update: impl FnOnce(&mut Pruning)) {
         if let Some(step) = self.path.last_mut() {
-            note(&mut step.pruning);
+            update(&mut step.pruning);
         }
     }
 
     /// Pops the last statement from the search path.
     pub(super) fn leave(&mut self) {
         let Some(mut step) = self.path.pop() else { return };
-        let height = self.path.len();
+        let level = self.path.len();
         self.level[step.node] = None;
         if let Some(variable) = step.variable {
             self.defined_at[variable] = step.previous_level;
         }
         // The step's own level is irrelevant to the steps above it.
-        remove(&mut step.pruning.earlier_values, height);
-        remove(&mut step.pruning.cycles, height);
+        remove(&mut step.pruning.earlier_values, level);
+        remove(&mut step.pruning.cycles, level);
         for (node, distance) in std::mem::take(&mut step.waiting) {
-            self.release(node, distance, height, &step.pruning);
+            self.release(node, distance, level, &step.pruning);
         }
         self.wait_for_ancestor(step.node, step.distance, step.pruning.clone());
         self.record_pruning(|pruning| pruning.join(&step.pruning));
     }
 
-    /// Updates an incompletely searched statement after the ancestor at level `height`, which caused the pruning, has
+    /// Updates an incompletely searched statement after the ancestor at level `level`, which caused the pruning, has
     /// left the path. Definitions that were skipped because of that ancestor may now be searched. If a cycle led back
     /// to the ancestor, the statement is as complete as the ancestor was.
-    fn release(&mut self, node: FlowNodeId, distance: DistanceId, height: usize, left: &Pruning) {
+    fn release(&mut self, node: FlowNodeId, distance: DistanceId, level: usize, left: &Pruning) {
         let visit = self.visits[node].iter_mut().find(|visit| visit.distance == distance);
-        let Some(mut below) = visit.and_then(|visit| visit.searched.take()) else { return };
-        if remove(&mut below.earlier_values, height) {
+        let Some(mut pruning) = visit.and_then(|visit| visit.searched.take()) else { return };
+        if remove(&mut pruning.earlier_values, level) {
             return;
         }
-        remove(&mut below.cycles, height);
-        below.join(left);
-        self.wait_for_ancestor(node, distance, below);
+        remove(&mut pruning.cycles, level);
+        pruning.join(left);
+        self.wait_for_ancestor(node, distance, pruning);
     }
 
     /// Records that the search below a statement, at an iteration distance, was incomplete for the reasons in
     /// `pruning`. The record is updated when the deepest ancestor among those reasons leaves the search path.
     fn wait_for_ancestor(&mut self, node: FlowNodeId, distance: DistanceId, pruning: Pruning) {
-        if let Some(deepest) = pruning.deepest_ancestor() {
-            self.path[deepest].waiting.push((node, distance));
+        if let Some(level) = pruning.deepest_ancestor() {
+            self.path[level].waiting.push((node, distance));
         }
         self.record_searched(node, distance, Some(pruning));
     }

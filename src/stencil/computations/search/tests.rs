@@ -92,7 +92,7 @@ fn assignments(max_count: usize) -> impl Strategy<Value = Vec<Assignment>> {
 }
 
 /// Generates a loop body, with nested bodies up to the given depth.
-fn body(items: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
+fn body(item_count: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
     let simple = prop_oneof![
         6 => assignment().prop_map(Item::Always),
         2 => assignment().prop_map(Item::Conditional),
@@ -104,16 +104,23 @@ fn body(items: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
     };
     let jumps = prop::collection::vec((0..8_usize, 0..8_usize), 0..4);
     let is_counted = prop::bool::weighted(0.8);
-    (prop::collection::vec(item, items), jumps, is_counted)
+    (prop::collection::vec(item, item_count), jumps, is_counted)
         .prop_map(|(items, jumps, is_counted)| Body { items, jumps, is_counted })
         .boxed()
 }
 
 fn program() -> impl Strategy<Value = Program> {
     // With few scalars, more values come from earlier iterations.
-    let scalars = prop_oneof![3 => 2..=5_usize, 1 => 6..=8_usize];
-    (scalars, assignments(2), body(3..9, 1), assignments(1), 0..8_usize)
-        .prop_map(|(scalars, before, body, after, result)| Program { scalars, before, body, after, result })
+    let scalar_count = prop_oneof![3 => 2..=5_usize, 1 => 6..=8_usize];
+    (scalar_count, assignments(2), body(3..9, 1), assignments(1), 0..8_usize).prop_map(
+        |(scalar_count, prologue, body, epilogue, result)| Program {
+            scalars: scalar_count,
+            before: prologue,
+            body,
+            after: epilogue,
+            result,
+        },
+    )
 }
 
 /// Writes the Fortran source of a generated program. Each assignment reads a different element of the array `a`.
@@ -130,17 +137,17 @@ impl Writer {
         writeln!(self.text, "{line}").expect("writing to a string does not fail");
     }
 
-    fn write_assignment(&mut self, assigned: &Assignment, condition: &str) {
+    fn write_assignment(&mut self, assignment: &Assignment, condition: &str) {
         self.assignments += 1;
-        let target = assigned.target % self.scalars;
-        let read = format!("a({}{})", if assigned.is_fixed { "" } else { "i+" }, self.assignments);
-        let name = match assigned.form {
+        let target = assignment.target % self.scalars;
+        let read = format!("a({}{})", if assignment.is_fixed { "" } else { "i+" }, self.assignments);
+        let name = match assignment.form {
             Form::Assignment => None,
             Form::KnownCall => Some("pick"),
             Form::UnknownCall => Some("other"),
         };
         if let Some(name) = name {
-            let operand = |index: usize| assigned.operands.get(index).map_or(0, |operand| operand % self.scalars);
+            let operand = |index: usize| assignment.operands.get(index).map_or(0, |operand| operand % self.scalars);
             return self.write_line(format_args!(
                 "{condition}call {name}({read}, x{}, x{}, x{target})",
                 operand(0),
@@ -148,15 +155,15 @@ impl Writer {
             ));
         }
         let mut line = format!("{condition}x{target} = {read}");
-        let accumulator = assigned.is_accumulation.then_some(target);
-        for operand in assigned.operands.iter().map(|operand| operand % self.scalars).chain(accumulator) {
+        let accumulator = assignment.is_accumulation.then_some(target);
+        for operand in assignment.operands.iter().map(|operand| operand % self.scalars).chain(accumulator) {
             line += &format!(" + x{operand}");
         }
         self.write_line(format_args!("{line}"));
     }
 
     fn write_assignments(&mut self, assignments: &[Assignment]) {
-        assignments.iter().for_each(|assigned| self.write_assignment(assigned, ""));
+        assignments.iter().for_each(|assignment| self.write_assignment(assignment, ""));
     }
 
     /// Writes a loop body. If `result` is given, the body ends by assigning that scalar to an array element.
@@ -179,8 +186,8 @@ impl Writer {
                 self.write_line(format_args!("if (k > {position}) goto {}", first_label + 10 * to));
             }
             match body.items.get(position) {
-                Some(Item::Always(assigned)) => self.write_assignment(assigned, ""),
-                Some(Item::Conditional(assigned)) => self.write_assignment(assigned, "if (k > 3) "),
+                Some(Item::Always(assignment)) => self.write_assignment(assignment, ""),
+                Some(Item::Conditional(assignment)) => self.write_assignment(assignment, "if (k > 3) "),
                 Some(Item::Branches(then_branch, else_branch)) => {
                     self.write_line(format_args!("if (k > 5) then"));
                     self.write_assignments(then_branch);
@@ -188,7 +195,7 @@ impl Writer {
                     self.write_assignments(else_branch);
                     self.write_line(format_args!("end if"));
                 }
-                Some(Item::Loop(inner)) => self.write_body(inner, None),
+                Some(Item::Loop(nested_body)) => self.write_body(nested_body, None),
                 None => {}
             }
         }
@@ -256,14 +263,14 @@ impl<'a, 't> AllPaths<'a, 't> {
         Some(std::mem::take(&mut self.flowing))
     }
 
-    /// Returns `from` and the nodes in `candidates` that flow to it, except through an unknown call.
-    fn reachable(&mut self, from: FlowNodeId, candidates: &BTreeSet<FlowNodeId>) -> BTreeSet<FlowNodeId> {
-        let mut visited_nodes = BTreeSet::from([from]);
-        let mut pending = vec![from];
+    /// Returns `start` and the nodes in `candidates` that flow to it, except through an unknown call.
+    fn reachable(&mut self, start: FlowNodeId, candidates: &BTreeSet<FlowNodeId>) -> BTreeSet<FlowNodeId> {
+        let mut visited_nodes = BTreeSet::from([start]);
+        let mut pending = vec![start];
         while let Some(node) = pending.pop() {
-            let reaching = self.reaching(node);
-            let below = reaching.edges.iter().map(|hop| hop.node).filter(|below| candidates.contains(below));
-            pending.extend(below.filter(|&below| visited_nodes.insert(below)));
+            let inflow = self.reaching(node);
+            let sources = inflow.edges.iter().map(|hop| hop.node).filter(|source| candidates.contains(source));
+            pending.extend(sources.filter(|&source| visited_nodes.insert(source)));
         }
         visited_nodes
     }
@@ -362,7 +369,7 @@ struct Tally {
 
 /// Compares the search with the oracle, taking each assignment of a program as the root. The error describes the
 /// difference.
-fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
+fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
     let tree = parse(Path::new("s.f90"), text.as_bytes(), &SourceOptions::default());
     let index = ModuleIndex::new(names::summarise(&tree));
     let resolved = names::resolve(&tree, &index);
@@ -370,7 +377,7 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
     for_each_unit(
         &tree,
         &resolved,
-        paper,
+        paper_mode,
         &NoLibrary,
         |_| true,
         |unit| {
@@ -390,12 +397,13 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
                 let source_nodes: BTreeSet<FlowNodeId> =
                     expected.iter().map(|&(node, _)| node).filter(|&node| node != root_node).collect();
                 let is_part = |&node: &FlowNodeId| {
-                    let below = all_paths.reachable(node, &source_nodes);
-                    below.into_iter().all(|below| all_paths.belonging(position, below).1)
+                    let sources = all_paths.reachable(node, &source_nodes);
+                    sources.into_iter().all(|source| all_paths.belonging(position, source).1)
                 };
-                let parts: Vec<FlowNodeId> = source_nodes.iter().copied().filter(is_part).collect();
-                let parts = parts.into_iter().filter_map(|node| all_paths.nodes.position_of_statement(node));
-                let expected_through: BTreeSet<FlowPosition> = parts.collect();
+                let absorbed_nodes: Vec<FlowNodeId> = source_nodes.iter().copied().filter(is_part).collect();
+                let positions =
+                    absorbed_nodes.into_iter().filter_map(|node| all_paths.nodes.position_of_statement(node));
+                let expected_through: BTreeSet<FlowPosition> = positions.collect();
                 expected.retain(|&(node, _)| all_paths.belonging(position, node).0);
                 let position_of = |node: FlowNodeId| all_paths.nodes.get(node).position();
                 let passed_to_unknown =
@@ -416,7 +424,7 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
                     .collect();
                 if actual != expected || !absorbed_positions.iter().eq(&expected_through) {
                     result = Err(format!(
-                        "{text}root {position:?}, paper {paper}\nmissing: {:?}\ntoo many: {:?}\nthrough {absorbed_positions:?}, expected {expected_through:?}",
+                        "{text}root {position:?}, paper {paper_mode}\nmissing: {:?}\ntoo many: {:?}\nthrough {absorbed_positions:?}, expected {expected_through:?}",
                         expected.difference(&actual).collect::<Vec<_>>(),
                         actual.difference(&expected).collect::<Vec<_>>(),
                     ));
@@ -433,11 +441,12 @@ fn all_that_is_on_some_path_is_found_and_nothing_else() {
     let tally = Tally::default();
     let config = ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() };
     let programs = (program(), select(vec![false, false, false, true]));
-    let outcome = TestRunner::new(config)
-        .run(&programs, |(program, paper)| compare(&program.text(), paper, &tally).map_err(TestCaseError::fail));
+    let outcome = TestRunner::new(config).run(&programs, |(program, paper_mode)| {
+        compare(&program.text(), paper_mode, &tally).map_err(TestCaseError::fail)
+    });
     outcome.unwrap_or_else(|error| panic!("{error}"));
-    let (compared, skipped) = (tally.compared.get(), tally.skipped.get());
-    assert!(skipped * 4 < compared, "{skipped} roots were skipped, {compared} compared");
+    let (compared_count, skipped_count) = (tally.compared.get(), tally.skipped.get());
+    assert!(skipped_count * 4 < compared_count, "{skipped_count} roots were skipped, {compared_count} compared");
 }
 
 #[test]

@@ -19,9 +19,9 @@ fn text_of(source: &str) -> SpecificationText {
 fn error(source: &str) -> (usize, usize, String) {
     let text = text_of(source);
     let error = parse(&text.text).expect_err(source);
-    let before = &source[..text.source_offset(error.offset) as usize];
-    let column = before.len() - before.rfind('\n').map_or(0, |offset| offset + 1) + 1;
-    (before.matches('\n').count() + 1, column, error.to_string())
+    let prefix = &source[..text.source_offset(error.offset) as usize];
+    let column = prefix.len() - prefix.rfind('\n').map_or(0, |offset| offset + 1) + 1;
+    (prefix.matches('\n').count() + 1, column, error.to_string())
 }
 
 fn column(line: &str) -> (usize, String) {
@@ -71,8 +71,8 @@ fn every_rule_of_the_grammar_says_what_it_expects() {
     assert_error("!= stencil centered(depth=1, dim=1, depth=2) :: a", 37, repeated_attribute);
     assert_error("!= stencil forward(depth=0, dim=1) :: a", 26, "Expected a positive integer but found '0'");
     assert_error("!= stencil pointed(dim=0) :: a", 24, "Expected a positive integer but found '0'");
-    let large = "Expected an integer of at most 9223372036854775807 but found '99999999999999999999'";
-    assert_error("!= stencil pointed(dim=99999999999999999999) :: a", 24, large);
+    let overflow_message = "Expected an integer of at most 9223372036854775807 but found '99999999999999999999'";
+    assert_error("!= stencil pointed(dim=99999999999999999999) :: a", 24, overflow_message);
     let repeated_modifier = "Expected a region (this kind of modifier is already present) but found";
     assert_error("!= stencil atMost, atLeast, pointed(dim=1) :: a", 20, &format!("{repeated_modifier} 'atLeast'"));
     assert_error("!= stencil readOnce readonce pointed(dim=1) :: a", 21, &format!("{repeated_modifier} 'readonce'"));
@@ -137,8 +137,8 @@ fn shifts_and_fixed_indices_say_by_and_at_what() {
     assert_error("!= stencil fixed(at=n-m, dim=1) :: a", 23, "Expected a positive integer but found 'm'");
     assert_error("!= stencil fixed(dim=1, at=n-1-1) :: a", 31, "Expected ')' but found '-'");
     assert_error("!= stencil fixed(dim=1, depth=1) :: a", 25, "Expected 'at=' but found 'depth'");
-    let large = "Expected an integer of less than 17 digits but found '36028797018963968'";
-    assert_error("!= stencil fixed(dim=1, at=36028797018963968) :: a", 28, large);
+    let overflow_message = "Expected an integer of less than 17 digits but found '36028797018963968'";
+    assert_error("!= stencil fixed(dim=1, at=36028797018963968) :: a", 28, overflow_message);
     assert_error(
         "!= region :: Shifted = pointed(dim=1)",
         14,
@@ -157,12 +157,12 @@ fn errors_in_continued_specifications_are_located_on_their_line() {
 
 #[test]
 fn nesting_is_bounded() {
-    let nested = |depth: usize| format!("stencil {}pointed(dim=1){} :: a", "(".repeat(depth), ")".repeat(depth));
-    assert!(parse(nested(64).as_bytes()).is_ok());
-    let error = parse(nested(20_000).as_bytes()).expect_err("too deep");
+    let nested_text = |depth: usize| format!("stencil {}pointed(dim=1){} :: a", "(".repeat(depth), ")".repeat(depth));
+    assert!(parse(nested_text(64).as_bytes()).is_ok());
+    let error = parse(nested_text(20_000).as_bytes()).expect_err("too deep");
     assert_eq!((error.offset, error.found.as_str()), (8 + 64, "'('"));
-    let long = format!("stencil {} :: a", vec!["pointed(dim=1)"; 20_000].join(" + "));
-    assert!(parse(long.as_bytes()).is_ok());
+    let long_text = format!("stencil {} :: a", vec!["pointed(dim=1)"; 20_000].join(" + "));
+    assert!(parse(long_text.as_bytes()).is_ok());
 }
 
 #[test]

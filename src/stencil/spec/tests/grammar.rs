@@ -58,8 +58,8 @@ fn choice(tokens: &mut Vec<String>) -> Expression {
 }
 
 fn interleaved(tokens: &mut Vec<String>) -> Expression {
-    let mut parts = operands(tokens, "&", sequence);
-    if parts.len() == 1 { parts.remove(0) } else { Expression::Interleaved(parts) }
+    let mut operands = operands(tokens, "&", sequence);
+    if operands.len() == 1 { operands.remove(0) } else { Expression::Interleaved(operands) }
 }
 
 fn operands(tokens: &mut Vec<String>, sign: &str, operand: fn(&mut Vec<String>) -> Expression) -> Vec<Expression> {
@@ -77,16 +77,16 @@ fn sequence(tokens: &mut Vec<String>) -> Expression {
         tokens.last().filter(|token| !matches!(token.as_str(), "|" | "&" | ";" | ")" | "]" | "}")).cloned()
     {
         tokens.pop();
-        let mut bracketed = |close: &str| {
-            let inner = choice(tokens);
-            assert_eq!(tokens.pop().as_deref(), Some(close));
-            Box::new(inner)
+        let mut bracketed = |closer: &str| {
+            let contents = choice(tokens);
+            assert_eq!(tokens.pop().as_deref(), Some(closer));
+            Box::new(contents)
         };
         items.push(match token.as_str() {
             "(" => *bracketed(")"),
             "[" => Expression::Optional(bracketed("]")),
             "{" => Expression::Repeated(bracketed("}")),
-            quoted if quoted.starts_with('"') => Expression::Terminal(quoted.trim_matches('"').to_owned()),
+            terminal if terminal.starts_with('"') => Expression::Terminal(terminal.trim_matches('"').to_owned()),
             name => Expression::Rule(name.to_owned()),
         });
     }
@@ -110,12 +110,12 @@ impl Generator<'_> {
             Expression::Terminal(text) => tokens.push(text.clone()),
             Expression::Rule(name) => {
                 let rule = self.rules.get(name).unwrap_or_else(|| panic!("rule {name}"));
-                let mut inner = Vec::new();
-                self.derive(rule, depth + 1, &mut inner);
+                let mut rule_tokens = Vec::new();
+                self.derive(rule, depth + 1, &mut rule_tokens);
                 if name.chars().all(|character| character.is_ascii_uppercase()) {
-                    tokens.push(inner.concat())
+                    tokens.push(rule_tokens.concat())
                 } else {
-                    tokens.append(&mut inner)
+                    tokens.append(&mut rule_tokens)
                 }
             }
             Expression::Sequence(items) => items.iter().for_each(|item| self.derive(item, depth, tokens)),
@@ -125,29 +125,29 @@ impl Generator<'_> {
                 let choice = first + self.random_below(alternatives.len() - first);
                 self.derive(&alternatives[choice], depth, tokens);
             }
-            Expression::Optional(inner) => {
+            Expression::Optional(operand) => {
                 if self.random_below(2) == 0 {
-                    self.derive(inner, depth, tokens);
+                    self.derive(operand, depth, tokens);
                 }
             }
-            Expression::Interleaved(parts) => {
-                let mut derived = Vec::new();
-                for part in parts {
+            Expression::Interleaved(operands) => {
+                let mut derivations = Vec::new();
+                for operand in operands {
                     let mut part_tokens = Vec::new();
-                    self.derive(part, depth, &mut part_tokens);
-                    let position = self.random_below(derived.len() + 1);
-                    derived.insert(position, part_tokens);
+                    self.derive(operand, depth, &mut part_tokens);
+                    let position = self.random_below(derivations.len() + 1);
+                    derivations.insert(position, part_tokens);
                 }
-                derived.retain(|part_tokens| !part_tokens.is_empty());
-                for (position, part_tokens) in derived.into_iter().enumerate() {
+                derivations.retain(|part_tokens| !part_tokens.is_empty());
+                for (position, part_tokens) in derivations.into_iter().enumerate() {
                     tokens.extend((position > 0 && self.random_below(2) == 0).then(|| ",".to_owned()));
                     tokens.extend(part_tokens);
                 }
             }
-            Expression::Repeated(inner) => {
+            Expression::Repeated(operand) => {
                 let limit = if depth > 12 { 1 } else { 3 };
                 for _ in 0..self.random_below(limit) {
-                    self.derive(inner, depth, tokens);
+                    self.derive(operand, depth, tokens);
                 }
             }
         }
@@ -191,10 +191,10 @@ fn sentences_of_the_grammar_are_read_and_broken_ones_refused_inside_the_line() {
             ),
             _ => tokens.truncate(position),
         }
-        let broken = generator.spell(&tokens);
-        if let Err(error) = parse(broken.as_bytes()) {
+        let mutant = generator.spell(&tokens);
+        if let Err(error) = parse(mutant.as_bytes()) {
             refused += 1;
-            assert!(error.offset + error.length <= broken.len() && !error.expected.is_empty(), "{broken}: {error:?}");
+            assert!(error.offset + error.length <= mutant.len() && !error.expected.is_empty(), "{mutant}: {error:?}");
         }
     }
     assert!(read > 2000 && refused > 1000, "{read} read, {refused} refused");

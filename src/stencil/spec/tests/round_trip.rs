@@ -65,7 +65,8 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
         (1i64..100).prop_flat_map(|depth| prop_oneof![Just((0, depth)), Just((-depth, 0)), Just((-depth, depth))]);
     let offsets = prop_oneof![
         Just(Interval::ORIGIN),
-        (bounds, any::<bool>()).prop_map(|((lower, upper), zero)| Interval::new(lower, upper, zero).expect("valid")),
+        (bounds, any::<bool>())
+            .prop_map(|((lower, upper), contains_zero)| Interval::new(lower, upper, contains_zero).expect("valid")),
         (1i64..100, 0i64..9).prop_map(|(shift, depth)| Interval::shifted(shift, depth).expect("valid")),
         (1i64..100, 0i64..9).prop_map(|(shift, depth)| Interval::shifted(-shift, depth).expect("valid")),
     ];
@@ -74,10 +75,10 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
         u32::from(is_directed) => (1usize..=MAX_DIMENSION).prop_map(Direction::Along),
         u32::from(is_directed) => Just(Direction::Free),
     ];
-    let fixed = prop_oneof![(-50i64..50).prop_map(DecodedIndex::Fixed), Just(DecodedIndex::UnknownFixed)];
+    let fixed_index = prop_oneof![(-50i64..50).prop_map(DecodedIndex::Fixed), Just(DecodedIndex::UnknownFixed)];
     let interval = prop_oneof![
         4 => (offsets, direction).prop_map(|(offsets, direction)| offsets.with_direction(direction).expect("valid")),
-        1 => fixed.prop_map(Interval::from_index),
+        1 => fixed_index.prop_map(Interval::from_index),
     ];
     prop_oneof![
         5 => (interval, 1usize..=15).prop_map(|(interval, dimension)| RegionConstant::new(interval, dimension, 0)),
@@ -89,10 +90,10 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
 
 fn region(is_directed: bool) -> impl Strategy<Value = Region> {
     let leaf = prop_oneof![4 => constant(is_directed), 1 => name().prop_map(Region::Variable)];
-    leaf.prop_recursive(4, 24, 4, |inner| {
+    leaf.prop_recursive(4, 24, 4, |operand| {
         prop_oneof![
-            prop::collection::vec(inner.clone(), 2..4).prop_map(Region::Sum),
-            prop::collection::vec(inner, 2..4).prop_map(Region::Product),
+            prop::collection::vec(operand.clone(), 2..4).prop_map(Region::Sum),
+            prop::collection::vec(operand, 2..4).prop_map(Region::Product),
         ]
     })
 }

@@ -58,16 +58,18 @@ enum LeftOperand {
 /// The pending operators, innermost last. There are rarely more than two.
 type OperatorStack<'i> = SmallVec<[PendingOperator<'i>; 2]>;
 
-/// Parses an expression up to the first binary operator whose precedence is below `floor`. It uses an explicit stack,
-/// so only parentheses recurse.
-fn climb<'i>(cx: &ParseContext<'_>, input: Input<'i>, floor: u8) -> Parsed<'i, Expression> {
+/// Parses an expression up to the first binary operator whose precedence is below `min_precedence`. It uses an explicit
+/// stack, so only parentheses recurse.
+fn climb<'i>(cx: &ParseContext<'_>, input: Input<'i>, min_precedence: u8) -> Parsed<'i, Expression> {
     if matches!(input.first(), Some(b'+' | b'-' | b'.')) {
-        return operation(cx, input, None, floor);
+        return operation(cx, input, None, min_precedence);
     }
     // Most operands have no operator.
     let (rest, value) = primary(cx, input)?;
     match binary_operator(cx, rest) {
-        Some((level, ..)) if level >= floor => operation(cx, input, Some((rest, value)), floor),
+        Some((precedence, ..)) if precedence >= min_precedence => {
+            operation(cx, input, Some((rest, value)), min_precedence)
+        }
         _ => Ok((rest, value)),
     }
 }
@@ -77,45 +79,45 @@ fn operation<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     first: Option<(Input<'i>, Expression)>,
-    floor: u8,
+    min_precedence: u8,
 ) -> Parsed<'i, Expression> {
-    let mut waiting = OperatorStack::new();
+    let mut stack = OperatorStack::new();
     let mut start = input;
     let mut parsed_operand = first;
     loop {
-        let inner_floor = match waiting.last() {
-            None => floor,
-            Some(PendingOperator::Unary { min_precedence: floor, .. }) => *floor,
-            Some(PendingOperator::Binary { precedence: level, .. }) => level + 1,
+        let inner_floor = match stack.last() {
+            None => min_precedence,
+            Some(PendingOperator::Unary { min_precedence, .. }) => *min_precedence,
+            Some(PendingOperator::Binary { precedence, .. }) => precedence + 1,
         };
         let (rest, value) = match parsed_operand.take() {
             Some(operand) => operand,
             None => {
-                if let Some((operator, floor, after)) = prefix_operator(cx, start, inner_floor) {
+                if let Some((operator, floor, rest)) = prefix_operator(cx, start, inner_floor) {
                     cx.descend(start)?;
-                    waiting.push(PendingOperator::Unary { start, operator, min_precedence: floor });
-                    start = after;
+                    stack.push(PendingOperator::Unary { start, operator, min_precedence: floor });
+                    start = rest;
                     continue;
                 }
                 primary(cx, start)?
             }
         };
         let next = binary_operator(cx, rest);
-        let level = next.as_ref().map_or(0, |&(level, ..)| level);
-        let (left, begin) = reduce(cx, &mut waiting, Operand { value, start, rest }, level);
+        let precedence = next.as_ref().map_or(0, |&(precedence, ..)| precedence);
+        let (left, left_start) = reduce(cx, &mut stack, Operand { value, start, rest }, precedence);
         match next {
-            Some((level, operator, after)) if level >= floor || !waiting.is_empty() => {
+            Some((precedence, operator, after_operator)) if precedence >= min_precedence || !stack.is_empty() => {
                 let operations = match left {
                     LeftOperand::Operand(first) => Box::new(Operations { first, rest: SmallVec::new() }),
                     LeftOperand::Operations(operations) => operations,
                 };
-                waiting.push(PendingOperator::Binary { start: begin, operations, operator, precedence: level });
-                start = after;
+                stack.push(PendingOperator::Binary { start: left_start, operations, operator, precedence });
+                start = after_operator;
             }
             _ => {
                 let value = match left {
                     LeftOperand::Operand(value) => value,
-                    LeftOperand::Operations(operations) => operations_node(cx, begin, rest, operations),
+                    LeftOperand::Operations(operations) => operations_node(cx, left_start, rest, operations),
                 };
                 return Ok((rest, value));
             }
@@ -134,34 +136,34 @@ struct Operand<'i> {
 /// operator's precedence counts as 0. Returns that operator's left operand and the position where the operand starts.
 fn reduce<'i>(
     cx: &ParseContext<'_>,
-    waiting: &mut OperatorStack<'i>,
+    stack: &mut OperatorStack<'i>,
     operand: Operand<'i>,
     next_level: u8,
 ) -> (LeftOperand, Input<'i>) {
-    let Operand { mut value, start: mut begin, rest } = operand;
-    while let Some(top) = waiting.pop() {
-        match top {
-            PendingOperator::Unary { start, operator, min_precedence: floor } if next_level < floor => {
+    let Operand { mut value, start: mut operand_start, rest } = operand;
+    while let Some(pending) = stack.pop() {
+        match pending {
+            PendingOperator::Unary { start, operator, min_precedence } if next_level < min_precedence => {
                 cx.ascend(1);
                 let kind = ExpressionKind::Unary(operator, Box::new(value));
                 value = Expression { kind, span: cx.span(start, rest) };
-                begin = start;
+                operand_start = start;
             }
-            PendingOperator::Binary { start, mut operations, operator, precedence: level } if next_level <= level => {
+            PendingOperator::Binary { start, mut operations, operator, precedence } if next_level <= precedence => {
                 operations.rest.push((operator, value));
-                if next_level == level {
+                if next_level == precedence {
                     return (LeftOperand::Operations(operations), start);
                 }
                 value = operations_node(cx, start, rest, operations);
-                begin = start;
+                operand_start = start;
             }
-            tighter => {
-                waiting.push(tighter);
+            pending => {
+                stack.push(pending);
                 break;
             }
         }
     }
-    (LeftOperand::Operand(value), begin)
+    (LeftOperand::Operand(value), operand_start)
 }
 
 /// Builds the expression node for a finished chain of operations.
@@ -256,16 +258,16 @@ fn designator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
 /// Parses a DEC built-in function such as `%val(x)`.
 fn percent_function<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, name) = identifier(cx, &input[1..])?;
-    let (rest, argument) = parenthesised(cx, rest, |inner| expression(cx, inner))?;
+    let (rest, argument) = parenthesised(cx, rest, |input| expression(cx, input))?;
     let kind = ExpressionKind::PercentFunction(name, Box::new(argument));
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
 
 /// Returns the letters between two dots at the start of `input`, and the remaining input.
 pub(super) fn dotted_name(input: Input<'_>) -> Option<(&[u8], Input<'_>)> {
-    let inner = input.strip_prefix(b".")?;
-    let length = inner.iter().position(|byte| !byte.is_ascii_alphabetic())?;
-    (length > 0 && inner[length] == b'.').then(|| (&inner[..length], &inner[length + 1..]))
+    let after_dot = input.strip_prefix(b".")?;
+    let length = after_dot.iter().position(|byte| !byte.is_ascii_alphabetic())?;
+    (length > 0 && after_dot[length] == b'.').then(|| (&after_dot[..length], &after_dot[length + 1..]))
 }
 
 /// Returns the precedence level and the operator for a name between dots, such as `and` in `.and.`, if the operator is
@@ -289,7 +291,7 @@ pub(super) fn intrinsic_operator(name: &[u8]) -> Option<(u8, BinaryOperator)> {
 /// Parses the binary operator at the start of `input` (R1007 to R1021, R1023). Returns it with its precedence level and
 /// the remaining input.
 fn binary_operator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(u8, BinaryOperator, Input<'i>)> {
-    let (length, level, operator) = match input {
+    let (length, precedence, operator) = match input {
         [b'*', b'*', ..] => (2, POWER, BinaryOperator::Power),
         [b'*', ..] => (1, MULTIPLICATION, BinaryOperator::Multiply),
         // The end of an array constructor.
@@ -307,8 +309,8 @@ fn binary_operator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(u8, B
         [b'>', ..] => (1, RELATION, BinaryOperator::Greater),
         [b'.', ..] => {
             let (name, rest) = dotted_name(input)?;
-            if let Some((level, operator)) = intrinsic_operator(name) {
-                return Some((level, operator, rest));
+            if let Some((precedence, operator)) = intrinsic_operator(name) {
+                return Some((precedence, operator, rest));
             }
             if matches!(name, b"not" | b"true" | b"false") {
                 return None;
@@ -317,7 +319,7 @@ fn binary_operator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(u8, B
         }
         _ => return None,
     };
-    Some((level, operator, &input[length..]))
+    Some((precedence, operator, &input[length..]))
 }
 
 #[cfg(test)]

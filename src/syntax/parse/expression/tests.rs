@@ -196,10 +196,10 @@ fn depth_is_bounded_and_length_is_not() {
     assert_eq!(parsed_text(&".not.".repeat(20_000)), "expected at most 200 nested parentheses at 1000");
     let climbing = "x.o.a.eqv.b.or.c.and.d==e//f+g*h**(".repeat(300);
     assert!(parsed_text(&climbing).starts_with("expected at most 200"));
-    let long = format!("a{}", "+b*c".repeat(150_000));
-    let terms = with_cooked(SourceForm::Free, &long, |cx, input| match expression(cx, input) {
+    let long_sum = format!("a{}", "+b*c".repeat(150_000));
+    let term_count = with_cooked(SourceForm::Free, &long_sum, |cx, input| match expression(cx, input) {
         Ok((_, Expression { kind: ExpressionKind::Binary(operations), .. })) => operations.rest.len(),
         _ => 0,
     });
-    assert_eq!(terms, 150_000);
+    assert_eq!(term_count, 150_000);
 }

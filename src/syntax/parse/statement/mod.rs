@@ -108,23 +108,23 @@ fn executable_keywords(first_letter: u8) -> &'static [StatementKeyword] {
     }
 }
 
-/// Returns the text after a keyword at the start of `input`. A blank in `words` is optional in the text. In free form
-/// the keyword must end there, but a number may follow directly (`goto10`), as compilers allow.
-fn after_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> Option<Input<'i>> {
+/// Returns the text after a keyword at the start of `input`. A blank in `keywords` is optional in the text. In free
+/// form the keyword must end there, but a number may follow directly (`goto10`), as compilers allow.
+fn after_keyword<'i>(cx: &ParseContext<'_>, keywords: &str, input: Input<'i>) -> Option<Input<'i>> {
     let mut rest = input;
-    for byte in words.bytes() {
+    for byte in keywords.bytes() {
         rest = if byte == b' ' { skip_blank(rest) } else { rest.strip_prefix(&[byte])? };
     }
-    let ends = || rest[..word_length(rest)].iter().all(u8::is_ascii_digit);
-    (cx.is_fixed_form() || ends()).then(|| skip_blank(rest))
+    let ends_word = || rest[..word_length(rest)].iter().all(u8::is_ascii_digit);
+    (cx.is_fixed_form() || ends_word()).then(|| skip_blank(rest))
 }
 
 /// Parses a statement if its leading keyword begins an executable statement or a construct.
 fn keyword_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
-    executable_keywords(*input.first()?).iter().find_map(|(words, accepts_rest, parser)| {
-        let rest = after_keyword(cx, words, input)?;
+    executable_keywords(*input.first()?).iter().find_map(|(keywords, accepts_rest, parser)| {
+        let rest = after_keyword(cx, keywords, input)?;
         accepts_rest(rest)
-            .then(|| if cx.skips_actions() && *words != "block" { skip_statement(rest) } else { parser(cx, rest) })
+            .then(|| if cx.skips_actions() && *keywords != "block" { skip_statement(rest) } else { parser(cx, rest) })
     })
 }
 
@@ -139,7 +139,7 @@ pub fn action<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
         assignment(cx, input)?
     } else {
         match keyword_statement(cx, input) {
-            Some(parsed) => parsed?,
+            Some(result) => result?,
             None => macro_statement(cx, input)?,
         }
     };
@@ -177,23 +177,23 @@ fn statement_body<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
         let (rest, ()) = end_of_statement(rest)?;
         return Ok((rest, kind));
     }
-    let parsed = declaration_by_macro(cx, input)
+    let result = declaration_by_macro(cx, input)
         .or_else(|| keyword_statement(cx, input))
         .or_else(|| match end_ahead(cx, input)? {
             (_, Some(end_kind)) if cx.skips_actions() && ends_action(end_kind) => Some(skip_statement(input)),
             _ => Some(end_statement(cx, input)),
         })
         .or_else(|| specification_statement(cx, input));
-    let parsed = match parsed {
-        Some(parsed) => parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))),
+    let result = match result {
+        Some(result) => result.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))),
         None => return macro_statement(cx, input),
     };
-    match parsed {
+    match result {
         // Without blanks a macro may begin like a keyword: `ALLOCATE_CHECKED(x)`.
         Err(error) if cx.is_fixed_form() && cx.is_preprocessed() && has_macro_name(input) => {
             macro_statement(cx, input).map_err(|_| error)
         }
-        parsed => parsed,
+        result => result,
     }
 }
 
@@ -207,8 +207,8 @@ fn ends_action(end_kind: EndKind) -> bool {
 /// assignment to `parameterx`.
 fn is_bare_parameter(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some(name) = input.strip_prefix(b"parameter") else { return false };
-    let gap = |offset: u32| cx.source.span(offset - 1, offset).end < cx.source.span(offset, offset + 1).start;
-    name.first().is_some_and(u8::is_ascii_alphabetic) && gap(cx.offset(name))
+    let is_gap = |offset: u32| cx.source.span(offset - 1, offset).end < cx.source.span(offset, offset + 1).start;
+    name.first().is_some_and(u8::is_ascii_alphabetic) && is_gap(cx.offset(name))
 }
 
 /// Parses the construct name before a statement (`outer:`), and returns it with the remaining text.
@@ -245,9 +245,9 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     };
     let spelling = cx.source.texts.bytes(name.span);
     let length = word_length(input);
-    let contiguous = spelling.len() == length;
-    let capitals = !cx.is_fixed_form() && spelling.len() > 2 && !spelling.iter().any(u8::is_ascii_lowercase);
-    if !contiguous || !(cx.is_preprocessed() || capitals || spelling.starts_with(b"__")) {
+    let is_contiguous = spelling.len() == length;
+    let is_uppercase = !cx.is_fixed_form() && spelling.len() > 2 && !spelling.iter().any(u8::is_ascii_lowercase);
+    if !is_contiguous || !(cx.is_preprocessed() || is_uppercase || spelling.starts_with(b"__")) {
         return fail(input, "a statement");
     }
     if rest.is_empty() {
@@ -265,14 +265,14 @@ fn error_message(input: Input<'_>, error: ParserError) -> String {
     let rest = &input[input.len() - remaining.min(input.len())..];
     let expected = match expected {
         symbol if !symbol.bytes().any(|byte| byte.is_ascii_alphabetic()) => format!("'{symbol}'"),
-        words => words.to_string(),
+        description => description.to_string(),
     };
     if rest.is_empty() {
         return format!("Expected {expected} at the end of the statement");
     }
     let excerpt = String::from_utf8_lossy(&rest[..rest.len().min(MAX_SHOWN_LENGTH)]);
-    let dots = if rest.len() > MAX_SHOWN_LENGTH { "…" } else { "" };
-    format!("Expected {expected} at '{excerpt}{dots}'")
+    let ellipsis = if rest.len() > MAX_SHOWN_LENGTH { "…" } else { "" };
+    format!("Expected {expected} at '{excerpt}{ellipsis}'")
 }
 
 #[cfg(test)]

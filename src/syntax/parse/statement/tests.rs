@@ -161,7 +161,9 @@ fn subexpressions_come_outer_first() {
     let names = cx.names.borrow();
     let mut texts = Vec::new();
     top_level_expressions(&names, &statement.kind, &mut |expression| {
-        walk_subexpressions(expression, &mut |inner| texts.push(expression_text(inner, &names, Style::Bracketed)));
+        walk_subexpressions(expression, &mut |subexpression| {
+            texts.push(expression_text(subexpression, &names, Style::Bracketed))
+        });
     });
     assert_eq!(texts, ["(a((i + 1))*f(b(:n)))", "a((i + 1))", "(i + 1)", "i", "1", "f(b(:n))", "b(:n)", "n"]);
 }
