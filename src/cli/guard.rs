@@ -142,7 +142,7 @@ fn compare(
         groups,
         footprints: footprint_findings,
         comments: comment_findings,
-        unused_allowances,
+        unused_suppressions,
     } = outcome;
     let has_pending_repairs = arguments.diff && !edited_files.texts.is_empty();
     let is_editing = arguments.fix || arguments.diff;
@@ -153,7 +153,7 @@ fn compare(
     // A finding whose fix is applied or shown is not reported again.
     let mut findings: Vec<Finding> =
         comment_findings.into_iter().filter(|finding| !is_editing || finding.fix.is_none()).collect();
-    findings.extend(unused_allowances);
+    findings.extend(unused_suppressions);
     let has_failed = !failures.is_empty() || !edited_files.errors.is_empty();
     let counts = report(groups, footprint_findings, findings, &output_settings, &versions.new.options, terminal)?;
     if !quiet {

@@ -82,7 +82,7 @@ pub(super) struct ExitSettings {
 
 impl Settings {
     /// Finds the configuration of a run over these paths, and combines it with the command line. `config_arguments`
-    /// holds the values of `--config_arguments`.
+    /// holds the values of `--config`.
     ///
     /// # Errors
     ///

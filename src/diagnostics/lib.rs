@@ -55,4 +55,4 @@ pub use render::output::{Causes, Document, EmittedFile, Format, Output, Rendered
 pub use render::piece::Contents;
 pub use render::style::Palette;
 pub use rule::{Example, Level, Rule, Severity};
-pub use suppression::Allowances;
+pub use suppression::Suppressions;

@@ -17,19 +17,19 @@ const KEYWORD: &[u8] = b"camfort:";
 
 /// The `allow` comments of a file.
 #[derive(Debug, Default)]
-pub struct Allowances {
-    /// The allowances, keyed by the location of the rule's name and the lines of the covered statement. Equal
+pub struct Suppressions {
+    /// The suppressions, keyed by the location of the rule's name and the lines of the covered statement. Equal
     /// keys merge the duplicates from a file that is included twice.
-    allowances: BTreeMap<(Location, LineRange), Allowance>,
+    suppressions: BTreeMap<(Location, LineRange), Suppression>,
     /// The findings about malformed `allow` comments.
     pub malformed_comments: Vec<Finding>,
 }
 
 /// One rule that a comment allows for one statement.
 #[derive(Debug)]
-struct Allowance {
+struct Suppression {
     rule: &'static Rule,
-    /// The lines of the comment block. The allowance covers this block and the statement below it, which may be in
+    /// The lines of the comment block. The suppression covers this block and the statement below it, which may be in
     /// another file.
     block: LineRange,
     is_used: bool,
@@ -55,11 +55,11 @@ impl LineRange {
     }
 }
 
-impl Allowances {
+impl Suppressions {
     /// Reads the `allow` comments of a file and of its included files.
     pub fn read(source: &Prescanned, registry: Registry) -> Self {
         let texts = &source.texts;
-        let mut read = Allowances::default();
+        let mut read = Suppressions::default();
         if !texts.all().iter().any(|text| has_keyword(&text.bytes)) {
             return read;
         }
@@ -101,10 +101,10 @@ impl Allowances {
         mut findings: Vec<Finding>,
         was_run: impl Fn(&Rule) -> bool,
     ) -> Vec<Finding> {
-        let mut allowances = Allowances::read(source, registry);
-        findings.retain(|finding| !allowances.suppress(finding, None));
-        findings.extend(allowances.unused_findings(was_run));
-        findings.extend(allowances.malformed_comments);
+        let mut suppressions = Suppressions::read(source, registry);
+        findings.retain(|finding| !suppressions.suppress(finding, None));
+        findings.extend(suppressions.unused_findings(was_run));
+        findings.extend(suppressions.malformed_comments);
         findings.retain(|finding| levels.level(finding.rule, &finding.location.path) != Level::Off);
         sort_findings(&mut findings);
         findings
@@ -135,14 +135,14 @@ impl Allowances {
                 continue;
             };
             // A comment that was written for a retired rule is never reported as needless.
-            let allowance = Allowance { rule, block: block.clone(), is_used: retired_rule.is_some() };
-            self.allowances.insert((Location::from_span(texts, span), statement.clone()), allowance);
+            let suppression = Suppression { rule, block: block.clone(), is_used: retired_rule.is_some() };
+            self.suppressions.insert((Location::from_span(texts, span), statement.clone()), suppression);
         }
     }
 
     /// Adds the `allow` comments of another file.
-    pub fn merge(&mut self, other: Allowances) {
-        self.allowances.extend(other.allowances);
+    pub fn merge(&mut self, other: Suppressions) {
+        self.suppressions.extend(other.suppressions);
         self.malformed_comments.extend(other.malformed_comments);
     }
 
@@ -152,10 +152,11 @@ impl Allowances {
         let is_covered = |lines: &LineRange| {
             lines.contains(&finding.location) || anchor.is_some_and(|location| lines.contains(location))
         };
-        let mut allowances = self.allowances.iter_mut().filter(|(_, allowance)| allowance.rule == finding.rule);
-        match allowances.find(|((_, statement), allowance)| is_covered(statement) || is_covered(&allowance.block)) {
-            Some((_, allowance)) if finding.rule.is_silenceable => {
-                allowance.is_used = true;
+        let mut suppressions = self.suppressions.iter_mut().filter(|(_, suppression)| suppression.rule == finding.rule);
+        match suppressions.find(|((_, statement), suppression)| is_covered(statement) || is_covered(&suppression.block))
+        {
+            Some((_, suppression)) if finding.rule.is_silenceable => {
+                suppression.is_used = true;
                 true
             }
             _ => false,
@@ -165,9 +166,9 @@ impl Allowances {
     /// Returns a finding of rule F007 for each `allow` comment that suppressed nothing, if this run checks the allowed
     /// rule.
     pub fn unused_findings(&self, was_run: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
-        let unused_allowances =
-            self.allowances.iter().filter(move |(_, allowance)| !allowance.is_used && was_run(allowance.rule));
-        unused_allowances.map(|((location, _), Allowance { rule, .. })| {
+        let unused_suppressions =
+            self.suppressions.iter().filter(move |(_, suppression)| !suppression.is_used && was_run(suppression.rule));
+        unused_suppressions.map(|((location, _), Suppression { rule, .. })| {
             let message = format!("This comment suppresses nothing: rule {} reports no finding here", rule.code);
             Finding::new(&UNUSED_ALLOW, location.clone(), message)
         })

@@ -30,13 +30,14 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
 
 /// Returns the union of two sequences of statements, in source order.
 fn interleaved(known_statements: &[StatementSnapshot], additions: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
-    let start = |statement: &StatementSnapshot| (Arc::clone(&statement.place.path), statement.place.start);
+    let start = |statement: &StatementSnapshot| (Arc::clone(&statement.provenance.path), statement.provenance.start);
     let positions: FxHashMap<_, usize> = known_statements.iter().map(start).zip(0..).collect();
     let (mut union, mut copied_count) = (Vec::new(), 0);
     for statement in additions {
         let position = positions.get(&start(statement));
         let is_earlier = |candidate: &&StatementSnapshot| {
-            candidate.place.path == statement.place.path && candidate.place.start < statement.place.start
+            candidate.provenance.path == statement.provenance.path
+                && candidate.provenance.start < statement.provenance.start
         };
         let end = position.map_or_else(
             || copied_count + known_statements[copied_count..].iter().take_while(is_earlier).count(),

@@ -166,8 +166,8 @@ impl<'s> DeclarationPair<'s> {
         })
     }
 
-    /// Reports the declarations of a COMMON array that still have the old bounds, although the declaration
-    /// `changed_declaration` has new bounds.
+    /// Reports the declarations of a COMMON array that still have the old bounds, although `changed_declaration` has
+    /// new bounds.
     fn stale_declarations(&self, changed_declaration: &'s ArrayDeclaration) -> Vec<ComparedUse> {
         let is_old = |declaration: &&&ArrayDeclaration| {
             declaration.bounds != changed_declaration.bounds
@@ -220,7 +220,7 @@ fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
 fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     uses.filter(|array_use| array_use.role == UseKind::Allocate)
-        .filter_map(|array_use| Some((&*array_use.array, array_use.subscripts.as_deref()?, &array_use.place)))
+        .filter_map(|array_use| Some((&*array_use.array, array_use.subscripts.as_deref()?, &array_use.provenance)))
 }
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.

@@ -198,7 +198,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 array: self.recorder.texts.intern(self.recorder.array_name(symbol)),
                 name: self.recorder.texts.intern(tree.names.text(name)),
                 subscripts: None,
-                place: self.recorder.provenance(span),
+                provenance: self.recorder.provenance(span),
                 places: ThinVec::new(),
             });
         }
@@ -327,7 +327,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 let subscript = |argument| SymbolicSubscript::from_argument(argument, &|index| sum_of(index, names));
                 self.recorder.subscripts.intern(list.items.iter().map(subscript).collect::<Vec<_>>())
             }),
-            place: self.recorder.provenance(span),
+            provenance: self.recorder.provenance(span),
             places: collect_exact(arguments.iter().map(|argument| self.recorder.provenance(argument.span))),
         });
         if list_kind == LastListKind::Subscripts {

@@ -10,7 +10,7 @@ use super::rules;
 use super::snapshot::{ArrayDeclaration, subscripts_text};
 use super::spelling::Speller;
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Allowances, Finding, Location, Mark, Note, Rule, sort_findings};
+use camfort_diagnostics::{Finding, Location, Mark, Note, Rule, Suppressions, sort_findings};
 
 /// The description of a compared array. It accompanies the finding that precedes the array's uses.
 #[derive(Serialize, Debug)]
@@ -100,9 +100,9 @@ pub struct ArrayFindings {
 
 impl ArrayFindings {
     /// Removes the findings that comments suppress.
-    pub fn without_suppressed(mut self, allowances: &mut Allowances) -> Self {
-        self.heading = self.heading.filter(|finding| !allowances.suppress(finding, None));
-        self.uses.retain(|finding| !allowances.suppress(finding, None));
+    pub fn without_suppressed(mut self, suppressions: &mut Suppressions) -> Self {
+        self.heading = self.heading.filter(|finding| !suppressions.suppress(finding, None));
+        self.uses.retain(|finding| !suppressions.suppress(finding, None));
         self
     }
 }
@@ -118,7 +118,7 @@ pub fn findings_by_array(comparison: &ProgramComparison, speller: Speller<'_>) -
 
 fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
     let allocation_location = array.allocation.as_ref().map(|allocation| &allocation.location);
-    let declaration_location = array.new_declaration.as_ref().map(|declaration| &declaration.place);
+    let declaration_location = array.new_declaration.as_ref().map(|declaration| &declaration.provenance);
     let location = allocation_location
         .or(declaration_location)
         .or(array.uses.first().map(|array_use| &array_use.location))?
@@ -233,11 +233,11 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
 pub(super) fn changed_footprints(
     comparison: &ProgramComparison,
     speller: Speller<'_>,
-    allowances: &mut Allowances,
+    suppressions: &mut Suppressions,
 ) -> Vec<Finding> {
     let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
     let changes = comparison.footprints.changes.iter().flatten();
-    for change in changes.filter(|change| !allowances.suppress(&change.finding, None)) {
+    for change in changes.filter(|change| !suppressions.suppress(&change.finding, None)) {
         let location = &change.finding.location;
         groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
     }

@@ -72,7 +72,7 @@ impl CommentChecker<'_> {
         let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
         let paths: FxHashSet<&PathBuf> = uses.map(|array_use| &*array_use.statement_location.path).collect();
         let is_listed =
-            |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.place.path));
+            |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.provenance.path));
         let names: FxHashSet<&str> =
             new_snapshot.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
         let files = self.program.files.iter().filter(|file| names.contains(file.name.as_str()));

@@ -218,8 +218,8 @@ fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> V
     mapping
 }
 
-/// Appends to `mappings` every way to complete the mapping `mapping`, by placing `left` more old dimensions at
-/// positions from `position` onward.
+/// Appends to `mappings` every way to complete `mapping`, by placing `left` more old dimensions at positions from
+/// `position` onward.
 fn complete_mappings(
     mapping: &mut Vec<Option<usize>>,
     position: usize,

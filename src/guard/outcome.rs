@@ -24,7 +24,7 @@ pub struct GuardOutcome {
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
     /// The findings about unused `allow` comments for the G rules.
-    pub unused_allowances: Vec<Finding>,
+    pub unused_suppressions: Vec<Finding>,
 }
 
 /// Compares the old and new versions of a program. `program` is the new version, whose specification comments are
@@ -45,10 +45,10 @@ pub fn compare_versions(
     let mut groups = findings_by_array(&comparison, speller);
     let use_findings = groups.iter_mut().flat_map(|group| &mut group.uses);
     repair::suggest_replacements(driver, &recordings.project, &comparison, speller, use_findings);
-    let allowances = &mut recordings.new.allowances;
-    comment_findings.retain(|finding| !allowances.suppress(finding, None));
-    let groups = groups.into_iter().map(|group| group.without_suppressed(allowances)).collect();
-    let footprint_findings = changed_footprints(&comparison, speller, allowances);
-    let unused_allowances = allowances.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
-    GuardOutcome { comparison, groups, footprints: footprint_findings, comments: comment_findings, unused_allowances }
+    let suppressions = &mut recordings.new.suppressions;
+    comment_findings.retain(|finding| !suppressions.suppress(finding, None));
+    let groups = groups.into_iter().map(|group| group.without_suppressed(suppressions)).collect();
+    let footprint_findings = changed_footprints(&comparison, speller, suppressions);
+    let unused_suppressions = suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
+    GuardOutcome { comparison, groups, footprints: footprint_findings, comments: comment_findings, unused_suppressions }
 }

@@ -221,13 +221,13 @@ impl<'t> FileRecorder<'t> {
             };
             let array = format!("{type_name}%{}", self.text(name));
             let (type_, kind) = (self.texts.intern(""), self.texts.intern(kind));
-            return Some(ArrayDeclaration { array, type_, kind, bounds, place: provenance });
+            return Some(ArrayDeclaration { array, type_, kind, bounds, provenance });
         }
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
         let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
         let (type_, kind) = (self.texts.intern(type_), self.texts.intern(declaration_kind(symbol, shape)));
-        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, place: provenance })
+        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, provenance })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
@@ -259,7 +259,7 @@ impl<'t> FileRecorder<'t> {
             loops: collect_exact(loops.into_iter()),
             uses: collect_exact(uses.into_iter()),
             specifications: ThinVec::new(),
-            place: self.provenance(statement.span),
+            provenance: self.provenance(statement.span),
         })
     }
 

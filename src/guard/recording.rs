@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::counts::Additive;
-use camfort_diagnostics::{Allowances, Registry, Rule, paths};
+use camfort_diagnostics::{Registry, Rule, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
@@ -38,7 +38,7 @@ pub struct RecordedFile {
     pub units: Vec<UnitSnapshot>,
     /// The letter case of the names in the file.
     pub spellings: Vec<NameSpelling>,
-    pub allowances: Allowances,
+    pub suppressions: Suppressions,
 }
 
 /// Records the units of a file with their arrays and uses.
@@ -72,7 +72,7 @@ impl Analysis for Guard {
         RecordedFile {
             units: record_units(tree, names, &inference, &paths::text(view.path())),
             spellings: name_spellings(tree),
-            allowances: Allowances::read(&tree.source, self.options.rules),
+            suppressions: Suppressions::read(&tree.source, self.options.rules),
         }
     }
 
@@ -81,7 +81,7 @@ impl Analysis for Guard {
         for configuration in configuration_views(view)[1..].iter().map(analyse) {
             add_configuration(&mut result.units, configuration.units);
             result.spellings.extend(configuration.spellings);
-            result.allowances.merge(configuration.allowances);
+            result.suppressions.merge(configuration.suppressions);
         }
         result
     }
@@ -94,7 +94,7 @@ pub struct RecordedProgram {
     /// The letter case of the program's names.
     pub spellings: ProgramSpellings,
     /// The `allow` comments in the program's files.
-    pub allowances: Allowances,
+    pub suppressions: Suppressions,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
     /// How much of the program was analysed.
@@ -162,11 +162,11 @@ impl ProgramRecorder<'_> {
             |file, result| {
                 (self.progress)(1);
                 match result {
-                    Ok((RecordedFile { units, spellings, allowances }, coverage)) => {
+                    Ok((RecordedFile { units, spellings, suppressions }, coverage)) => {
                         recording.coverage.add(&coverage);
                         all_spellings.extend(spellings);
                         recording.snapshot.units.extend(units);
-                        recording.allowances.merge(allowances);
+                        recording.suppressions.merge(suppressions);
                     }
                     Err(failure) => recording.failures.push(failure.message(&file.path)),
                 }

@@ -59,10 +59,10 @@ impl ComparedUse {
             unit: unit.to_owned(),
             message,
             notes: Vec::new(),
-            location: declaration.place.clone(),
+            location: declaration.provenance.clone(),
             wrong_subscripts: Vec::new(),
             repair: None,
-            statement_location: declaration.place.clone(),
+            statement_location: declaration.provenance.clone(),
         }
     }
 }

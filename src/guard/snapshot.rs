@@ -82,7 +82,7 @@ pub struct ArrayDeclaration {
     pub kind: Arc<str>,
     /// The bounds as written, one entry per dimension.
     pub bounds: Arc<[SymbolicSubscript]>,
-    pub place: Provenance,
+    pub provenance: Provenance,
 }
 
 /// A statement that uses arrays or opens a loop.
@@ -100,7 +100,7 @@ pub struct StatementSnapshot {
     pub uses: ThinVec<ArrayUse>,
     /// The specifications that are inferred for the statement.
     pub specifications: ThinVec<String>,
-    pub place: Provenance,
+    pub provenance: Provenance,
 }
 
 /// The variable and bounds of a loop.
@@ -121,7 +121,7 @@ pub struct ArrayUse {
     pub name: Arc<str>,
     /// The subscripts, or `None` if the whole array is used.
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
-    pub place: Provenance,
+    pub provenance: Provenance,
     /// The location of each subscript.
     pub places: ThinVec<Provenance>,
 }

@@ -131,10 +131,10 @@ impl<'s> ComparedStatement<'_, 's> {
             unit: self.unit.name.clone(),
             message,
             notes: Vec::new(),
-            location: array_use.place.clone(),
+            location: array_use.provenance.clone(),
             wrong_subscripts: Vec::new(),
             repair: None,
-            statement_location: self.statement().place.clone(),
+            statement_location: self.statement().provenance.clone(),
         }
     }
 

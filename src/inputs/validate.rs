@@ -1,9 +1,9 @@
 //! Validates the files that a user names, by combining the checks that apply to each file.
 //!
-//! The [catalogue](super::namelists) checks the names and values of namelist groups. The
-//! [plans](super::check_data_files) check everything else: other records, and namelist groups that are missing. A plan
-//! also reads the groups, because later records depend on their values. A fault that a plan finds in a group is
-//! reported only if the program certainly fails and the catalogue found no error.
+//! The [catalogue](super::namelists) checks the names and values of namelist groups. The [plans](super::check) check
+//! everything else: other records, and namelist groups that are missing. A plan also reads the groups, because later
+//! records depend on their values. A fault that a plan finds in a group is reported only if the program certainly fails
+//! and the catalogue found no error.
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule, sort_findings};
+use camfort_diagnostics::{Finding, Levels, Location, Registry, Rule, Suppressions, sort_findings};
 use camfort_lint_rules::context::FileContext;
 use camfort_lint_rules::{Family, consequence, replacements, twins};
 use camfort_project::analysis::Analysis;
@@ -85,11 +85,11 @@ impl Reporter<'_> {
         }
         // The A and R families have rules that only their own commands report, or only with an option.
         let is_lint_rule = |rule: &Rule| rule.is_reported_by(Lint::NAME) && rule.options.is_empty();
-        let mut allowances = Allowances::read(&file.tree().source, self.rules);
+        let mut suppressions = Suppressions::read(&file.tree().source, self.rules);
         let mut findings = Vec::new();
         for family in families {
             let mut family_findings = family.check(file);
-            family_findings.retain(|finding| is_lint_rule(finding.rule) && !allowances.suppress(finding, None));
+            family_findings.retain(|finding| is_lint_rule(finding.rule) && !suppressions.suppress(finding, None));
             sort_findings(&mut family_findings);
             findings.append(&mut family_findings);
         }
@@ -97,7 +97,7 @@ impl Reporter<'_> {
             consequence::lower_harmless(file, program, &mut findings);
         }
         let was_run = |rule: &Rule| is_lint_rule(rule) && families.iter().any(|family| family.rules().contains(&rule));
-        findings.extend(allowances.unused_findings(was_run));
+        findings.extend(suppressions.unused_findings(was_run));
         findings
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use camfort_diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use camfort_diagnostics::{Finding, Levels, Registry, Rule, Suppressions};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::program::{Collector, FailureOptions, FileModel, ProgramModel};
 use camfort_project::workspace::{FileView, ResultCache, SummaryLookup};
@@ -144,7 +144,7 @@ impl Analysis for Requires {
         let is_requested = |rule: &Rule| rule.options.is_empty() || levels.is_configured(rule, view.path());
         findings.retain(|finding| is_requested(finding.rule));
         let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_requested(rule);
-        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
+        let findings = Suppressions::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         RequiresOutcome { findings, procedures, inputs: Arc::clone(&self.inputs) }
     }
 }

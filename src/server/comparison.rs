@@ -37,7 +37,7 @@ impl ProjectComparison<'_> {
         let comparison = guard::compare(&mut sides.old.snapshot, &mut sides.new.snapshot);
         let mut findings = Vec::new();
         for group in guard::findings_by_array(&comparison, sides.speller()) {
-            let group = group.without_suppressed(&mut sides.new.allowances);
+            let group = group.without_suppressed(&mut sides.new.suppressions);
             findings.extend(group.heading.filter(|_| !group.is_harmless));
             findings.extend(group.uses.into_iter().filter(|finding| finding.severity > Severity::Note));
         }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
 
 use camfort_diagnostics::counts::Additive;
-use camfort_diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
+use camfort_diagnostics::{Entry, Finding, Levels, Registry, Rule, Suppressions};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{Collector, ProgramModel};
@@ -142,7 +142,7 @@ impl Analysis for Shapes {
         findings.extend(file_shapes.findings(view, self.options.describe_reads));
         let ShapeOptions { rules, levels, report_possible, .. } = &self.options;
         let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *report_possible);
-        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
+        let findings = Suppressions::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         ShapesOutcome { findings, counts, procedures }
     }
 

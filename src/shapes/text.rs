@@ -303,8 +303,7 @@ fn fix_hint(
 }
 
 /// Adds a remark for each of the first few unproven obligations. The obligations for the lower and upper bound of a
-/// subscript have the same text, which is shown once. Also blames the `earlier_obligations` obligations on which the
-/// finding rests.
+/// subscript have the same text, which is shown once. Also blames the `earlier_obligations` on which the finding rests.
 fn list_requirements(
     unit: &SymbolicUnit<'_>,
     statement: &CheckedStatement,

@@ -249,8 +249,9 @@ impl Prescanned {
         &self.cooked[statement.start as usize..statement.end as usize]
     }
 
-    /// Returns the source span of the range `cooked_start..to` of [`Prescanned::cooked`]. An empty range maps to the
-    /// position of its first byte. A range that covers several files is truncated to the file in which it begins.
+    /// Returns the source span of the range `cooked_start..cooked_end` of [`Prescanned::cooked`]. An empty range maps
+    /// to the position of its first byte. A range that covers several files is truncated to the file in which it
+    /// begins.
     pub fn span(&self, cooked_start: u32, cooked_end: u32) -> Span {
         let start = self.origins.get(cooked_start as usize).copied().unwrap_or_default();
         if cooked_end <= cooked_start {

@@ -101,12 +101,12 @@ impl SourceText {
         self.line_starts().get(line.saturating_sub(1) as usize).copied().unwrap_or(self.bytes.len() as u32)
     }
 
-    /// Returns the number, counted from 1, of the line that contains the byte at offset `offset` of this file.
+    /// Returns the number, counted from 1, of the line that contains the byte at `offset` in this file.
     pub fn line_at(&self, offset: u32) -> u32 {
         self.line_starts().partition_point(|&start| start <= offset).max(1) as u32
     }
 
-    /// Returns the line and column of the byte at offset `offset` of this file.
+    /// Returns the line and column of the byte at `offset` in this file.
     pub fn line_column(&self, offset: u32) -> LineColumn {
         let line = self.line_at(offset);
         let start = self.line_start(line) as usize;

@@ -4,7 +4,7 @@ use super::piece::Piece;
 use super::quotation::position_text;
 use crate::{Entry, Finding, Location, Report};
 
-/// Renders the entries of one file and the findings with the `selection` indices, sorted by location.
+/// Renders the entries of one file and the findings whose indices are in `selection`, sorted by location.
 pub fn render<E: Entry>(report: &Report<'_, E>, selection: &[usize]) -> Vec<Piece> {
     let mut lines: Vec<(Location, Piece)> = Vec::new();
     for &number in selection {

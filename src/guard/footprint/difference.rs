@@ -84,7 +84,7 @@ fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
     [old_texts, vec![String::new()], new_texts].concat()
 }
 
-/// Compares two paired footprints, together with the `leftovers` ones that are parts or copies of them.
+/// Compares two paired footprints, together with the `leftovers` that are parts or copies of them.
 pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Vec<FootprintChange> {
     let ((old_footprint, merged_iterations), (new_footprint, peeled_iterations)) =
         (with_peeled_iterations(old, new, &leftovers.old), with_peeled_iterations(new, old, &leftovers.new));
@@ -153,8 +153,8 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     Some(change.with_citations(loops, "the range comes from this loop"))
 }
 
-/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the `leftovers`
-/// assignments, as when a sum is split into two statements.
+/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the assignments in
+/// `leftovers`, as when a sum is split into two statements.
 fn unmatched_reads(
     footprint: &Footprint,
     counterpart: &Footprint,

@@ -14,7 +14,7 @@ pub fn findings(plan: &Plan, data_files: &[DataPath], faults: &[DataFault]) -> V
     faults.iter().filter_map(|fault| Some(finding(plan, data_files.get(fault.data_file)?, fault))).collect()
 }
 
-/// Returns the rule and the message for a fault. `text` is the text at the fault.
+/// Returns the rule and the message for a fault. `text` is what the file contains at the fault.
 pub(crate) fn fault_message(kind: &DataFaultKind, text: &str) -> (&'static Rule, String) {
     match kind {
         DataFaultKind::InvalidValue(name, Some(data_type)) => (

@@ -21,9 +21,9 @@ pub struct FormatSteps {
 enum FormatAction {
     Edit(EditDescriptor),
     /// Begins a parenthesised group with this repeat count.
-    Open(u32),
+    BeginGroup(u32),
     /// Ends a parenthesised group. Holds the index of the step that begins the group.
-    Close(usize),
+    EndGroup(usize),
 }
 
 impl FormatSteps {
@@ -45,14 +45,14 @@ fn push_item(steps: &mut Vec<FormatAction>, item: &FormatItem) {
     let repeat_count = item.repeat.unwrap_or(u32::MAX);
     let group_start = steps.len();
     if repeat_count != 1 {
-        steps.push(FormatAction::Open(repeat_count));
+        steps.push(FormatAction::BeginGroup(repeat_count));
     }
     match &item.edit {
         EditDescriptor::Group(items) => items.iter().for_each(|item| push_item(steps, item)),
         descriptor => steps.push(FormatAction::Edit(descriptor.clone())),
     }
     if repeat_count != 1 {
-        steps.push(FormatAction::Close(group_start));
+        steps.push(FormatAction::EndGroup(group_start));
     }
 }
 
@@ -188,7 +188,7 @@ impl FormattedReader {
     /// Skips the parenthesised format group that has just been entered.
     fn skip_group(&mut self, format: &FormatSteps) {
         let group_start = self.step - 1;
-        let is_end = |step: &FormatAction| *step == FormatAction::Close(group_start);
+        let is_end = |step: &FormatAction| *step == FormatAction::EndGroup(group_start);
         self.step = format.steps.iter().position(is_end).map_or(format.steps.len(), |group_end| group_end + 1);
     }
 
@@ -221,9 +221,9 @@ impl FormattedReader {
     /// Executes a control edit descriptor, or the start or end of a group. Returns false at the end of the file.
     fn execute_control(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, step: &FormatAction) -> bool {
         match step {
-            FormatAction::Open(0) => self.skip_group(format),
-            FormatAction::Open(repeat_count) => self.remaining_repeats.push(*repeat_count),
-            FormatAction::Close(group_start) => self.close_group(*group_start),
+            FormatAction::BeginGroup(0) => self.skip_group(format),
+            FormatAction::BeginGroup(repeat_count) => self.remaining_repeats.push(*repeat_count),
+            FormatAction::EndGroup(group_start) => self.close_group(*group_start),
             FormatAction::Edit(descriptor) => match *descriptor {
                 EditDescriptor::NextRecord => return self.skip_record(cursor),
                 // The guard loads the record, which the next three arms need.

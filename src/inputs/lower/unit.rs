@@ -336,8 +336,8 @@ impl<'t> UnitLowerer<'t> {
         next
     }
 
-    /// Returns whether the statement at index `index` is separated from an earlier executable statement by a missing
-    /// include file.
+    /// Returns whether the statement at `index` is separated from an earlier executable statement by a missing include
+    /// file.
     fn follows_missing_include(&self, index: usize) -> bool {
         let (statements, source) = (&self.tree().statements, &self.tree().source);
         let Some(previous) = index.checked_sub(1).map(|position| &statements[self.statements[position]]) else {

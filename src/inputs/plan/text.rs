@@ -66,7 +66,7 @@ fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
 /// do not depend on the file's content. For a longer sequence, only the number of exits is printed.
 const MAX_PRINTED_EXITS: usize = 2;
 
-/// Adds to `read_variables` the variables that the steps read from the input file `file`.
+/// Adds to `read_variables` the variables that the steps read from the input `file`.
 fn add_variables(steps: &[Step], file: usize, read_variables: &mut FxHashSet<DataVariableId>) {
     for step in steps {
         if let Step::Read(read) = step

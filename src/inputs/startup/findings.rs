@@ -143,7 +143,7 @@ fn strongest_condition<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramV
     )
 }
 
-/// Reports the failure that a violation causes, and quotes the condition `quoted_condition`.
+/// Reports the failure that a violation causes, and quotes `quoted_condition`.
 fn finding(
     violation: &ViolatedCondition<'_>,
     quoted_condition: &StartupCondition,

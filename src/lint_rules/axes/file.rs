@@ -126,7 +126,7 @@ impl<'a> AxisFile<'a> {
         Location::from_span(&self.tree().source.texts, span)
     }
 
-    /// Returns a finding on a statement. A `reason` lowers it to a note.
+    /// Returns a finding on a statement. If a `reason` is given, the finding is lowered to a note.
     pub(super) fn finding(
         &self,
         rule: &'static Rule,

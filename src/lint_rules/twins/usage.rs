@@ -160,7 +160,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
     }
 
     /// Returns how many other subscript lists of the same array, or bounds of the same loop variable, have `index` at
-    /// position `position`.
+    /// `position`.
     pub(super) fn index_occurrences(&self, site: &TwinSite<'_>, position: usize, index: OffsetIndex) -> usize {
         let count = self.context_counts.get(&self.index_key(site, position, index)).copied().unwrap_or(0);
         count.saturating_sub(usize::from(site.value[position] == index))

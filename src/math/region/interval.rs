@@ -60,8 +60,8 @@ impl Interval {
         })
     }
 
-    /// Creates the interval of the offset `offset` and the next `depth` offsets away from the origin, relative to the
-    /// default loop variable. Returns `None` if `offset` is 0 or out of range, or if `depth` is negative.
+    /// Creates the interval of `offset` and the next `depth` offsets away from the origin, relative to the default loop
+    /// variable. Returns `None` if `offset` is 0 or out of range, or if `depth` is negative.
     pub fn shifted(offset: i64, depth: i64) -> Option<Self> {
         let is_valid = offset != 0 && (-MAX_ENCODED_MAGNITUDE..=MAX_ENCODED_MAGNITUDE).contains(&offset) && depth >= 0;
         let end = offset

@@ -131,8 +131,8 @@ impl Exclusions {
             || self.is_excluded_below(path)
     }
 
-    /// Returns whether a search for source files from `root` would skip a file at the relative path `relative_path`.
-    /// The file need not exist.
+    /// Returns whether a search for source files from `root` would skip a file at `relative_path`. The file need not
+    /// exist.
     pub fn skips(&self, root: &Path, relative_path: &Path) -> bool {
         let mut path = root.to_path_buf();
         let names: Vec<_> = relative_path.iter().collect();

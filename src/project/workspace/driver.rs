@@ -100,7 +100,7 @@ impl Driver {
         results
     }
 
-    /// Builds the project for `paths`, indexing the modules of the `indexed_paths` files and, if needed, of
+    /// Builds the project for `paths`, indexing the modules of the files in `indexed_paths` and, if needed, of
     /// `other_files`. Calls `on_indexed` after each file is indexed.
     pub fn build_project(
         &self,

@@ -185,20 +185,22 @@ impl ExpandedText {
 
     fn original_offset(&self, offset: u32) -> u32 {
         match self.line_at(offset) {
-            Some(line) if line.is_unchanged && line.is_only => self.exact_offset(line, offset),
+            Some(line) if line.is_unchanged && line.is_only => self.original_offset_in_line(line, offset),
             Some(line) => line.first_character,
             // The offsets of the texts after the file shift with its length.
             None => offset - self.text.len() as u32 + self.original.len() as u32,
         }
     }
 
-    fn exact_offset(&self, line: &ExpandedLine, offset: u32) -> u32 {
+    fn original_offset_in_line(&self, line: &ExpandedLine, offset: u32) -> u32 {
         (line.original.start + (offset - line.start)).min(line.original.end)
     }
 
     fn exact_span(&self, span: Span) -> Span {
         match self.line_at(span.start) {
-            Some(line) => Span::new(self.exact_offset(line, span.start), self.exact_offset(line, span.end)),
+            Some(line) => {
+                Span::new(self.original_offset_in_line(line, span.start), self.original_offset_in_line(line, span.end))
+            }
             None => Span::new(self.original_offset(span.start), self.original_offset(span.end)),
         }
     }
@@ -207,7 +209,7 @@ impl ExpandedText {
         let (start, last) = (self.original_offset(span.start), span.end.max(span.start + 1) - 1);
         let end = match self.line_at(last) {
             Some(line) if line.is_unchanged && line.is_only => {
-                self.exact_offset(line, last) + u32::from(span.end > span.start)
+                self.original_offset_in_line(line, last) + u32::from(span.end > span.start)
             }
             Some(line) => line.original.end,
             None => self.original_offset(span.end),

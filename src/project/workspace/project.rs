@@ -147,8 +147,8 @@ impl Project {
         self
     }
 
-    /// Returns the source files that include the file `file`, in path order. Only included files that belong to the
-    /// project are tracked.
+    /// Returns the source files that include `file`, in path order. Only included files that belong to the project are
+    /// tracked.
     pub fn includers(&self, file: &Path) -> &[PathBuf] {
         files_key().record();
         let index = || {

@@ -299,7 +299,7 @@ impl<'p> FileView<'p> {
         self.has_same_statements(self.project, edited_text)
     }
 
-    /// Like `is_same_program`, but `edited_text` replaces the contents of the file `included_path`, which this file
+    /// Like `is_same_program`, but `edited_text` replaces the contents of the file at `included_path`, which this file
     /// includes.
     pub fn is_same_program_with(&self, included_path: &Path, edited_text: &[u8]) -> bool {
         self.has_same_statements(&self.project.with_text(included_path, edited_text), self.bytes())

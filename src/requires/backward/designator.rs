@@ -63,7 +63,7 @@ pub(super) fn prefixes(designator: &Formula) -> Vec<Formula> {
     steps
 }
 
-/// Returns how the designator `designator` overlaps the designator `target`.
+/// Returns how `designator` overlaps `target`.
 pub(super) fn overlap(target: &Formula, designator: &Formula) -> Overlap {
     if root_variable(target) != root_variable(designator) {
         return Overlap::None;

@@ -96,7 +96,7 @@ impl BackwardAnalysis<'_> {
         entry_facts
     }
 
-    /// Returns the facts on each outgoing edge of a block, given the facts `entry_facts` on entry to the block.
+    /// Returns the facts on each outgoing edge of a block, given the block's `entry_facts`.
     fn facts_after(&self, block: BlockId, entry_facts: &[Formula]) -> EdgeFacts {
         let surviving_facts: Vec<Formula> =
             entry_facts.iter().filter(|fact| self.block_preserves(block, fact)).cloned().collect();

@@ -107,7 +107,7 @@ fn element_count(formula: &Formula) -> Option<usize> {
     count.filter(|count| is_known && !limits::exceeds!(*count, MAX_ELEMENTS))
 }
 
-/// Returns the element at index `index` of an elementwise array expression.
+/// Returns the element at `index` of an elementwise array expression.
 fn element_at(formula: &Formula, index: usize) -> Option<Formula> {
     let mut is_in_bounds = true;
     let element = substitute(formula, &mut |node| match node.kind() {

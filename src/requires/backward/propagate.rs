@@ -458,8 +458,7 @@ impl Propagation<'_> {
         precondition.map(|precondition| unit.statements.before_functions(&precondition, id))
     }
 
-    /// Returns the precondition of a statement for the postcondition `postcondition`, assuming that the statement does
-    /// not fail.
+    /// Returns the precondition of a statement for `postcondition`, assuming that the statement does not fail.
     fn non_failing_precondition(&self, position: FlowPosition, postcondition: Precondition) -> Precondition {
         let (postcondition, statements) = (postcondition?, self.analysis.unit.statements);
         Some(if self.is_affected(position, &postcondition) {

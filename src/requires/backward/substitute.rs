@@ -85,7 +85,7 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
     }
 }
 
-/// Returns whether the substituted formulas `new_parts` are the same nodes as the original `originals`.
+/// Returns whether the substituted formulas `new_parts` are the same nodes as `originals`.
 pub(super) fn are_same_nodes<'f>(new_parts: &[Formula], originals: impl IntoIterator<Item = &'f Formula>) -> bool {
     new_parts.iter().zip(originals).all(|(new_part, old_part)| new_part.is_same_node(old_part))
 }

@@ -30,7 +30,7 @@ pub trait BuildTargets: Debug + Send + Sync {
     /// Returns the target of a source file, or `None` if the build does not compile the file.
     fn target(&self, file: &Path) -> Option<BuildTarget>;
 
-    /// Returns whether `file` belongs to another program than the file `using_file`.
+    /// Returns whether `file` belongs to another program than `using_file`.
     fn is_foreign(&self, file: &Path, using_file: &Path) -> bool;
 
     /// Returns whether other programs make their own versions of a file from a template.
@@ -114,8 +114,8 @@ impl ModuleNames {
         (ModuleNames { meanings, targets, by_build_directory: in_build }, ties)
     }
 
-    /// Returns the id of the module that a lower-case name refers to in the file `using_file`. If several modules are
-    /// equally near, returns the id that stands for all of them.
+    /// Returns the id of the module that a lower-case name refers to in `using_file`. If several modules are equally
+    /// near, returns the id that stands for all of them.
     pub(super) fn find(&self, name: &str, using_file: &Path) -> Option<u32> {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
@@ -145,8 +145,8 @@ impl ModuleNames {
     }
 }
 
-/// Returns the indices of the files that are nearest to the file `using_file` in the directory tree, by the same rule
-/// as for modules.
+/// Returns the indices of the files that are nearest to `using_file` in the directory tree, by the same rule as for
+/// modules.
 pub fn nearest_files(files: &[&Path], using_file: &Path) -> Vec<usize> {
     let mut nearest = nearest_candidates(files.iter().copied().enumerate().collect());
     enclosing_paths(using_file).iter().find_map(|path| nearest.remove(path)).unwrap_or_default()

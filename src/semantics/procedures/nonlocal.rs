@@ -65,8 +65,8 @@ impl FileProcedures<'_> {
     /// Extends the effects of a unit with the non-local scalars that its callees define and use.
     pub fn with_nonlocal_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
         let mut is_sorted = true;
-        for callees in self.callees(unit).chunk_by(|previous, next| previous.0 == next.0) {
-            let (position, procedures) = (callees[0].0, callees.iter().map(|&(_, callee)| callee).collect());
+        for calls in self.callees(unit).chunk_by(|previous, next| previous.0 == next.0) {
+            let (position, procedures) = (calls[0].0, calls.iter().map(|&(_, callee)| callee).collect());
             let statement = self.statements(unit)[position.index()];
             let NonlocalScalars { defined, used: used_scalars } = self.nonlocal_scalars(statement, procedures);
             if defined.is_empty() && used_scalars.is_empty() {

@@ -53,7 +53,7 @@ impl CommentLines {
         self.prefix == other.prefix && self.trailing_comment.is_empty() && other.trailing_comment.is_empty()
     }
 
-    /// Returns the line numbers between the end of this comment and the start of the comment `next_comment`.
+    /// Returns the line numbers between the end of this comment and the start of `next_comment`.
     pub fn lines_up_to(&self, next_comment: &CommentLines) -> Range<u32> {
         self.first_line + self.line_count..next_comment.first_line
     }

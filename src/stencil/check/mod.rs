@@ -31,7 +31,7 @@ mod tests;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_diagnostics::{Allowances, Finding, Level, Location, Note, Rule, sort_findings};
+use camfort_diagnostics::{Finding, Level, Location, Note, Rule, Suppressions, sort_findings};
 use camfort_math::region::{Component, Interval, UnionNormalForm};
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::{Answer, Solver};
@@ -149,16 +149,16 @@ fn apply_suppressions(
     mut findings: Vec<AttributedFinding>,
     request: CheckRequest<'_>,
 ) -> Vec<AttributedFinding> {
-    let mut allowances = Allowances::read(&input.scopes.tree.source, request.registry);
+    let mut suppressions = Suppressions::read(&input.scopes.tree.source, request.registry);
     findings.retain(|entry| {
         let anchor = entry.anchor.map(|statement| input.statement_location(statement));
-        !allowances.suppress(&entry.finding, anchor.as_ref())
+        !suppressions.suppress(&entry.finding, anchor.as_ref())
     });
     // Another run may require the missing specification.
     let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require == Require::All;
-    let unused_findings = allowances.unused_findings(|rule| rule.is_reported_by("check") && is_enabled(rule));
+    let unused_findings = suppressions.unused_findings(|rule| rule.is_reported_by("check") && is_enabled(rule));
     findings.extend(unused_findings.map(AttributedFinding::unattached));
-    findings.extend(allowances.malformed_comments.into_iter().map(AttributedFinding::unattached));
+    findings.extend(suppressions.malformed_comments.into_iter().map(AttributedFinding::unattached));
     findings
 }
 

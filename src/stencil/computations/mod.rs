@@ -68,7 +68,7 @@ use reads::is_array_valued;
 use roots::ExtraAssignments;
 use unit::UnitContext;
 
-/// Returns all computations of a file in source order: the roots, and the `specified_statements` assignments, which
+/// Returns all computations of a file in source order: the roots, and the assignments in `specified_statements`, which
 /// have a specification. `library` supplies the summaries of functions in other files.
 pub fn computations(
     tree: &Tree,
@@ -101,7 +101,7 @@ pub fn loop_computations(
     computations
 }
 
-/// Returns the [`computations`] of the program units that hold a `specified_statements` statement. No other unit is
+/// Returns the [`computations`] of the program units that hold one of `specified_statements`. No other unit is
 /// analysed.
 pub fn specified_computations(
     tree: &Tree,

@@ -86,7 +86,7 @@ impl UnitContext<'_> {
         (roots.into_values().collect(), in_root)
     }
 
-    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet
+    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet in
     /// `covered_positions` as a root or a part of one.
     pub(super) fn origin_roots(
         &self,

@@ -105,8 +105,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         }
     }
 
-    /// Returns the possible values of all `alternatives`, which are alternative expressions of which a condition
-    /// selects one.
+    /// Returns the possible values of all `alternatives`, which are expressions of which a condition selects one.
     pub(super) fn alternative_values<'e>(
         &self,
         alternatives: impl Iterator<Item = (&'e Expression, IndexSelection)>,

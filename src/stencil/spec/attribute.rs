@@ -115,7 +115,7 @@ pub(super) struct Attributes {
 }
 
 impl RegionAttribute {
-    /// Returns the attribute whose keyword is `keyword`, or `None` if there is no such attribute.
+    /// Returns the attribute that `keyword` names, or `None` if there is no such attribute.
     pub(super) fn from_word(keyword: &[u8]) -> Option<Self> {
         Some(match keyword.to_ascii_lowercase().as_slice() {
             b"along" => Along,

@@ -49,8 +49,8 @@ pub struct RegionEnvironment<'m> {
 }
 
 impl RegionEnvironment<'_> {
-    /// Removes a redundant `along` from an interval in dimension `dimension` (from 0). It is redundant if it names the
-    /// dimension of the left side that is already the default there.
+    /// Removes a redundant `along` from an interval in `dimension` (from 0). It is redundant if it names the dimension
+    /// of the left side that is already the default there.
     fn without_redundant_along(&self, interval: &Interval, dimension: usize) -> Interval {
         let usual_direction = self.default_dimensions.get(dimension).copied().flatten().map(Direction::Along);
         let is_usual = usual_direction.is_some() && interval.direction() == usual_direction;

@@ -229,7 +229,7 @@ impl TreeBuilder {
         }
     }
 
-    /// Closes the innermost construct before statement `next_statement`, and reports its missing end.
+    /// Closes the innermost construct before `next_statement`, and reports its missing end.
     pub(super) fn close_unended(&mut self, next_statement: StatementId) {
         let Some(&id) = self.open_constructs.last() else { return };
         let opening = self.opening(id);

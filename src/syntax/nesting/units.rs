@@ -288,7 +288,7 @@ impl TreeBuilder {
         }
     }
 
-    /// Closes the innermost unit and its constructs before statement `next_statement`, and reports their missing ends.
+    /// Closes the innermost unit and its constructs before `next_statement`, and reports their missing ends.
     ///
     /// A missing END is not reported for a main program without PROGRAM. Statements with neither a header nor an END
     /// are assumed to be a fragment that other files include.
@@ -304,7 +304,7 @@ impl TreeBuilder {
         self.close_unit(previous_statement(next_statement));
     }
 
-    /// Closes all open units and constructs before statement `next_statement`.
+    /// Closes all open units and constructs before `next_statement`.
     pub(super) fn close_all(&mut self, next_statement: StatementId) {
         while !self.open_units.is_empty() {
             self.close_unit_unended(next_statement);

@@ -140,7 +140,7 @@ fn is_leading_keyword(word: &[u8]) -> bool {
 /// with its type.
 fn type_declaration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, type_spec) = type_spec(cx, input)?;
-    if unit::header_after_type(cx, rest) {
+    if unit::has_function_after_type(cx, rest) {
         return unit::header(cx, input);
     }
     let (rest, attributes) = attributes_and_colons(cx, rest)?;

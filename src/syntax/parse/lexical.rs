@@ -136,7 +136,8 @@ impl<'a> ParseContext<'a> {
         self.statement_end.get() - input.len() as u32
     }
 
-    /// Returns the source span from the start of `start` to the start of its suffix `end`, excluding a trailing blank.
+    /// Returns the source span from the beginning of `start` to the beginning of its suffix `end`, excluding a trailing
+    /// blank.
     pub fn span(&self, start: Input<'_>, end: Input<'_>) -> Span {
         let length = start.len() - end.len();
         let has_blank = length > 1 && start[length - 1] == b' ';
@@ -338,7 +339,7 @@ pub fn comma_list<'i, T>(input: Input<'i>, mut parser: impl FnMut(Input<'i>) -> 
     Ok((rest, items))
 }
 
-/// Parses `( parser )` one nesting level deeper, and consumes a blank after it.
+/// Parses `( item )` with `parser` for the item, one nesting level deeper, and consumes a blank after it.
 pub fn parenthesised<'i, T>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

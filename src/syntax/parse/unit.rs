@@ -179,11 +179,12 @@ pub(super) fn header_after_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bo
     let rest = after_prefixes(cx, input);
     // A module's name is a plain name, so there is no need to look for a type in it.
     let name_only = rest.iter().all(|&byte| is_name_byte(byte));
-    subprogram_ahead(cx, rest) || !name_only && type_spec(cx, rest).is_ok_and(|(rest, _)| header_after_type(cx, rest))
+    subprogram_ahead(cx, rest)
+        || !name_only && type_spec(cx, rest).is_ok_and(|(rest, _)| has_function_after_type(cx, rest))
 }
 
 /// Returns whether the text after a type is the rest of a FUNCTION statement.
-pub(super) fn header_after_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+pub(super) fn has_function_after_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     subprogram_ahead(cx, after_prefixes(cx, input))
 }
 

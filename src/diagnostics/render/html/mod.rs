@@ -21,7 +21,7 @@ use crate::{ComparisonSide, Finding, Rule, StatementComparison, paths};
 /// The text before the first finding.
 pub(super) const HEAD: &str = include_str!("head.html");
 
-/// Renders the findings of one file that have the `selection` indices. Paths are shown relative to `root`.
+/// Renders the findings of one file whose indices are in `selection`. Paths are shown relative to `root`.
 pub(super) fn render_findings(
     root: &Path,
     texts: Option<&SourceTexts>,
@@ -33,8 +33,7 @@ pub(super) fn render_findings(
     selection.iter().zip(fragments).map(|(&index, text)| Piece::for_finding(index, text)).collect()
 }
 
-/// Returns the text after the last finding: the explanations of the `rules`, the run's `closing_text` lines and the
-/// script.
+/// Returns the text after the last finding: the explanations of the `rules`, the run's `closing_text` and the script.
 pub(super) fn tail(rules: &BTreeSet<&'static Rule>, closing_text: &str) -> String {
     let rule = |rule: &&Rule| {
         let paragraphs: Vec<Vec<Value>> = rule.explanation.split("\n\n").map(styled_parts).collect();

@@ -181,7 +181,7 @@ impl SymbolicExecutor<'_, '_> {
         }
     }
 
-    /// Converts a value to the type `target_type`, as an assignment does.
+    /// Converts a value to `target_type`, as an assignment does.
     fn converted(&mut self, value: SymbolicValue, target_type: DataType) -> SymbolicValue {
         match target_type {
             DataType::Logical(_) => value,

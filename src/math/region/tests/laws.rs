@@ -85,8 +85,8 @@ pub(crate) fn all_printable(union: &UnionNormalForm<Interval>) -> bool {
     union.schemes().iter().all(|scheme| scheme.components.iter().all(printable))
 }
 
-/// Returns the products that lie inside the set `contains`, using only intervals that a region constant of depth at
-/// most 2 denotes.
+/// Returns the products that lie inside the set that `contains` defines, using only intervals that a region constant of
+/// depth at most 2 denotes.
 fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<IntervalScheme> {
     let bounds = (0..=2i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
     let intervals = bounds

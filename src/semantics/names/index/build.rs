@@ -28,8 +28,8 @@ impl ModuleIndex {
         ModuleIndex { base_layer: None, top_layer: Arc::new(layer), using_file: PathBuf::new() }
     }
 
-    /// Returns this index as the file `using_path` sees it. The file's own modules form a second layer and hide other
-    /// modules of the same name.
+    /// Returns this index as the file at `using_path` sees it. The file's own modules form a second layer and hide
+    /// other modules of the same name.
     pub(in crate::names) fn for_file(&self, using_path: &Path, summaries: Vec<ModuleSummary>) -> Self {
         let using_file = using_path.to_path_buf();
         if summaries.is_empty() {

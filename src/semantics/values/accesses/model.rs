@@ -284,8 +284,8 @@ impl UnitAccesses {
     }
 
     /// Returns a substitution that rewrites a term or condition for a second execution of its statement within the same
-    /// iteration of the loop `common_loop`. Each variable that is not [fixed](Self::is_fixed_in) in that iteration is
-    /// replaced by its second copy (`twin`).
+    /// iteration of `common_loop`. Each variable that is not [fixed](Self::is_fixed_in) in that iteration is replaced
+    /// by its second copy (`twin`).
     pub fn twin_substitution(
         &self,
         common_loop: Option<AccessLoopId>,

@@ -16,8 +16,8 @@ pub struct AccessSection {
 }
 
 impl UnitAccesses {
-    /// Returns the elements that an access touches during one iteration of the enclosing loop `outer_loop`, or during
-    /// the whole unit if `outer_loop` is `None`.
+    /// Returns the elements that an access touches during one iteration of the enclosing `outer_loop`, or during the
+    /// whole unit if `outer_loop` is `None`.
     pub fn section(&self, access: &DataAccess, outer_loop: Option<AccessLoopId>) -> AccessSection {
         let ranges = access.subscripts.iter().map(|subscript| self.hull(subscript, outer_loop)).collect();
         AccessSection { ranges, is_exact: self.fills_section(access, outer_loop) }

@@ -150,8 +150,8 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
     }
 }
 
-/// Returns whether a definition can contribute reads to a root in the loop `use_loop`, which encloses the use of the
-/// value. The definition must be in that loop or an enclosing loop, unless the use is in no loop.
+/// Returns whether a definition can contribute reads to a root in `use_loop`, which encloses the use of the value. The
+/// definition must be in that loop or an enclosing loop, unless the use is in no loop.
 fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, position: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defining_loop = loops.innermost(position);

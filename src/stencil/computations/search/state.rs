@@ -174,9 +174,9 @@ impl SearchState {
         self.record_pruning(|pruning| pruning.join(&step.pruning));
     }
 
-    /// Updates an incompletely searched statement after the ancestor at level `level`, which caused the pruning, has
-    /// left the path. Definitions that were skipped because of that ancestor may now be searched. If a cycle led back
-    /// to the ancestor, the statement is as complete as the ancestor was.
+    /// Updates an incompletely searched statement after the ancestor at `level`, which caused the pruning, has left the
+    /// path. Definitions that were skipped because of that ancestor may now be searched. If a cycle led back to the
+    /// ancestor, the statement is as complete as the ancestor was.
     fn release(&mut self, node: FlowNodeId, distance: DistanceId, level: usize, left: &Pruning) {
         let visit = self.visits[node].iter_mut().find(|visit| visit.distance == distance);
         let Some(mut pruning) = visit.and_then(|visit| visit.searched.take()) else { return };
