@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use crate::common::{Folder, KERNEL, report_skipped};
 
 /// The signal that kills Z3 when it uses a failed allocation.
+const SIGABRT: i32 = 6;
 const SIGSEGV: i32 = 11;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_camfort-rs");
@@ -156,6 +157,10 @@ fn without_memory_a_run_fails_and_ends() {
     let mut statuses = Vec::new();
     for kilobytes in (160_000..=480_000).step_by(20_000) {
         let preparation = format!("ulimit -v {kilobytes} && export RUST_BACKTRACE=1");
+        // Under a few limits, which depend on the size of the program, Rust's runtime aborts before `main` begins.
+        if after(&folder, &preparation, "--version").output().unwrap().status.signal() == Some(SIGABRT) {
+            continue;
+        }
         let mut child = after(&folder, &preparation, "check --jobs 2 a.f90 > output 2> notes")
             .stdin(Stdio::null())
             .spawn()
