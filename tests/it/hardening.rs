@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 
 use crate::common::{Folder, KERNEL, report_skipped};
 
-/// The signal that kills Z3 when it uses a failed allocation.
 const SIGABRT: i32 = 6;
+/// The signal that kills Z3 when it uses a failed allocation.
 const SIGSEGV: i32 = 11;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_camfort-rs");
