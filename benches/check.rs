@@ -8,7 +8,7 @@ use std::path::Path;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_solve::DecisionProcedure;
-use camfort_stencil::{Check, CheckOptions, StencilOptions};
+use camfort_stencil::{Check, CheckOptions, StencilOptions, Verdict};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_main};
 use mimalloc::MiMalloc;
 
@@ -43,8 +43,9 @@ fn check(files: &[String], procedure: DecisionProcedure) -> usize {
     let stencil_options = StencilOptions { solver: procedure, ..StencilOptions::default() };
     let session: Session<'_, Check> =
         Session::new(&project, CheckOptions { stencils: stencil_options, ..CheckOptions::default() });
-    let count_verified =
-        |text: &String| session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).verdicts.holding_count;
+    let count_verified = |text: &String| {
+        session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).verdicts.count(Verdict::Holds)
+    };
     let verified_count = files.iter().map(count_verified).sum();
     assert_eq!(verified_count, files.len() * PER_FILE);
     verified_count

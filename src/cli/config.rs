@@ -75,8 +75,6 @@ pub(super) struct Config {
     pub nontrivial: Option<Located<bool>>,
     /// Whether `infer` also specifies fixed indices in a dimension where every read has a fixed index.
     pub fixed: Option<Located<bool>>,
-    /// Whether `infer` writes an `atMost` specification when the index of one dimension is unknown.
-    pub partial_dimensions: Option<Located<bool>>,
     /// The character after the comment sign in inserted specifications.
     pub marker: Option<Located<EnumValue<MarkerArgument>>>,
     /// The maximum length of a comment line that `infer` inserts. By default, lines are not wrapped.
@@ -268,7 +266,6 @@ impl Config {
             paper: self.paper.or(other.paper),
             nontrivial: self.nontrivial.or(other.nontrivial),
             fixed: self.fixed.or(other.fixed),
-            partial_dimensions: self.partial_dimensions.or(other.partial_dimensions),
             marker: self.marker.or(other.marker),
             line_length: self.line_length.or(other.line_length),
             rule_url: self.rule_url.or(other.rule_url),

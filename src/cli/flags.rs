@@ -27,7 +27,6 @@ pub(super) struct Flags {
     pub paper: bool,
     pub nontrivial: bool,
     pub fixed: bool,
-    pub partial_dimensions: bool,
     pub marker: Option<MarkerArgument>,
     pub format: Option<Format>,
     pub error_on_warning: bool,

@@ -78,9 +78,6 @@ pub(super) struct InferArguments {
     /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
     #[arg(long, hide_short_help = true)]
     pub fixed: bool,
-    /// Infer an `atMost` specification when the index of one dimension is unknown, as in `g(i,j,elem(e))`
-    #[arg(long, hide_short_help = true)]
-    pub partial_dimensions: bool,
     /// Also list the arrays that get no specification, each with the reason
     #[arg(long)]
     pub why: bool,
@@ -242,7 +239,7 @@ impl Task for InferTask {
         let entries = computations.map(|computation| ListedComputation {
             computation,
             selection: self.selection,
-            covered: result.covered.get(&computation.statement),
+            covered: result.covered.get(&computation.id()),
         });
         let unparsed_statements = view.unparsed_statements();
         let summary = file_summary(view, &unparsed_statements);
@@ -326,7 +323,6 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
     let flags = Flags {
         nontrivial: arguments.nontrivial,
         fixed: arguments.fixed,
-        partial_dimensions: arguments.partial_dimensions,
         marker: arguments.marker,
         ..run::common_flags(paths, source, output_options)
     };
@@ -350,7 +346,7 @@ fn names_one_file(arguments: &InferArguments) -> bool {
 fn digest_line(path: &Path, result: &InferOutcome) -> String {
     let computations = &result.inference.computations;
     let specifications = computations.iter().flat_map(|computation| {
-        let coverage = result.covered.get(&computation.statement);
+        let coverage = result.covered.get(&computation.id());
         computation
             .specifications
             .iter()

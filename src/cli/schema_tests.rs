@@ -91,7 +91,6 @@ solver = "native"
 paper = true
 nontrivial = true
 fixed = true
-partial-dimensions = true
 marker = "!"
 line-length = 100
 rule-url = "https://example.org/rules/{code}.html"

@@ -119,8 +119,6 @@ impl Settings {
         let paper = merge.switch("paper", flags.paper, &config.paper);
         let nontrivial = merge.switch("nontrivial", flags.nontrivial, &config.nontrivial);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
-        let partial_dimensions =
-            merge.switch("partial-dimensions", flags.partial_dimensions, &config.partial_dimensions);
         let marker = merge.choice("marker", flags.marker, &config.marker, MarkerArgument::Equals);
         let line_length = merge.line_length(&config.line_length);
         let rule_url = merge.rule_url(&config.rule_url);
@@ -153,16 +151,7 @@ impl Settings {
         };
         Ok(Settings {
             source,
-            stencils: StencilOptions {
-                paper,
-                nontrivial,
-                fixed,
-                partial_dimensions,
-                lists_reads,
-                solver,
-                rules: RULES,
-                levels,
-            },
+            stencils: StencilOptions { paper, nontrivial, fixed, lists_reads, solver, rules: RULES, levels },
             marker: marker.character(),
             line_length,
             rule_url,

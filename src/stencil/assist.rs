@@ -60,8 +60,8 @@ impl AssistOutcome {
             if !view.is_active(view.path(), start.line) {
                 continue;
             }
-            let counterpart = other.computations.iter().find(|candidate| candidate.location.start == start);
-            if counterpart.is_none_or(|counterpart| counterpart.insertions != computation.insertions) {
+            let mut counterparts = other.computations.iter().filter(|candidate| candidate.location.start == start);
+            if counterparts.all(|counterpart| counterpart.insertions != computation.insertions) {
                 computation.insertions.clear();
             }
         }
@@ -238,11 +238,11 @@ impl Assist {
 fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineInsertion>) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
     let inferences: HashMap<_, &InferredComputation> =
-        input.inference.computations.iter().map(|computation| (computation.statement, computation)).collect();
+        input.inference.computations.iter().map(|computation| (computation.id(), computation)).collect();
     let is_in_input_file =
         |computation: &&Computation| tree.source.texts.is_in_root(tree.statements[computation.statement].span);
     let describe = |computation: &Computation| {
-        let inference = inferences.get(&computation.statement).copied();
+        let inference = inferences.get(&computation.id()).copied();
         let single_inference = Inference { computations: inference.cloned().into_iter().collect() };
         AssistedComputation {
             location: input.statement_location(computation.statement),
@@ -253,6 +253,8 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
         }
     };
     let mut computations: Vec<_> = input.computations.iter().filter(is_in_input_file).map(describe).collect();
+    // Of a one-line IF, the assignment comes first.
+    computations.reverse();
     computations.sort_by(|previous, next| previous.location.cmp(&next.location));
     computations
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use camfort_diagnostics::counts::{Additive, count_table, counted};
 
 use super::infer::{Inference, InferredComputation, Reason, UnspecifiedArray};
-use crate::SpecificationVerdicts;
+use crate::check::{SpecificationVerdicts, Verdict};
 
 /// The numbers of specifications that `check` reports in its summary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -13,29 +13,37 @@ pub struct CheckCounts {
     /// The number of specifications in comments.
     pub checked_count: usize,
     pub holding_count: usize,
+    /// The number of specifications that neither hold nor fail, as far as the analysis knows.
+    pub unchecked_count: usize,
 }
 
 impl Additive for CheckCounts {
     fn add(&mut self, other: &Self) {
         self.checked_count += other.checked_count;
         self.holding_count += other.holding_count;
+        self.unchecked_count += other.unchecked_count;
     }
 }
 
 impl From<SpecificationVerdicts> for CheckCounts {
     fn from(verdicts: SpecificationVerdicts) -> Self {
-        CheckCounts { checked_count: verdicts.specification_count, holding_count: verdicts.holding_count }
+        CheckCounts {
+            checked_count: verdicts.specification_count,
+            holding_count: verdicts.count(Verdict::Holds),
+            unchecked_count: verdicts.count(Verdict::NotChecked),
+        }
     }
 }
 
 impl CheckCounts {
-    /// Returns a summary such as `12 specifications, 9 hold`.
+    /// Returns a summary such as `12 specifications, 9 hold, 1 not checked`.
     pub fn summary(&self) -> String {
         let specifications = counted(self.checked_count, "specification");
         match self.checked_count {
             0 => specifications,
             count if count == self.holding_count => format!("{specifications}, all hold"),
-            _ => format!("{specifications}, {} hold", self.holding_count),
+            _ if self.unchecked_count == 0 => format!("{specifications}, {} hold", self.holding_count),
+            _ => format!("{specifications}, {} hold, {} not checked", self.holding_count, self.unchecked_count),
         }
     }
 }

@@ -24,8 +24,6 @@ pub struct StencilOptions {
     pub nontrivial: bool,
     /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
-    /// Whether to infer an upper bound when the index of one dimension is unknown.
-    pub partial_dimensions: bool,
     /// Whether the reads of every computation are listed.
     pub lists_reads: bool,
     /// The solver that compares code with specifications.
@@ -40,16 +38,7 @@ impl Default for StencilOptions {
     fn default() -> Self {
         let rules = Registry::new(&[camfort_diagnostics::rules::ALL, rules::ALL]);
         let (solver, levels) = (DecisionProcedure::default(), Levels::default());
-        StencilOptions {
-            paper: false,
-            nontrivial: false,
-            fixed: false,
-            partial_dimensions: false,
-            lists_reads: false,
-            solver,
-            rules,
-            levels,
-        }
+        StencilOptions { paper: false, nontrivial: false, fixed: false, lists_reads: false, solver, rules, levels }
     }
 }
 
@@ -58,7 +47,6 @@ impl StencilOptions {
         InferenceOptions {
             language: Language { paper: self.paper, fixed: self.fixed },
             nontrivial: self.nontrivial,
-            partial_dimensions: self.partial_dimensions,
             lists_reads: self.lists_reads,
         }
     }
@@ -125,8 +113,8 @@ impl Stencils {
             file.inference = infer::infer(tree, &file.computations, self.options.inference_options(), &self.drafts);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()));
-        for ((statement, array), description) in descriptions {
-            let index = file.computations.partition_point(|computation| computation.statement < statement);
+        for ((id, array), description) in descriptions {
+            let index = file.computations.partition_point(|computation| computation.id() < id);
             file.computations[index].arrays[array] = description;
         }
         file

@@ -42,7 +42,7 @@ pub mod spec;
 mod timeout;
 
 pub use assist::{Assist, AssistOptions, AssistOutcome};
-pub use check::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
+pub use check::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts, Verdict};
 pub use counts::{CheckCounts, InferenceCounts};
 pub use file::{AnalysisDepth, StencilFile, StencilOptions, Stencils, summarise};
 pub use infer::{Infer, InferOptions, InferOutcome};

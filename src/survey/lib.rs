@@ -88,7 +88,8 @@ pub struct ArrayRow {
 /// Classifies the computations of one file. `paper_mode` is whether the computations were found as in the paper and
 /// CamFort.
 pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], paper_mode: bool) -> FileSurvey {
-    let insertion_points = InsertionPoints::new(tree, computations.iter().map(|surveyed| &surveyed.computation));
+    let insertion_points =
+        InsertionPoints::new(tree, computations.iter().map(|surveyed| &surveyed.computation), paper_mode);
     FileSurvey {
         sizes: Sizes::from_file(bytes, tree),
         assignments: computations

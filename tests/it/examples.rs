@@ -9,7 +9,7 @@ use camfort_rs::RULES;
 use camfort_shapes::{ShapeOptions, Shapes};
 use camfort_solve::DecisionProcedure;
 use camfort_stencil::check::Require;
-use camfort_stencil::{Check, CheckOptions};
+use camfort_stencil::{Check, CheckOptions, Verdict};
 
 use crate::common::{Folder, fortran_files, root};
 
@@ -34,7 +34,7 @@ fn the_inferred_specifications_hold_and_none_is_missing() {
         let stencil_findings: Vec<_> =
             outcome.findings.iter().filter(|finding| finding.rule.code.starts_with('S')).collect();
         assert!(stencil_findings.is_empty(), "{stencil_findings:#?}");
-        assert_eq!(outcome.verdicts.holding_count, outcome.verdicts.specification_count, "{}", path.display());
+        assert_eq!(outcome.verdicts.count(Verdict::Holds), outcome.verdicts.specification_count, "{}", path.display());
     }
 }
 

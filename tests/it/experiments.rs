@@ -7,7 +7,7 @@ use std::path::Path;
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions, Verdict};
 
 /// The rules that may report a wrong kernel.
 const CAUGHT: [&str; 2] = ["S010", "S012"];
@@ -58,7 +58,7 @@ fn caught(rank: usize, right: &Reads, variants: &[Reads]) -> Vec<bool> {
         assert!(CAUGHT.contains(&finding.rule.code), "{finding:?}");
         assert!(reported_lines.insert(finding.location.start.line), "two findings on one line: {finding:?}");
     }
-    assert_eq!(result.verdicts.holding_count, variants.len() - reported_lines.len());
+    assert_eq!(result.verdicts.count(Verdict::Holds), variants.len() - reported_lines.len());
     lines.iter().map(|line| reported_lines.contains(line)).collect()
 }
 

@@ -151,7 +151,7 @@ impl Subject<'_> {
                         add(Slip::FixedIndex, Some((value + 1).to_string()));
                     }
                 }
-                Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
+                Coordinate::Relative(..) | Coordinate::Absolute(_) | Coordinate::Other(..) => {}
             }
             for earlier_span in read.subscripts[..dimension].iter().map(|earlier_subscript| earlier_subscript.span) {
                 let (earlier_text, two) = (self.text(earlier_span), self.text(span));

@@ -1,6 +1,7 @@
 //! Tests the default selection of `infer`, and the origins other than DO variables.
 //!
-//! In `tests/fixtures/origins`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, and
+//! In `tests/fixtures/origins`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, which
+//! `check` must report. `!keep OLD => NEW` is an edit that it must accept.
 //! `!comments at most N` limits the number of inserted lines.
 
 use std::path::Path;
@@ -32,34 +33,26 @@ fn procedure(body: &str) -> String {
 }
 
 #[test]
-fn each_slip_is_caught_and_a_hint_undoes_it() {
-    let mut mutation_count = 0;
+fn each_slip_is_caught_and_each_harmless_edit_is_accepted() {
+    let (mut slip_count, mut hint_count) = (0, 0);
     for path in fortran_files(&root().join("tests/fixtures/origins")) {
         let text = annotated(&std::fs::read_to_string(path).unwrap());
         let lines: Vec<&str> = text.lines().map(str::trim).collect();
-        let max_comments = lines.iter().find_map(|line| line.strip_prefix("!comments at most ")).unwrap();
-        assert!(text.matches("!= ").count() <= max_comments.parse::<usize>().unwrap(), "{text}");
+        if let Some(max_comments) = lines.iter().find_map(|line| line.strip_prefix("!comments at most ")) {
+            assert!(text.matches("!= ").count() <= max_comments.parse::<usize>().unwrap(), "{text}");
+        }
         for (number, line) in lines.iter().enumerate() {
-            let Some((old, new)) = line.strip_prefix("!slip ").and_then(|mutation| mutation.split_once(" => ")) else {
-                continue;
-            };
-            let line_index =
-                lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
-            let edited = [
-                lines[..line_index].join("\n"),
-                lines[line_index].replacen(old, new, 1),
-                lines[line_index + 1..].join("\n"),
-            ];
+            let Some((mark @ ("!slip" | "!keep"), edit)) = line.split_once(' ') else { continue };
+            let (old, new) = edit.split_once(" => ").unwrap();
+            let index = lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
+            let edited = [lines[..index].join("\n"), lines[index].replacen(old, new, 1), lines[index + 1..].join("\n")];
             let checked = run(&edited.join("\n"), &["check"]);
-            assert!(
-                checked.status == 1 && checked.output.contains(&format!("changed to '{old}'")),
-                "{}",
-                checked.output
-            );
-            mutation_count += 1;
+            assert_eq!(checked.status, (mark == "!slip").into(), "{line}\n{text}\n{}", checked.output);
+            slip_count += usize::from(mark == "!slip");
+            hint_count += usize::from(checked.output.contains(&format!("changed to '{old}'")));
         }
     }
-    assert_eq!(mutation_count, 14);
+    assert_eq!((slip_count, hint_count), (14, 14), "the numbers of slips, and of hints that undo them");
 }
 
 #[test]

@@ -102,7 +102,7 @@ pub struct Definition {
     pub kills: bool,
 }
 
-/// A use of a variable by an assignment, a CALL, a condition, or the return from a procedure.
+/// A use of a variable by a statement, or by the return from a procedure.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Use {
     /// The position of the statement.

@@ -44,7 +44,6 @@ pub use statement::{assignment_of, ends_program, is_statement_function, names_in
 pub use values::{SsaValue, SsaValues};
 
 use camfort_syntax::{StatementId, Tree, UnitId};
-use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 
 use crate::names::{Resolved, SymbolId};
@@ -143,61 +142,6 @@ impl UnitFlow {
         let index = self.effects.changes.partition_point(|&change| change < (symbol, *positions.start()));
         let next_change = self.effects.changes.get(index);
         next_change.is_some_and(|&(changed_symbol, position)| changed_symbol == symbol && positions.contains(&position))
-    }
-
-    /// Returns the variables and arrays that may change inside a loop.
-    pub fn changed_in(&self, id: LoopId) -> impl Iterator<Item = SymbolId> + '_ {
-        let positions = self.positions_of(id);
-        self.effects.changes.iter().filter(move |(_, position)| positions.contains(position)).map(|&(symbol, _)| symbol)
-    }
-
-    /// Returns whether a loop contains a call that may change non-local variables.
-    pub fn has_impure_call_in(&self, id: LoopId) -> bool {
-        let positions = self.positions_of(id);
-        let first_call = self.effects.calls.partition_point(|position| position < positions.start());
-        self.effects.calls.get(first_call).is_some_and(|position| positions.contains(position))
-    }
-
-    /// Returns whether some path from `from` to `to`, within one iteration of a loop, does not overwrite `variable`. If
-    /// `to` is the loop's header, it stands for the start of the next iteration.
-    pub fn has_kill_free_path(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
-        let positions = self.positions_of(id);
-        let header = self.control.block_of[*positions.start()];
-        let (first, last) = (self.control.block_of[from], self.control.block_of[to]);
-        // The definitions are sorted by position.
-        let definitions = self.values.definitions.items(variable).iter().map(|&id| self.effects.definitions[id]);
-        let kills: Vec<FlowPosition> =
-            definitions.filter(|definition| definition.kills).map(|kill| kill.position).collect();
-        let is_killed_between = |from: FlowPosition, to: FlowPosition| {
-            let first = kills.partition_point(|&position| position <= from);
-            kills.get(first).is_some_and(|&position| position < to)
-        };
-        if first == last && from < to {
-            return !is_killed_between(from, to);
-        }
-        if is_killed_between(from, self.control.blocks[first].last + 1) {
-            return false;
-        }
-        let mut killing_blocks = FixedBitSet::with_capacity(self.control.blocks.len());
-        kills.iter().for_each(|&position| killing_blocks.insert(self.control.block_of[position].index()));
-        let mut visited = FixedBitSet::with_capacity(self.control.blocks.len());
-        let before_last = FlowPosition::from_raw(self.control.blocks[last].first.raw().saturating_sub(1));
-        let mut pending = vec![first];
-        while let Some(block) = pending.pop() {
-            for next in self.control.successors(block) {
-                if next == last && !is_killed_between(before_last, to) {
-                    return true;
-                }
-                if next == header {
-                    continue;
-                }
-                let is_inside = positions.contains(&self.control.blocks[next].first);
-                if is_inside && !killing_blocks.contains(next.index()) && !visited.put(next.index()) {
-                    pending.push(next);
-                }
-            }
-        }
-        false
     }
 
     /// Returns the induction variables of a loop and its enclosing loops, innermost first.

@@ -192,8 +192,8 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
-        if access == Access::Selector {
-            walk_subexpressions(expression, &mut |subexpression| self.record_scalar_use(subexpression, false));
+        if matches!(access, Access::Read | Access::Selector) {
+            self.record_scalar_use(expression, false);
         }
         // The list of an implied DO may be empty.
         let is_certain = self.is_certain && !matches!(expression.kind, ExpressionKind::ImpliedDo(_));
@@ -228,15 +228,12 @@ impl<'t> EffectCollector<'t> {
                 walk_statement(self, kind);
                 self.record_result_uses();
             }
-            Kind::If { condition, .. }
-            | Kind::IfThen(condition)
-            | Kind::ElseIf(condition, _)
-            | Kind::SelectCase(condition) => {
-                self.record_condition_uses(condition);
-                walk_statement(self, kind);
-            }
             // The access of each of their names determines what these do.
             Kind::PointerAssignment { .. }
+            | Kind::If { .. }
+            | Kind::IfThen(_)
+            | Kind::ElseIf(..)
+            | Kind::SelectCase(_)
             | Kind::Call { .. }
             | Kind::Allocate { .. }
             | Kind::Deallocate { .. }
@@ -275,17 +272,6 @@ impl<'t> EffectCollector<'t> {
             // entered.
             declarative!() | Kind::CrayPointer(_) => walk_statement(self, kind),
         }
-    }
-
-    /// Records the integer scalars in a condition as used, because a test such as `if (i == n)` may select an iteration
-    /// of a loop.
-    fn record_condition_uses(&mut self, condition: &Expression) {
-        walk_subexpressions(condition, &mut |subexpression| {
-            let Some((symbol, components)) = self.scalar(subexpression) else { return };
-            if self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer()) {
-                self.record_use((symbol, components), false);
-            }
-        });
     }
 
     /// Records a use of the unit's result variables, because their values are returned to the caller.

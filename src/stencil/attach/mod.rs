@@ -18,10 +18,12 @@ pub use position::{denote_finding, finding, name_span, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};
 
 use camfort_diagnostics::Finding;
+use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
 use camfort_source::Span;
-use camfort_syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
+use camfort_syntax::{ConstructKind, Statement, StatementId, StatementKind, Tree, UnitId};
 
+use super::computations::{has_specifiable_operands, statements_on_line};
 use super::rules;
 use super::spec::{
     OldSpelling, ParsedSpecification, Specification, SpecificationLine, SpecificationText, is_declaration,
@@ -29,6 +31,9 @@ use super::spec::{
 };
 use position::{comment_texts, statement_below, unit_at};
 use regions::RegionDeclarations;
+
+/// The message for a specification above a line that it cannot describe.
+pub(crate) const NO_COMPUTATION: &str = "The next statement contains no array computation";
 
 /// A specification with the statement that follows it.
 #[derive(Clone, Debug)]
@@ -51,7 +56,7 @@ pub struct AttachedSpecification {
 /// The stencil specifications and region declarations in the comments of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Specifications {
-    /// The specifications that are attached to an assignment or to a DO, FORALL or WHERE construct.
+    /// The specifications that are attached to a line that may have a computation, or to a construct.
     pub attached: Vec<AttachedSpecification>,
     /// The declarations of region variables.
     pub regions: RegionDeclarations,
@@ -136,17 +141,17 @@ fn read_comment(
     }
 }
 
-/// Checks that a specification can be attached to a statement. Returns `None` for an assignment, or the last statement
-/// of a DO, FORALL or WHERE construct. For any other statement, returns an error message.
+/// Checks that a specification can be attached to the line that a statement begins. Returns the last statement of the
+/// DO, FORALL or WHERE construct that it opens, if any, or else an error message.
 fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
     let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
-    if camfort_semantics::flow::assignment_of(&statement.kind).is_some() {
-        return Ok(None);
-    }
     if let StatementKind::Unparsed(_) = statement.kind {
         return Err("The specification cannot be checked, because the next statement could not be parsed");
     }
-    construct_end(tree, next).map(Some).ok_or("The next statement contains no array computation")
+    let may_read =
+        |statement: &Statement| assignment_of(&statement.kind).is_some() || has_specifiable_operands(&statement.kind);
+    let is_attached = tree.statements[next..statements_on_line(tree, next).end].iter().any(may_read);
+    is_attached.then(|| construct_end(tree, next)).ok_or(NO_COMPUTATION)
 }
 
 /// Returns the last statement of the construct that `opening` begins, or `None` unless a specification above that

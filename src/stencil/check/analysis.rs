@@ -1,13 +1,12 @@
 //! The analysis `check`: verifies every specification of a file against its code.
 
-use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_diagnostics::{Finding, Rule};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
 use camfort_solve::Solver;
-use rustc_hash::FxHashMap;
-use serde::{Deserialize, Serialize};
 
 use super::input::{CheckInput, CheckedFile, ClaimFilter, Require};
+use super::verdict::SpecificationVerdicts;
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, summarise};
 
@@ -25,37 +24,6 @@ pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     pub verdicts: SpecificationVerdicts,
-}
-
-/// The specifications of a file, and which of them hold.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct SpecificationVerdicts {
-    /// Number of stencil and access specifications among the comments.
-    pub specification_count: usize,
-    /// Number of specifications that were verified and hold.
-    pub holding_count: usize,
-    /// The location of each attached specification, and whether it holds.
-    attached: Vec<(Location, bool)>,
-}
-
-impl SpecificationVerdicts {
-    /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every
-    /// configuration that contains it.
-    pub fn add_configuration(&mut self, view: &FileView<'_>, other: SpecificationVerdicts) {
-        let mut unmatched_verdicts: FxHashMap<Location, bool> = other.attached.iter().cloned().collect();
-        for (location, holds) in &mut self.attached {
-            *holds &= unmatched_verdicts.remove(location).unwrap_or(true);
-        }
-        for (location, holds) in
-            other.attached.into_iter().filter(|(location, _)| unmatched_verdicts.contains_key(location))
-        {
-            // The primary configuration has already counted the specifications in inactive branches of included files.
-            self.specification_count += usize::from(view.texts().find_by_path(&location.path).is_none());
-            self.attached.push((location, holds));
-        }
-        self.specification_count = self.specification_count.max(self.attached.len());
-        self.holding_count = self.attached.iter().filter(|(_, is_satisfied)| *is_satisfied).count();
-    }
 }
 
 /// The analysis `check`, which verifies stencil specifications against the code.
@@ -108,9 +76,8 @@ impl Check {
             Require::Nothing => AnalysisDepth::Specified,
         };
         let file = self.stencils.analyse_file(view, context, depth);
-        let CheckedFile { findings, specification_count, holding_count, verdicts: attached, .. } =
-            self.stencils.check(&file, context, self.require, filter);
-        CheckOutcome { findings, verdicts: SpecificationVerdicts { specification_count, holding_count, attached } }
+        let CheckedFile { findings, verdicts, .. } = self.stencils.check(&file, context, self.require, filter);
+        CheckOutcome { findings, verdicts }
     }
 
     /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can

@@ -27,9 +27,9 @@ pub fn check_specification_claims<'s>(
     solver: &mut dyn Solver,
 ) -> Vec<CheckedClaim<'s>> {
     let mut is_satisfied = |claim: Claim<'s>| {
-        let Ok(access) = claim.access() else { return false };
+        let Ok(access) = claim.array.access else { return false };
         let Ok(denoted_claim) = claim::denote(input, claim) else { return false };
-        conformance::claim_violation(access.into(), &denoted_claim, solver).is_none()
+        conformance::claim_violation(access, &denoted_claim, solver).is_none()
     };
     let check_variable = |variable| match locate_claim(input, number, attachment, variable) {
         Ok(claim) => CheckedClaim { read: Some((claim.computation, claim.array.access)), holds: is_satisfied(claim) },

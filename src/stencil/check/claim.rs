@@ -36,17 +36,10 @@ impl DenotedClaim<'_> {
     }
 }
 
-impl<'s> Claim<'s> {
-    /// Returns the array reads that this claim is compared with, or the reason why they cannot be described. For an
-    /// `atMost` claim, a dimension with an unknown index may be left unconstrained.
-    pub(super) fn access(&self) -> Result<&'s ArrayAccess, &'s UndescribedArray> {
-        let is_upper = self.attached.specification.approximation == Approximation::AtMost;
-        self.array.access.or_else(|undescribed| undescribed.upper_bound().filter(|_| is_upper).ok_or(undescribed))
-    }
-}
-
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ComputationArray<'s> {
+    /// The position of the array in its computation.
+    pub index: usize,
     /// The reads of the array, or the reason why they cannot be described.
     pub access: Result<&'s ArrayAccess, &'s UndescribedArray>,
 }
@@ -70,7 +63,7 @@ impl<'s> ComputationArray<'s> {
 }
 
 pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArray<'_>> {
-    computation.arrays.iter().map(|array| ComputationArray { access: array.as_ref() })
+    computation.arrays.iter().enumerate().map(|(index, array)| ComputationArray { index, access: array.as_ref() })
 }
 
 /// Evaluates the region of a claim for the claim's array.
@@ -79,7 +72,7 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
 ///
 /// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
 pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
-    let (rank, default_dimensions) = match claim.access() {
+    let (rank, default_dimensions) = match claim.array.access {
         Ok(access) => (access.default_dimensions.len(), access.default_dimensions.as_slice()),
         Err(undescribed) => (undescribed.classified.first().map_or(0, |read| read.coordinates.len()), &[][..]),
     };

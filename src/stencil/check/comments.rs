@@ -102,7 +102,7 @@ pub(super) fn missing_specification_findings(
     };
     let computations = input.inference.computations.iter();
     for computation in computations.filter(|computation| computation.reads_neighbour || require == Require::All) {
-        let covered_names = covered_arrays.get(&computation.statement);
+        let covered_names = covered_arrays.get(&computation.id());
         let requirements: Vec<_> = computation.specifications.iter().filter(is_required).collect();
         let texts: Vec<String> =
             requirements.iter().filter_map(|specification| without_covered(specification, covered_names)).collect();

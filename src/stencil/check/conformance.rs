@@ -2,40 +2,20 @@
 
 use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
+use camfort_source::Span;
 
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
-use crate::computations::{ArrayAccess, RelativeRead, RelativeReads};
-use crate::spec::{Approximation, ComputationKind, Specification};
-
-/// The properties of an array's reads that a specification describes.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct ArrayReads<'r> {
-    /// Whether the reads form a `stencil` or an `access`.
-    pub kind: ComputationKind,
-    /// The reads of the array. There is at least one.
-    pub reads: &'r [RelativeRead],
-    /// Whether no element is read twice.
-    pub read_once: bool,
-}
-
-impl<'r> From<&'r ArrayAccess> for ArrayReads<'r> {
-    fn from(access: &'r ArrayAccess) -> Self {
-        ArrayReads { kind: access.kind, reads: &access.reads, read_once: access.read_once }
-    }
-}
-
-impl<'r> From<&'r RelativeReads> for ArrayReads<'r> {
-    fn from(relation: &'r RelativeReads) -> Self {
-        ArrayReads { kind: relation.kind, reads: &relation.reads, read_once: relation.read_once }
-    }
-}
+use crate::computations::{ArrayAccess, Reason};
+use crate::spec::{Approximation, Specification};
 
 /// The way in which the code violates a claim.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Violation {
     /// A `stencil` is specified as an `access`, or the reverse (S013).
     Kind,
+    /// The verdict depends on a subscript that cannot be described, for the given reason (S015 or S018).
+    Undescribed(Reason, Span),
     /// A subscript uses a different loop variable from the one that the specification requires (S024).
     Direction {
         /// The first dimension, from 0, in which the code follows different loop variables than specified.
@@ -68,7 +48,7 @@ impl Violation {
     pub(super) fn is_fixable_in_code(&self) -> bool {
         use Violation::*;
         match self {
-            Direction { .. } | RepeatedRead | Region { .. } | FixedIndex { .. } => true,
+            Undescribed(..) | Direction { .. } | RepeatedRead | Region { .. } | FixedIndex { .. } => true,
             Kind | Undecided(_) | MissingReadOnce => false,
         }
     }
@@ -76,7 +56,7 @@ impl Violation {
     /// Returns the priority of the violation. For each array, only the violation with the lowest number is reported.
     fn priority(&self) -> u8 {
         match self {
-            Violation::Kind => 0,
+            Violation::Kind | Violation::Undescribed(..) => 0,
             Violation::Direction { .. } => 1,
             Violation::RepeatedRead => 2,
             Violation::Region { .. } => 3,
@@ -90,7 +70,7 @@ impl Violation {
 /// Returns the violation with the highest priority among the claims on one array, and the violated claim. Returns
 /// `None` if all claims hold.
 pub(super) fn first_violation(
-    reads: ArrayReads<'_>,
+    reads: &ArrayAccess,
     claims: &[DenotedClaim<'_>],
     solver: &mut dyn Solver,
 ) -> Option<(Violation, usize)> {
@@ -100,7 +80,7 @@ pub(super) fn first_violation(
 
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.
 pub(super) fn claim_violation(
-    reads: ArrayReads<'_>,
+    reads: &ArrayAccess,
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
@@ -110,19 +90,37 @@ pub(super) fn claim_violation(
 /// Returns how the reads violate a specification whose region is already evaluated, or `None` if the specification
 /// holds.
 pub(super) fn specification_violation(
-    array_reads: ArrayReads<'_>,
+    access: &ArrayAccess,
     specification: &Specification,
     region: &UnionNormalForm<Interval>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    if specification.kind != array_reads.kind {
+    let violation = described_violation(access, specification, region, solver);
+    let is_constrained =
+        |dimension: usize| region.schemes().iter().any(|scheme| !scheme.components[dimension].is_unconstrained());
+    // An unknown index is within a region only if the region allows every index, and no offset is known to be read.
+    let is_affected = !matches!(violation, None | Some(Violation::MissingReadOnce))
+        || specification.approximation == Approximation::AtLeast;
+    let open = access.open_subscripts.iter().find(|open| is_affected && is_constrained(open.dimension));
+    let other_length = access.other_length.map(|span| Violation::Undescribed(Reason::SectionLength, span));
+    open.map(|open| Violation::Undescribed(open.reason, open.span)).or(violation).or(other_length)
+}
+
+/// Like [`specification_violation`], but takes an unknown index to be every index.
+fn described_violation(
+    access: &ArrayAccess,
+    specification: &Specification,
+    region: &UnionNormalForm<Interval>,
+    solver: &mut dyn Solver,
+) -> Option<Violation> {
+    if specification.kind != access.kind {
         return Some(Violation::Kind);
     }
-    let sets = ComparedSets::new(array_reads.reads, region);
+    let sets = ComparedSets::new(&access.reads, region);
     if let Some(dimension) = sets.mismatched_dimension(specification.approximation) {
         return Some(Violation::Direction { dimension });
     }
-    if specification.read_once && !array_reads.read_once {
+    if specification.read_once && !access.read_once {
         return Some(Violation::RepeatedRead);
     }
     match find_difference(&sets, specification.approximation, solver) {
@@ -132,7 +130,7 @@ pub(super) fn specification_violation(
         {
             Some(Violation::FixedIndex { not_allowed, not_read })
         }
-        None if !specification.read_once && array_reads.read_once => Some(Violation::MissingReadOnce),
+        None if !specification.read_once && access.read_once => Some(Violation::MissingReadOnce),
         violation => violation,
     }
 }

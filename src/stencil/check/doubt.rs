@@ -9,7 +9,7 @@ use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, St
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
-use crate::computations::{ArrayAccess, Computation, Reason, UndescribedArray};
+use crate::computations::{ArrayAccess, Computation, Reason};
 use crate::spec::SpelledName;
 
 /// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name.
@@ -38,16 +38,16 @@ pub(super) fn doubt_about_reads(
 pub(super) fn doubt_about_undescribed(
     input: CheckInput<'_>,
     computation: &Computation,
-    undescribed: &UndescribedArray,
+    reason: Reason,
+    blamed_span: Span,
 ) -> Option<String> {
-    let blamed_span = undescribed.span;
     // The reference to a procedure encloses the array that is passed to it.
     let is_blamed = |span: Span| blamed_span.encloses(span) || span.encloses(blamed_span);
     let statements = &input.scopes.tree.statements;
     let mut enclosing_statements =
         statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed_span));
     let mut in_blamed_code = || enclosing_statements.find_map(|(id, _)| find_doubt(input, computation, id, is_blamed));
-    let may_be_of_bounds = matches!(undescribed.reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
+    let may_be_of_bounds = matches!(reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
     let on_left = || reference_doubt(input, computation.statement, left_side(input, computation)?);
     in_blamed_code().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(doubt_text)
 }
@@ -57,13 +57,14 @@ pub(super) fn doubt_about_undescribed(
 pub(super) fn doubt_about_unread(
     input: CheckInput<'_>,
     statement: StatementId,
-    computation: Option<&Computation>,
+    computation: &Computation,
     variable: &SpelledName,
 ) -> Option<String> {
-    let undescribed_arrays = computation.into_iter().flat_map(arrays).filter_map(|array| array.access.err());
+    let undescribed_arrays = arrays(computation).filter_map(|array| array.access.err());
     let mut unknown_arrays = undescribed_arrays
         .filter(|undescribed| matches!(undescribed.reason, Reason::UndeclaredArray | Reason::ProcedureInFlow));
-    let in_flow = unknown_arrays.find_map(|undescribed| doubt_about_undescribed(input, computation?, undescribed));
+    let in_flow = unknown_arrays
+        .find_map(|undescribed| doubt_about_undescribed(input, computation, undescribed.reason, undescribed.span));
     let key = variable.key();
     let names = &input.scopes.tree.names;
     let is_named = |reference: &Reference| {
@@ -90,7 +91,8 @@ fn doubt_text(unknown_name: UnknownReason) -> String {
 }
 
 fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s Reference> {
-    assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
+    let assignment = assignment_of(&input.scopes.tree.statements[computation.statement].kind);
+    assignment.filter(|_| computation.is_assignment).map(|(target, ..)| target)
 }
 
 /// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_candidate` accepts

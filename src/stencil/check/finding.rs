@@ -11,9 +11,7 @@ use super::input::CheckInput;
 use super::sets::{self, ComparedSets};
 use super::{doubt, notation};
 use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
-use crate::computations::{
-    ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, RelativeRead, UndescribedArray,
-};
+use crate::computations::{ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, Reason, RelativeRead};
 use crate::index_record::{IndexRecord, index_record};
 use crate::infer::Approximation;
 use crate::rules;
@@ -45,7 +43,7 @@ pub(super) fn violation_finding(
     inferred_texts: &[String],
 ) -> Finding {
     let claim = &claims[index];
-    if !matches!(violation, Violation::Undecided(_))
+    if !matches!(violation, Violation::Undecided(_) | Violation::Undescribed(..))
         && let Some(explanation) = doubt::doubt_about_reads(input, &claim.claim, access, *violation == Violation::Kind)
     {
         return not_checked_finding(input, &claim.claim, &explanation);
@@ -71,6 +69,7 @@ pub(super) fn violation_finding(
         Violation::FixedIndex { .. } => {
             (&rules::FIXED_INDEX_DIFFERS, format!("'{name}' is read at a different fixed index than specified"))
         }
+        Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
         Violation::Undecided(reason) => {
             (&rules::UNDECIDED, format!("The specification of '{name}' could not be decided: {reason}"))
         }
@@ -96,7 +95,9 @@ pub(super) fn violation_finding(
         Violation::MissingReadOnce => {
             mark_specification(input, &mut finding, &claim.claim, "says that some element is read twice");
         }
-        Violation::Undecided(_) => mark_specification(input, &mut finding, &claim.claim, "not verified"),
+        Violation::Undecided(_) | Violation::Undescribed(..) => {
+            mark_specification(input, &mut finding, &claim.claim, "not verified")
+        }
     }
     finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
     finding
@@ -292,20 +293,20 @@ pub(super) fn not_checked_finding(input: CheckInput<'_>, claim: &Claim<'_>, expl
 }
 
 /// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
-pub(super) fn not_specifiable_finding(
-    input: CheckInput<'_>,
-    claim: Claim<'_>,
-    undescribed: &UndescribedArray,
-) -> Finding {
-    if let Some(explanation) = doubt::doubt_about_undescribed(input, claim.computation, undescribed) {
+pub(super) fn not_specifiable_finding(input: CheckInput<'_>, claim: Claim<'_>, reason: Reason, span: Span) -> Finding {
+    let is_unknown = matches!(reason, Reason::UnknownAge | Reason::MissingInclude | Reason::SectionLength);
+    let explanation = is_unknown.then(|| reason.explanation().to_owned());
+    if let Some(explanation) =
+        explanation.or_else(|| doubt::doubt_about_undescribed(input, claim.computation, reason, span))
+    {
         let mut finding = not_checked_finding(input, &claim, &explanation);
-        mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
+        mark(input, &mut finding, span, reason.name(), true);
         return finding;
     }
-    let (name, explanation) = (&claim.variable.text, undescribed.reason.explanation());
+    let (name, explanation) = (&claim.variable.text, reason.explanation());
     let message = format!("No specification can describe the reads of '{name}': {explanation}");
     let mut finding = root_finding(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
-    mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
+    mark(input, &mut finding, span, reason.name(), true);
     mark_specification(input, &mut finding, &claim, "cannot be verified");
     finding
 }
@@ -316,7 +317,7 @@ pub(super) fn not_read_finding(
     input: CheckInput<'_>,
     attachment: &AttachedSpecification,
     variable: &SpelledName,
-    computation: Option<&Computation>,
+    computation: &Computation,
 ) -> Finding {
     let tree = input.scopes.tree;
     let explanation = doubt::doubt_about_unread(input, attachment.statement, computation, variable);
@@ -329,12 +330,10 @@ pub(super) fn not_read_finding(
     let mut finding = finding(tree, rule, input.statement_span(attachment.statement), message);
     let label = if explanation.is_some() { "cannot be verified" } else { "not read by the next statement" };
     mark(input, &mut finding, name_span(&attachment.text, variable), label, false);
-    if let Some(computation) = computation {
-        let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
-        finding.add_remark(match read.as_slice() {
-            [] => "No array is read here".to_owned(),
-            _ => format!("Arrays that are read: {}", read.join(", ")),
-        });
-    }
+    let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
+    finding.add_remark(match read.as_slice() {
+        [] => "No array is read here".to_owned(),
+        _ => format!("Arrays that are read: {}", read.join(", ")),
+    });
     finding
 }

@@ -7,6 +7,7 @@ use camfort_diagnostics::{Finding, Levels, Location, Registry, Rule};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 
+use super::verdict::SpecificationVerdicts;
 use crate::attach::{RegionScopes, Specifications};
 use crate::computations::Computation;
 use crate::infer::{CoveredArrays, Inference};
@@ -76,10 +77,5 @@ pub struct CheckedFile {
     pub covered: CoveredArrays,
     /// The rules that have an unsuppressed error in the input file, regardless of the configured severity levels.
     pub violated_rules: BTreeSet<&'static Rule>,
-    /// Number of stencil and access specifications among the comments, malformed ones included.
-    pub specification_count: usize,
-    /// Number of specifications that were verified and hold for all their arrays.
-    pub holding_count: usize,
-    /// The location of each attached specification, and whether it holds.
-    pub verdicts: Vec<(Location, bool)>,
+    pub verdicts: SpecificationVerdicts,
 }

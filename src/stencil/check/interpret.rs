@@ -2,58 +2,61 @@
 
 use std::collections::BTreeMap;
 
-use camfort_math::region::{Component, DecodedIndex};
-use camfort_syntax::StatementId;
+use camfort_math::region::{Component, DecodedIndex, Direction};
 
-use super::claim::{Claim, arrays, evaluate_region};
+use super::claim::{Claim, evaluate_region};
 use super::input::CheckInput;
 use super::locate::locate_claim;
 use crate::attach::AttachedSpecification;
-use crate::computations::{ArrayAccess, Computation, Interpretation, UndescribedArray};
+use crate::computations::{
+    ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, parts_of,
+};
+use crate::spec::ComputationKind;
 
-/// New descriptions of arrays, keyed by the statement and the array's position in its computation.
-pub(crate) type Descriptions = BTreeMap<(StatementId, usize), Result<ArrayAccess, UndescribedArray>>;
+/// New descriptions of arrays, keyed by the computation and the array's position in it.
+pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
 
 /// Describes each specified array that has several interpretations by the one that its specifications use.
 pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
-    let mut groups: BTreeMap<(StatementId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
-    for (number, attachment) in input.specifications.attached.iter().enumerate() {
+    let mut groups: BTreeMap<(ComputationId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
+    for (number, attachment) in input.specifications.attached.iter().enumerate().filter(|_| !input.paper) {
         for name in &attachment.specification.variables {
             let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attachment, name) else { continue };
-            let index = arrays(computation).position(|candidate| candidate.key() == array.key());
-            if let Some(index) = index.filter(|index| computation.interpretations.contains_key(index)) {
-                groups.entry((computation.statement, index)).or_insert((computation, Vec::new())).1.push(attachment);
+            let (.., reads) = parts_of(&computation.arrays[array.index]);
+            let has_base = reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some());
+            let has_choice =
+                has_base || computation.left.kind == ComputationKind::Access || !computation.shared_arrays.is_empty();
+            if has_choice && !reads.is_empty() {
+                groups.entry((computation.id(), array.index)).or_insert((computation, Vec::new())).1.push(attachment);
             }
         }
     }
     let mut descriptions = Descriptions::new();
-    for ((statement, array_index), (computation, claims)) in groups {
-        let candidates = &computation.interpretations[&array_index];
-        let mut description =
-            candidates.describe(&computation.left, &interpretations(input, &claims, candidates.rank()));
-        if let (Ok(access), Ok(inferred_access)) = (&mut description, &computation.arrays[array_index]) {
-            access.inferred = (access.reads != inferred_access.reads).then(|| Box::new(inferred_access.clone()));
+    for ((id, index), (computation, claims)) in groups {
+        let (.., reads) = parts_of(&computation.arrays[index]);
+        let mut description = computation.describe(index, &interpretation(input, &claims, reads[0].coordinates.len()));
+        if let (Ok(access), Ok(inferred_access)) = (&mut description, &computation.arrays[index]) {
+            access.inferred = Some(Box::new(ArrayAccess { classified: Vec::new(), ..inferred_access.clone() }));
         }
-        descriptions.insert((statement, array_index), description);
+        descriptions.insert((id, index), description);
     }
     descriptions
 }
 
-/// Returns the interpretation of each dimension that the specifications of an array use.
-pub(super) fn interpretations(
-    input: CheckInput<'_>,
-    claims: &[&AttachedSpecification],
-    rank: usize,
-) -> Vec<Interpretation> {
-    let mut choices = vec![Interpretation::default(); rank];
+/// Returns the interpretation that the specifications of an array use.
+pub(super) fn interpretation(input: CheckInput<'_>, claims: &[&AttachedSpecification], rank: usize) -> Interpretation {
+    let mut dimensions = vec![DimensionUse { uses_names: true, ..DimensionUse::default() }; rank];
+    let mut has_free_origin = false;
     for region in claims.iter().flat_map(|attachment| evaluate_region(input, attachment, rank, &[])) {
-        let components = region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate());
-        for (dimension, component) in components {
-            if let Component::Within(interval) = component {
-                choices[dimension].uses_offsets |= interval.direction().is_some();
-                choices[dimension].uses_names |= matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));
-            }
+        for (dimension, component) in
+            region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate())
+        {
+            let (usage, Component::Within(interval)) = (&mut dimensions[dimension], component) else { continue };
+            usage.uses_offsets |= interval.direction().is_some();
+            usage.uses_fixed |= interval.direction().is_none();
+            usage.listed_indices.extend(interval.fixed_index().and_then(DecodedIndex::encode));
+            has_free_origin |= interval.direction() == Some(Direction::Free);
         }
     }
-    choices
+    Interpretation { dimensions, has_free_origin }
 }

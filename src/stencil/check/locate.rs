@@ -1,17 +1,19 @@
 //! Resolves a name in a specification to an array of a computation.
 
 use camfort_diagnostics::Finding;
-use camfort_semantics::flow::canonical_symbol;
+use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::SymbolId;
-use camfort_syntax::StatementId;
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{Name, StatementId};
 
 use super::claim::{Claim, ComputationArray, arrays};
 use super::finding::not_read_finding;
 use super::input::CheckInput;
-use crate::attach::{AttachedSpecification, finding, name_span};
-use crate::computations::Computation;
+use crate::attach::{AttachedSpecification, NO_COMPUTATION, RegionScopes, finding, name_span};
+use crate::computations::{Computation, statements_on_line};
 use crate::rules;
-use crate::spec::SpelledName;
+use crate::spec::{ComputationKind, SpelledName};
 
 /// Finds the array that a name in a specification refers to.
 ///
@@ -24,43 +26,64 @@ pub(super) fn locate_claim<'s>(
     attachment: &'s AttachedSpecification,
     variable: &'s SpelledName,
 ) -> Result<Claim<'s>, Box<Finding>> {
-    let result = match attachment.construct_end {
-        None => locate_in_assignment(input, attachment, variable),
-        Some(last) => locate_in_construct(input, attachment, last, variable),
-    };
-    result.map(|(computation, array)| Claim {
-        specification_index: number,
-        attached: attachment,
-        variable,
-        computation,
-        array,
-    })
-}
-
-fn locate_in_assignment<'s>(
-    input: CheckInput<'s>,
-    attachment: &'s AttachedSpecification,
-    variable: &SpelledName,
-) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
-    let computation = computation_of(input, attachment.statement);
-    let candidates = computation
-        .map(|computation| (computation, matching_arrays(input, computation, attachment.statement, variable)));
-    match candidates.as_ref().map(|(computation, arrays)| (*computation, arrays.as_slice())) {
-        Some((computation, [array])) => Ok((computation, *array)),
-        None | Some((_, [])) => Err(Box::new(not_read_finding(input, attachment, variable, computation))),
-        Some((_, ambiguous_arrays)) => {
-            let names: Vec<String> = ambiguous_arrays.iter().map(|array| format!("'{}'", array.spelling())).collect();
-            let message = format!("'{}' is ambiguous between {}: write the full name", variable.text, names.join(", "));
-            Err(unattached_finding(input, attachment, variable, message))
+    let (computation, array) = match (locate_on_line(input, attachment, variable), attachment.construct_end) {
+        (Some(result), _) => result?,
+        (None, Some(last)) => locate_in_construct(input, attachment, last, variable)?,
+        (None, None) => {
+            let Some(computation) = described_computation(input, attachment) else {
+                let has_operands = !input.paper && !computations_on_line(input, attachment.statement).is_empty();
+                let message =
+                    if has_operands { "A condition or a CALL is specified as an 'access'" } else { NO_COMPUTATION };
+                return Err(unattached_finding(input, attachment, variable, message.to_owned()));
+            };
+            return Err(Box::new(not_read_finding(input, attachment, variable, computation)));
         }
-    }
+    };
+    Ok(Claim { specification_index: number, attached: attachment, variable, computation, array })
 }
 
-/// Returns the array computation for an assignment, or `None` if the assignment is not a computation root and has no
-/// specification.
-pub(super) fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
-    let index = input.computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
-    input.computations.get(index)
+/// Returns the computations that a comment directly above a statement covers.
+fn computations_on_line(input: CheckInput<'_>, statement: StatementId) -> &[Computation] {
+    let end = if input.paper { statement + 1 } else { statements_on_line(input.scopes.tree, statement).end };
+    let index_of = |statement| input.computations.partition_point(|computation| computation.statement < statement);
+    &input.computations[index_of(statement)..index_of(end)]
+}
+
+/// Returns the computation on the line below a specification that it most likely describes.
+pub(super) fn described_computation<'s>(
+    input: CheckInput<'s>,
+    attachment: &AttachedSpecification,
+) -> Option<&'s Computation> {
+    let (computations, kind) = (computations_on_line(input, attachment.statement), attachment.specification.kind);
+    let may_have_kind = |computation: &&Computation| computation.is_assignment || kind == ComputationKind::Access;
+    computations
+        .iter()
+        .filter(may_have_kind)
+        .min_by_key(|computation| (computation.left.kind != kind, !computation.is_assignment))
+}
+
+/// Finds the array that a specification names on the line below it. An array with the specified kind is preferred, and
+/// then one in an assignment. A condition or an argument list has only an `access`.
+fn locate_on_line<'s>(
+    input: CheckInput<'s>,
+    attachment: &AttachedSpecification,
+    variable: &SpelledName,
+) -> Option<Result<(&'s Computation, ComputationArray<'s>), Box<Finding>>> {
+    let kind = attachment.specification.kind;
+    let computations = computations_on_line(input, attachment.statement).iter();
+    let (computation, arrays) = computations
+        .filter(|computation| computation.is_assignment || kind == ComputationKind::Access)
+        .map(|computation| (computation, matching_arrays(input, computation, attachment.statement, variable)))
+        .filter(|(_, arrays)| !arrays.is_empty())
+        .min_by_key(|(computation, arrays)| {
+            (computation.kind_of(arrays[0].index) != kind, !computation.is_assignment)
+        })?;
+    if let [array] = arrays[..] {
+        return Some(Ok((computation, array)));
+    }
+    let names: Vec<String> = arrays.iter().map(|array| format!("'{}'", array.spelling())).collect();
+    let message = format!("'{}' is ambiguous between {}: write the full name", variable.text, names.join(", "));
+    Some(Err(unattached_finding(input, attachment, variable, message)))
 }
 
 /// Finds the array that a specification names, if the specification is above a DO, FORALL or WHERE construct. Exactly
@@ -77,7 +100,7 @@ fn locate_in_construct<'s>(
     let mut candidates: Vec<_> = computations[first..]
         .iter()
         .take_while(|computation| computation.statement <= last)
-        .filter(|computation| computation.is_root)
+        .filter(|computation| computation.is_root && computation.is_assignment)
         .flat_map(|computation| {
             let arrays = matching_arrays(input, computation, attachment.statement, variable);
             arrays.into_iter().map(move |array| (computation, array))
@@ -136,6 +159,11 @@ fn matching_arrays<'s>(
     };
     match exact_matches.as_slice() {
         [] => {
+            // The reads may use an associate name where the specification does not, or the reverse.
+            let key = array_key(input, statement, &name).filter(|_| !input.paper);
+            if let Some(array) = arrays(computation).find(|array| Some(array.key()) == key.as_ref()) {
+                return vec![array];
+            }
             let declared_symbol = resolve_name(input, statement, &name);
             let is_partial_match = |array: &ComputationArray<'s>| {
                 array.name().split('%').any(|part| part == name)
@@ -155,4 +183,22 @@ fn resolve_name(input: CheckInput<'_>, statement: StatementId, name: &str) -> Op
     let symbol = resolved.symbol_at(statement, input.scopes.tree.names.get(name)?)?;
     let is_declared = resolved.symbol(symbol).declaration_span.is_some() || resolved.symbol(symbol).use_associated;
     is_declared.then(|| canonical_symbol(resolved, symbol))
+}
+
+/// Returns the array that a designator such as `grid%t` denotes at a statement, through associate names.
+fn array_key(input: CheckInput<'_>, mut statement: StatementId, designator: &str) -> Option<ArrayKey> {
+    let RegionScopes { tree, resolved, .. } = *input.scopes;
+    let mut names: Vec<Name> = designator.split('%').map(|name| tree.names.get(name)).collect::<Option<_>>()?;
+    loop {
+        let symbol = canonical_symbol(resolved, resolved.symbol_at(statement, names[0])?);
+        let selector = selector_of(tree, resolved, symbol).filter(|&(association, _)| association != statement);
+        let selector = selector.and_then(|(association, selector)| Some((association, as_reference(selector)?)));
+        match selector.filter(|(_, reference)| reference.parts.iter().all(|part| part.lists.is_empty())) {
+            Some((association, reference)) => {
+                statement = association;
+                names.splice(..1, reference.parts.iter().map(|part| part.name.name));
+            }
+            None => return Some(ArrayKey { symbol, components: names.split_off(1) }),
+        }
+    }
 }

@@ -27,6 +27,7 @@ mod rewrite;
 mod sets;
 #[cfg(test)]
 mod tests;
+mod verdict;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,21 +39,22 @@ use camfort_solve::{Answer, Solver};
 use camfort_syntax::StatementId;
 
 use super::attach::{AttachedSpecification, finding as finding_at, whole_span};
-use super::computations::{ArrayAccess, Computation};
+use super::computations::{ArrayAccess, Computation, ComputationId};
 use super::infer::{Approximation, CoveredArrays, Language, regions_of, specifications_of};
 use super::rules;
 use super::spec::SpelledName;
 
-pub use analysis::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
+pub use analysis::{Check, CheckOptions, CheckOutcome};
 pub use checked_claim::{CheckedClaim, check_specification_claims};
 pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require};
 pub(crate) use interpret::describe_as_specified;
 pub use notation::offsets_text;
+pub use verdict::{SpecificationVerdicts, Verdict};
 
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use claim::{Claim, DenotedClaim};
-use conformance::{ArrayReads, Violation};
+use conformance::Violation;
 use repair::{CheckedGroup, CheckedStatement, ConfirmedReads, Conventions, Repairs};
 
 /// Checks the specifications of a file. The findings of the front end are included, so that `allow` comments apply to
@@ -70,16 +72,16 @@ pub fn check(
         checked_statements: BTreeMap::new(),
         reported_overlong: BTreeSet::new(),
     };
-    let mut failed_specifications: BTreeSet<usize> = BTreeSet::new();
-    let mut groups: BTreeMap<(StatementId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
+    let mut verdicts = vec![Verdict::Holds; input.specifications.attached.len()];
+    let mut groups: BTreeMap<(ComputationId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
         for variable in &attachment.specification.variables {
             match locate::locate_claim(input, number, attachment, variable) {
                 Ok(claim) => {
-                    groups.entry((claim.computation.statement, claim.array.key().clone())).or_default().push(claim);
+                    groups.entry((claim.computation.id(), claim.array.key().clone())).or_default().push(claim);
                 }
                 Err(finding) => {
-                    failed_specifications.insert(number);
+                    verdicts[number] = verdicts[number].max(Verdict::from_rule(finding.rule));
                     checker.record_missing(attachment, variable, &finding);
                     checker.findings.push(AttributedFinding::for_statement(*finding, attachment.statement, &[number]));
                 }
@@ -87,12 +89,11 @@ pub fn check(
         }
     }
     let mut covered_arrays = CoveredArrays::new();
-    for ((statement, _), claims) in groups {
+    for ((id, _), claims) in groups {
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
-        covered_arrays.entry(statement).or_default().extend(claims.first().map(|claim| claim.array.name()));
-        if !checker.check_claims(claims) {
-            failed_specifications.extend(numbers);
-        }
+        covered_arrays.entry(id).or_default().extend(claims.first().map(|claim| claim.array.name()));
+        let verdict = checker.check_claims(claims);
+        numbers.into_iter().for_each(|number| verdicts[number] = verdicts[number].max(verdict));
     }
     let mut findings = checker.findings;
     add_hints(input, checker.checked_statements.values(), &mut findings);
@@ -102,18 +103,19 @@ pub fn check(
     findings.extend(inactive_findings);
     findings.extend(comments::missing_specification_findings(input, &covered_arrays, request.require, &findings));
     let findings = apply_suppressions(input, findings, request);
-    let attached_count = input.specifications.attached.len();
-    let verdicts = input.specifications.attached.iter().enumerate().map(|(number, attachment)| {
-        let location = Location::from_span(&input.scopes.tree.source.texts, whole_span(&attachment.text));
-        (location, !failed_specifications.contains(&number))
-    });
+    let location = |attachment: &AttachedSpecification| {
+        Location::from_span(&input.scopes.tree.source.texts, whole_span(&attachment.text))
+    };
+    let verdicts = SpecificationVerdicts {
+        specification_count: verdicts.len() + input.specifications.invalid_count + in_inactive_branches,
+        invalid_count: input.specifications.invalid_count,
+        attached: input.specifications.attached.iter().map(location).zip(verdicts).collect(),
+    };
     CheckedFile {
         violated_rules: violated_rules(input, &findings),
         findings: findings_to_report(input, findings, request),
         covered: covered_arrays,
-        specification_count: attached_count + input.specifications.invalid_count + in_inactive_branches,
-        holding_count: attached_count - failed_specifications.len(),
-        verdicts: verdicts.collect(),
+        verdicts,
     }
 }
 
@@ -198,8 +200,8 @@ struct Checker<'s, 'c> {
     input: CheckInput<'s>,
     solver: &'c mut dyn Solver,
     findings: Vec<AttributedFinding>,
-    /// The claims that have been checked so far, keyed by the assignment that they describe.
-    checked_statements: BTreeMap<StatementId, CheckedStatement<'s>>,
+    /// The claims that have been checked so far, keyed by the computation that they describe.
+    checked_statements: BTreeMap<ComputationId, CheckedStatement<'s>>,
     /// The specifications that were already reported as overlong (S021).
     reported_overlong: BTreeSet<usize>,
 }
@@ -230,7 +232,7 @@ impl<'s> Checker<'s, '_> {
     /// append `finding` to the findings immediately afterwards.
     fn record_missing(&mut self, attachment: &'s AttachedSpecification, variable: &'s SpelledName, finding: &Finding) {
         if finding.rule == &rules::ARRAY_NOT_READ
-            && let Some(computation) = locate::computation_of(self.input, attachment.statement)
+            && let Some(computation) = locate::described_computation(self.input, attachment)
         {
             let finding = Some(self.findings.len());
             let group = CheckedGroup { array: None, name: &variable.text, claims: vec![attachment], finding };
@@ -243,7 +245,7 @@ impl<'s> Checker<'s, '_> {
     fn record_checked(&mut self, claims: &[Claim<'s>], has_finding: bool) {
         let Some(first) = claims.first() else { return };
         let group = CheckedGroup {
-            array: claim::arrays(first.computation).position(|array| array.key() == first.array.key()),
+            array: Some(first.array.index),
             name: &first.variable.text,
             claims: claims.iter().map(|claim| claim.attached).collect(),
             finding: if has_finding { self.findings.len().checked_sub(1) } else { None },
@@ -253,7 +255,7 @@ impl<'s> Checker<'s, '_> {
 
     fn record_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
         let empty_record = CheckedStatement { computation, groups: Vec::new() };
-        self.checked_statements.entry(computation.statement).or_insert(empty_record).groups.push(group);
+        self.checked_statements.entry(computation.id()).or_insert(empty_record).groups.push(group);
     }
 
     fn report(&mut self, finding: Finding, claim: &Claim<'_>, edits: CommentEdits) {
@@ -261,31 +263,30 @@ impl<'s> Checker<'s, '_> {
         self.findings.push(AttributedFinding { finding, anchor: Some(claim.attached.statement), array, edits });
     }
 
-    /// Checks all claims that the comments above one statement make about one array, and returns whether the claims
-    /// hold.
-    fn check_claims(&mut self, claims: Vec<Claim<'s>>) -> bool {
-        let Some(first) = claims.first().copied() else { return true };
-        let access = match claims.iter().map(Claim::access).find(Result::is_err).unwrap_or(first.access()) {
+    /// Checks all claims that the comments above one statement make about one array, and returns their verdict.
+    fn check_claims(&mut self, claims: Vec<Claim<'s>>) -> Verdict {
+        let Some(first) = claims.first().copied() else { return Verdict::Holds };
+        let access = match first.array.access {
             Ok(access) => access,
             Err(undescribed) => {
-                let finding = finding::not_specifiable_finding(self.input, first, undescribed);
+                let finding = finding::not_specifiable_finding(self.input, first, undescribed.reason, undescribed.span);
                 self.report(finding, &first, CommentEdits::from([(first.specification_index, CommentEdit::default())]));
                 self.record_checked(&claims, true);
-                return false;
+                return Verdict::NotChecked;
             }
         };
-        let mut group = self.group_claims(claims, access.into());
+        let mut group = self.group_claims(claims, access);
         let remaining_claims: Vec<Claim<'s>> =
             group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
-        let worst_violation = conformance::first_violation(access.into(), &group.consistent, self.solver);
+        let worst_violation = conformance::first_violation(access, &group.consistent, self.solver);
         self.report_unevaluable(&mut group, access, worst_violation.is_none());
-        let Some(first) = group.consistent.first() else { return false };
+        let Some(first) = group.consistent.first() else { return Verdict::Fails };
         match worst_violation {
             None => {
                 group.consistent.iter().for_each(|denoted_claim| self.report_overlong(denoted_claim));
                 self.report_loose_bound(&group, access);
                 self.record_checked(&remaining_claims, false);
-                group.is_consistent
+                if group.is_consistent { Verdict::Holds } else { Verdict::Fails }
             }
             Some((violation, index)) => {
                 let inferred_texts = specifications_of(access, self.language(&group));
@@ -297,15 +298,15 @@ impl<'s> Checker<'s, '_> {
                     &violation,
                     &inferred_texts,
                 );
-                let is_decided = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
-                let edits = if is_decided {
-                    self.inferred_edits(&group, access.into(), &inferred_texts)
+                let verdict = Verdict::from_rule(finding.rule);
+                let edits = if verdict == Verdict::Fails {
+                    self.inferred_edits(&group, access, &inferred_texts)
                 } else {
                     CommentEdits::new()
                 };
                 self.report(finding, &first.claim, edits);
                 self.record_checked(&remaining_claims, violation.is_fixable_in_code());
-                false
+                verdict
             }
         }
     }
@@ -318,7 +319,7 @@ impl<'s> Checker<'s, '_> {
         let edits = if others_hold && group.consistent.iter().any(is_exact) {
             fix::removal_edits(group.claims_beyond_rank())
         } else {
-            self.inferred_edits(group, access.into(), &inferred_texts)
+            self.inferred_edits(group, access, &inferred_texts)
         };
         for (claim, mut finding) in std::mem::take(&mut group.unevaluable) {
             let edits = if finding.rule == &rules::INVALID_DIMENSION {
@@ -333,7 +334,7 @@ impl<'s> Checker<'s, '_> {
 
     /// Evaluates the regions of the claims on one array, and reports each claim that repeats or contradicts an earlier
     /// claim.
-    fn group_claims(&mut self, claims: Vec<Claim<'s>>, reads: ArrayReads<'_>) -> ClaimGroup<'s> {
+    fn group_claims(&mut self, claims: Vec<Claim<'s>>, reads: &ArrayAccess) -> ClaimGroup<'s> {
         let mut group =
             ClaimGroup { consistent: Vec::new(), clashing: Vec::new(), unevaluable: Vec::new(), is_consistent: true };
         for claim in claims {
@@ -371,7 +372,7 @@ impl<'s> Checker<'s, '_> {
         &mut self,
         earlier: &'d DenotedClaim<'s>,
         later_claim: &'d DenotedClaim<'s>,
-        reads: ArrayReads<'_>,
+        reads: &ArrayAccess,
     ) -> Option<&'d DenotedClaim<'s>> {
         match conformance::claim_violation(reads, later_claim, self.solver) {
             None => Some(earlier),
@@ -385,7 +386,7 @@ impl<'s> Checker<'s, '_> {
     fn inferred_edits(
         &mut self,
         group: &ClaimGroup<'s>,
-        reads: ArrayReads<'_>,
+        reads: &ArrayAccess,
         inferred_texts: &[String],
     ) -> CommentEdits {
         if inferred_texts.is_empty() {
@@ -433,7 +434,7 @@ impl<'s> Checker<'s, '_> {
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
         let inferred_texts = specifications_of(access, language);
         finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
-        let edits = self.inferred_edits(group, access.into(), &inferred_texts);
+        let edits = self.inferred_edits(group, access, &inferred_texts);
         self.report(finding, &first.claim, edits);
     }
 

@@ -8,7 +8,7 @@ use camfort_syntax::Tree;
 
 use super::input::CheckInput;
 use crate::computations::{
-    ArrayAccess, Axis, BaseKind, BasedIndex, ClassifiedRead, ConstantNames, Coordinate, LeftSide, WrittenSubscript,
+    ArrayAccess, Axis, BasedIndex, ClassifiedRead, ConstantNames, Coordinate, LeftSide, WrittenSubscript,
 };
 use crate::spec::shifted_name;
 
@@ -157,7 +157,7 @@ pub(super) fn reference_text_at(
     let axes_in = |dimension: usize| {
         reads.iter().filter_map(move |read| match read.coordinates.get(dimension)? {
             Coordinate::Relative(axis, _) => Some((*axis, read.subscripts[dimension].span)),
-            Coordinate::Absolute(_) => None,
+            Coordinate::Absolute(_) | Coordinate::Other(..) => None,
         })
     };
     let mut subscripts = Vec::with_capacity(indices.len());
@@ -169,7 +169,8 @@ pub(super) fn reference_text_at(
             }
             DecodedIndex::Offset(Direction::Usual, _) => {
                 let default_axis = access.default_dimensions[dimension].and_then(|number| left.axis(number));
-                default_axis.or_else(|| axes_in(dimension).next().map(|(axis, _)| axis))
+                let first_axis = || axes_in(dimension).next().map(|(axis, _)| axis);
+                if access.default_dimensions[dimension].is_some() { default_axis } else { first_axis() }
             }
             DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed => None,
         };
@@ -207,7 +208,7 @@ pub(super) fn origin(
         }
         (Direction::Usual | Direction::Free, _) => {
             let mut bases = access.classified.iter().filter_map(|read| read.based_index(dimension));
-            bases.find(|index| index.kind != BaseKind::Row)?.with_offset(0)
+            bases.find(|index| index.form.as_constant().is_none())?.with_offset(0)
         }
     }
 }

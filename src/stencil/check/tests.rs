@@ -66,7 +66,10 @@ const CORRECT_SPECIFICATION: &str = "!= stencil readOnce, backward(depth=1, dim=
 #[test]
 fn an_undecided_check_does_not_pass() {
     let result = check_with_answer(CORRECT_SPECIFICATION, Answer::Unknown("limit".to_owned()));
-    assert_eq!((codes(&result), result.specification_count, result.holding_count), (vec!["S016"], 1, 0));
+    assert_eq!(
+        (codes(&result), result.verdicts.specification_count, result.verdicts.count(Verdict::Holds)),
+        (vec!["S016"], 1, 0)
+    );
     assert!(result.violated_rules.contains(&rules::UNDECIDED) && result.findings[0].fix.is_none());
     // A missing `readOnce` is reported only for a region that conforms.
     let without_read_once = CORRECT_SPECIFICATION.replace("readOnce, ", "");
@@ -77,7 +80,7 @@ fn an_undecided_check_does_not_pass() {
 fn it_is_the_solver_who_decides() {
     let wrong_specification = CORRECT_SPECIFICATION.replace("backward", "forward");
     let result = check_with_answer(&wrong_specification, Answer::Empty);
-    assert_eq!((codes(&result), result.holding_count), (vec![], 1));
+    assert_eq!((codes(&result), result.verdicts.count(Verdict::Holds)), (vec![], 1));
     let result = check_with_answer(CORRECT_SPECIFICATION, Answer::Witness(vec![5]));
-    assert_eq!((codes(&result), result.holding_count), (vec!["S010"], 0));
+    assert_eq!((codes(&result), result.verdicts.count(Verdict::Holds)), (vec!["S010"], 0));
 }

@@ -9,7 +9,7 @@ use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, R
 
 use super::Reason;
 use super::alignment::Alignments;
-use super::dimension::{DimensionKind, SectionStart};
+use super::dimension::{DimensionKind, SectionRange};
 use super::function::{
     FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript, leading_extents,
     object_argument, with_passed_object,
@@ -100,7 +100,7 @@ impl ReadCollector<'_, '_> {
             let dummy = dummy.reference().and_then(|reference| reference.parts.first());
             let symbol = dummy.and_then(|dummy| context.resolved.symbol_at(statement, dummy.name.name));
             if let (Some(symbol), Some(actual)) = (symbol, actual.expression()) {
-                let values = computed(self.evaluator.evaluate(actual), false);
+                let values = computed(self.evaluator.evaluate(actual));
                 bindings.insert(canonical_symbol(context.resolved, symbol), values);
             }
         }
@@ -108,7 +108,7 @@ impl ReadCollector<'_, '_> {
         let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
         let inlining_depth = self.inlining_depth + 1;
         let mut collector =
-            ReadCollector { unit: self.unit, evaluator, axes: Vec::new(), reads: Vec::new(), inlining_depth };
+            ReadCollector { evaluator, inlining_depth, ..ReadCollector::new(self.unit, evaluator.position) };
         collector.collect_expression(value, &Alignments::scalar());
         self.add_callee_reads(collector.reads, span);
         true
@@ -279,11 +279,9 @@ impl ReadCollector<'_, '_> {
         let kinds = dimensions.into_iter().filter_map(|dimension| {
             let dummy_dimension = if dimension.is_section() { sections.next() } else { None };
             Some(match (dimension.kind, dummy_dimension) {
-                (DimensionKind::Unknown(_), _) => return None,
+                (DimensionKind::Unknown, _) => return None,
                 (DimensionKind::Vector(_), _) => SubscriptKind::Unaligned(Reason::IndirectIndex),
-                (DimensionKind::Index(index), _) if has_same_layout => {
-                    SubscriptKind::Index(self.evaluator.evaluate(index))
-                }
+                (DimensionKind::Index(index), _) if has_same_layout => index.kind,
                 (DimensionKind::Section(start, _), Some((bound, Some(subscript))))
                     if has_same_layout && start.stride.is_none() =>
                 {
@@ -333,23 +331,23 @@ fn substitute_subscript<'s>(
 
 /// Returns the possible values of an index from a function's summary, given the actual scalar arguments.
 fn substitute_index(index: &FunctionIndex, actual_values: &[Option<Vec<Index>>]) -> Option<Vec<Index>> {
-    let mut sum = vec![Index::constant(index.form.constant_term())];
-    for (&dummy, factor) in index.form.terms() {
+    let mut sum = vec![Index::constant(index.constant_term())];
+    for (&dummy, factor) in index.terms() {
         let actual = actual_values.get(dummy)?.as_ref()?;
         sum = scaled_sums(&sum, actual, factor)?;
     }
-    Some(computed(sum, index.is_periodic_or_clamped))
+    Some(computed(sum))
 }
 
 /// Converts a subscript of a dummy array to the corresponding subscript of the actual argument. `lower` is the dummy
 /// array's lower bound, and `start` is the start of the section that is passed.
-fn actual_subscript(kind: SubscriptKind, lower: Option<i64>, start: &SectionStart, is_deferred: bool) -> SubscriptKind {
-    let shift = match (lower, start.lower.as_deref()) {
+fn actual_subscript(kind: SubscriptKind, lower: Option<i64>, start: &SectionRange, is_deferred: bool) -> SubscriptKind {
+    let shift = match (lower, &start.lower) {
         // An unknown lower bound of a whole dimension is assumed to be 1.
         (Some(1), _) if start.is_lower_omitted && start.has_unknown_lower_bound => return kind,
         // A pointer or allocatable keeps its bounds.
         (None, _) if start.is_lower_omitted && is_deferred => return kind,
-        (Some(lower), Some([first])) => first.plus_scaled(&Index::constant(lower), -1),
+        (Some(lower), Some(first)) => first.plus_scaled(&Index::constant(lower), -1),
         _ => None,
     };
     let Some(shift) = shift else { return SubscriptKind::Unaligned(Reason::SymbolicOffset) };

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use camfort_math::region::DecodedIndex;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId};
 
 use super::coordinate::{ClassifiedRead, LeftSide};
-use super::{Interpretations, Reason, RelativeReads};
+use super::relative::relate;
+use super::{Interpretation, Reason};
 use crate::spec::ComputationKind;
 
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
@@ -28,6 +28,19 @@ pub struct RelativeRead {
     pub span: Span,
     /// The statement that contains the read: the root assignment, or a statement whose value flows to the root.
     pub statement: StatementId,
+    /// Whether some offset other than 0 makes this the read of a neighbour.
+    pub is_neighbour: bool,
+    /// Whether the read was made in an earlier iteration.
+    pub is_carried: bool,
+}
+
+/// A subscript that cannot be described, so that its read is unconstrained in that dimension.
+#[derive(Clone, Copy, Debug)]
+pub struct OpenSubscript {
+    /// The dimension, from 0.
+    pub dimension: usize,
+    pub reason: Reason,
+    pub span: Span,
 }
 
 /// The reads of one array whose values flow into one assignment, the root of the computation.
@@ -45,8 +58,12 @@ pub struct ArrayAccess {
     /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
     /// default.
     pub default_dimensions: Vec<Option<usize>>,
-    /// Whether the index of one dimension is unknown, so that only an upper bound can be inferred.
-    pub is_partial: bool,
+    /// The interpretation of the subscripts that these reads follow from.
+    pub interpretation: Interpretation,
+    /// The subscripts that cannot be described.
+    pub open_subscripts: Vec<OpenSubscript>,
+    /// The span of a section whose length differs from that of the left side, or seems to.
+    pub other_length: Option<Span>,
     /// The names of the constants that are used as fixed indices.
     pub constant_names: ConstantNames,
     /// The span of a subscript, such as `min(i+1, n)`, whose special value at the array boundary is ignored.
@@ -59,40 +76,9 @@ pub struct ArrayAccess {
 }
 
 impl ArrayAccess {
-    pub(super) fn new(
-        array: ArrayKey,
-        spelling: String,
-        relation: RelativeReads,
-        classified_reads: Vec<ClassifiedRead>,
-    ) -> Self {
-        let RelativeReads { kind, reads, read_once, default_dimensions, constant_names } = relation;
-        let boundary_subscript = classified_reads.iter().find_map(|read| read.boundary_subscript);
-        ArrayAccess {
-            array,
-            spelling,
-            kind,
-            reads,
-            read_once,
-            default_dimensions,
-            is_partial: false,
-            constant_names,
-            boundary_subscript,
-            classified: classified_reads,
-            inferred: None,
-        }
-    }
-
-    /// Returns whether some read has an offset other than 0.
+    /// Returns whether some read is of a neighbour.
     pub fn reads_neighbour(&self) -> bool {
-        self.distances().next().is_some()
-    }
-
-    /// Returns the magnitudes of the offsets other than 0.
-    pub(super) fn distances(&self) -> impl Iterator<Item = u64> {
-        self.reads.iter().flat_map(|read| &read.offsets).flatten().filter_map(|&code| {
-            let DecodedIndex::Offset(_, offset) = DecodedIndex::decode(code) else { return None };
-            (offset != 0).then_some(offset.unsigned_abs())
-        })
+        self.reads.iter().any(|read| read.is_neighbour)
     }
 }
 
@@ -105,58 +91,101 @@ pub struct UndescribedArray {
     pub reason: Reason,
     /// The span of the subscript or reference that prevents a description.
     pub span: Span,
-    /// The reads with each subscript classified as an offset or a fixed index. The list is filled only if every
-    /// subscript could be classified and the caller requested specific statements, as `check` does.
+    /// The reads before they are made relative to the left side. The list is empty if some reads may be unknown, or if
+    /// the caller did not request specific statements.
     pub classified: Vec<ClassifiedRead>,
-    /// The reads, with each subscript that cannot be classified left unconstrained. The list is filled only if three
-    /// conditions hold: those subscripts are all in one dimension, the other subscripts yield no upper bound, and the
-    /// caller requested specific statements.
-    pub partly_classified: Box<[ClassifiedRead]>,
-    /// A description of the reads with one dimension left unconstrained. It is present if only that dimension prevents
-    /// a full description.
-    pub partial: Option<Box<ArrayAccess>>,
 }
 
-impl UndescribedArray {
-    pub(super) fn new(array: ArrayKey, spelling: String, reason: Reason, span: Span) -> Self {
-        let (classified, partly_classified) = (Vec::new(), Box::default());
-        UndescribedArray { array, spelling, reason, span, classified, partly_classified, partial: None }
-    }
+/// The description of one array's reads, or the reason why there is none.
+pub type Description = Result<ArrayAccess, UndescribedArray>;
 
-    /// Returns the partial description of the reads, which is valid only as an upper bound (`atMost`).
-    pub fn upper_bound(&self) -> Option<&ArrayAccess> {
-        self.partial.as_deref()
-    }
-
-    /// Returns the reads with the subscripts that cannot be classified left unconstrained. Those subscripts must all be
-    /// in one dimension, or else the list is empty.
-    pub fn partial_reads(&self) -> &[ClassifiedRead] {
-        self.upper_bound().map_or(&self.partly_classified, |access| &access.classified)
-    }
+/// Returns the key, the spelling and the classified reads of an array, whether or not it can be described.
+pub fn parts_of(description: &Description) -> (&ArrayKey, &str, &[ClassifiedRead]) {
+    let (Ok(ArrayAccess { array, spelling, classified, .. })
+    | Err(UndescribedArray { array, spelling, classified, .. })) = description;
+    (array, spelling, classified)
 }
 
-/// An array computation: an assignment (the *root*), with the arrays whose elements flow into its value.
+/// The identity of a computation in its file. A one-line IF may have two computations.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct ComputationId {
+    pub statement: StatementId,
+    /// Whether the computation is the statement's assignment, and not its condition, mask, bounds or arguments.
+    pub is_assignment: bool,
+}
+
+/// An array computation: an assignment (the *root*), with the arrays whose elements flow into its value. The condition,
+/// mask, bounds and arguments of a statement form a computation too, which has no left side.
 #[derive(Clone, Debug)]
 pub struct Computation {
-    /// The assignment that is the root of the computation.
+    /// The statement that is the root of the computation.
     pub statement: StatementId,
-    /// The program unit that contains the assignment.
+    /// Whether the root is an assignment.
+    pub is_assignment: bool,
+    /// The program unit that contains the root.
     pub unit: UnitId,
     /// The left side of the assignment, which determines whether the computation is a `stencil` or an `access`.
     pub left: LeftSide,
-    /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
-    /// section, or on a neighbour of another origin. Any other assignment is described only at the caller's request.
+    /// Whether the statement is a computation root, that is, it depends on an array read that varies with a loop or
+    /// section, or reads a neighbour or two elements of one array. Any other statement is described only at the caller's
+    /// request.
     pub is_root: bool,
-    /// Whether the assignment is a root only because of an origin that is not a DO variable.
+    /// Whether the statement is a root although no read of it varies with a DO variable or a section.
     pub is_origin_root: bool,
+    /// Whether the computation reads a neighbour, or is a boundary rule.
+    pub reads_neighbour: bool,
     /// The enclosing induction variables, innermost first, each with the statements of its loop. The list is empty
     /// unless the caller asked for specific statements, as `check` does.
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
-    pub arrays: Vec<Result<ArrayAccess, UndescribedArray>>,
-    /// The positions in `arrays` of the arrays that only supply origins, as `list` does in `i = list(p)`.
-    pub index_lists: Vec<usize>,
-    /// The possible interpretations of the arrays that have a subscript without a DO variable, by their positions in
-    /// `arrays`. The map is empty unless the caller asked for specific statements.
-    pub interpretations: BTreeMap<usize, Interpretations>,
+    pub arrays: Vec<Description>,
+    /// The positions in `arrays` of the arrays that `infer` does not mention, because another specification implies
+    /// them. An example is `list` in `i = list(p)`, which only supplies an origin.
+    pub implied_arrays: Vec<usize>,
+    /// For each position in `arrays`, the later computations on the same line that read the array, with their left
+    /// sides. One specification covers all these reads together.
+    pub shared_arrays: BTreeMap<usize, Vec<(LeftSide, Description)>>,
+}
+
+impl Computation {
+    pub fn id(&self) -> ComputationId {
+        ComputationId { statement: self.statement, is_assignment: self.is_assignment }
+    }
+
+    /// Returns whether the array at a position in `arrays` has a `stencil` or an `access`.
+    pub fn kind_of(&self, index: usize) -> ComputationKind {
+        self.arrays[index].as_ref().map_or(self.left.kind, |access| access.kind)
+    }
+
+    /// Replaces the description of every array with a reason.
+    pub(super) fn withdraw(&mut self, reason: Reason, span: Span) {
+        for description in &mut self.arrays {
+            let (array, spelling, _) = parts_of(description);
+            let (array, spelling) = (array.clone(), spelling.to_owned());
+            *description = Err(UndescribedArray { array, spelling, reason, span, classified: Vec::new() });
+        }
+    }
+
+    /// Describes the array at a position in `arrays` under an interpretation, together with its other reads on the line.
+    ///
+    /// # Errors
+    ///
+    /// The reason why no specification can describe the reads in this way.
+    pub fn describe(&self, index: usize, interpretation: &Interpretation) -> Description {
+        let (array, spelling, classified) = parts_of(&self.arrays[index]);
+        let others =
+            self.shared_arrays.get(&index).into_iter().flatten().map(|(left, description)| (left, description));
+        let mut parts = Vec::new();
+        for (left, description) in [(&self.left, &self.arrays[index])].into_iter().chain(others) {
+            match parts_of(description) {
+                (.., []) => return description.clone(),
+                (.., reads) => parts.push((left, reads)),
+            }
+        }
+        let mut description = relate(array, spelling, &parts, interpretation);
+        let (Ok(ArrayAccess { classified: own, .. }) | Err(UndescribedArray { classified: own, .. })) =
+            &mut description;
+        *own = classified.to_vec();
+        description
+    }
 }

@@ -10,7 +10,7 @@ use camfort_syntax::{Expression, ExpressionKind, ImpliedDo};
 
 use super::Reason;
 use super::alignment::{Alignment, Alignments};
-use super::dimension::{DimensionKind, SectionStart};
+use super::dimension::{DimensionKind, SectionRange};
 use super::reader::ReadCollector;
 use super::section::is_one;
 use super::subscript::{Subscript, SubscriptKind};
@@ -32,10 +32,13 @@ impl ReadCollector<'_, '_> {
             let alignments = alignments.rearranged();
             return values.iter().for_each(|value| self.collect_expression(value, &alignments));
         };
+        // Each item is shorter than the left side.
+        let limits = std::mem::take(&mut self.limits);
         let mut position = Some(Index::constant(0));
         for value in values {
             position = self.collect_constructor_value(value, Placement { axis, shift }, position);
         }
+        self.limits = limits;
     }
 
     /// Collects the reads of one item of an array constructor. `position` is the position of the item's first element,
@@ -114,11 +117,11 @@ impl ReadCollector<'_, '_> {
         let left = self.axes.get(placement.axis)?;
         let step = self.matching_step(implied_do, left)?;
         let first = match left {
-            SectionStart { is_lower_omitted: true, has_unknown_lower_bound: true, .. } => Index::constant(1),
-            SectionStart { lower, .. } => single_value(lower.as_ref()?)?,
+            SectionRange { is_lower_omitted: true, has_unknown_lower_bound: true, .. } => Index::constant(1),
+            SectionRange { lower, .. } => lower.clone()?,
         };
         let displacement = Index::constant(placement.shift.checked_mul(step)?);
-        let initial_value = single_value(&self.evaluator.evaluate(&implied_do.lower))?;
+        let initial_value = self.evaluator.exact(&implied_do.lower);
         initial_value
             .plus_scaled(position, -step)?
             .plus_scaled(&displacement, 1)?
@@ -127,16 +130,14 @@ impl ReadCollector<'_, '_> {
     }
 
     /// Returns the step of an implied DO if it is a constant equal to the stride of the section on the left side.
-    fn matching_step(&self, implied_do: &ImpliedDo, left: &SectionStart) -> Option<i64> {
-        let constant = |values: &[Index]| single_value(values)?.form.as_constant();
-        let step = implied_do.step.as_ref().map_or(Some(1), |step| constant(&self.evaluator.evaluate(step)))?;
-        let stride = left.stride.as_deref().map_or(Some(1), constant)?;
-        (step == stride).then_some(step)
+    fn matching_step(&self, implied_do: &ImpliedDo, left: &SectionRange) -> Option<i64> {
+        let step = implied_do.step.as_ref().map_or(Some(1), |step| self.evaluator.exact(step).form.as_constant());
+        step.filter(|_| step == left.step())
     }
 
     /// Returns the number of elements of an implied DO that has one scalar item per iteration.
     fn implied_do_length(&self, implied_do: &ImpliedDo) -> Option<Index> {
-        let has_unit_step = implied_do.step.as_ref().is_none_or(|step| is_one(&self.evaluator.evaluate(step)));
+        let has_unit_step = implied_do.step.as_ref().is_none_or(|step| is_one(&self.evaluator.exact(step)));
         if !has_unit_step || implied_do.items.iter().any(|item| matches!(item.kind, ExpressionKind::ImpliedDo(_))) {
             return None;
         }
@@ -152,7 +153,7 @@ impl ReadCollector<'_, '_> {
         let mut dimensions = self.dimensions(reference, &classes);
         dimensions.retain(|dimension| dimension.is_section());
         let [dimension] = dimensions.as_slice() else { return None };
-        let DimensionKind::Section(SectionStart { stride: None, .. }, Some(section)) = dimension.kind else {
+        let DimensionKind::Section(SectionRange { stride: None, .. }, Some(section)) = dimension.kind else {
             return None;
         };
         self.range_length(section.lower.as_deref()?, section.upper.as_deref()?)
@@ -160,8 +161,7 @@ impl ReadCollector<'_, '_> {
 
     /// Returns `upper - lower + 1`, the number of indices from `lower` to `upper`.
     fn range_length(&self, lower: &Expression, upper: &Expression) -> Option<Index> {
-        let lower = single_value(&self.evaluator.evaluate(lower))?;
-        let upper = single_value(&self.evaluator.evaluate(upper))?;
+        let (lower, upper) = (self.evaluator.exact(lower), self.evaluator.exact(upper));
         upper.plus_scaled(&lower, -1)?.plus_scaled(&Index::constant(1), 1)
     }
 
@@ -189,7 +189,7 @@ impl ReadCollector<'_, '_> {
             _ => Err(Reason::NonNeighbourIndex),
         };
         subscript.kind = match offset {
-            Ok(offset) => SubscriptKind::Aligned { axis: axis as u32, offset: Ok(offset) },
+            Ok(offset) => SubscriptKind::Aligned { axis: axis as u32, offset: Ok(offset), value: None },
             Err(reason) => SubscriptKind::Unaligned(reason),
         };
     }
@@ -200,8 +200,4 @@ impl ReadCollector<'_, '_> {
 fn axis_index(axis: usize, symbol: SymbolId) -> Index {
     let dependencies = OpaqueDependencies { variables: [symbol].into(), ..OpaqueDependencies::default() };
     Index::opaque(OpaqueKey::LeftSection(axis), dependencies)
-}
-
-fn single_value(values: &[Index]) -> Option<Index> {
-    if let [value] = values { Some(value.clone()) } else { None }
 }

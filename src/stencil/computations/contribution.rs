@@ -28,6 +28,8 @@ pub(super) struct Root {
     /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
     /// section. Any other assignment is described only at the caller's request.
     pub is_root: bool,
+    /// Whether the root is an assignment, and not the operands of a statement.
+    pub is_assignment: bool,
     /// The array reference on the left side of the assignment; the list is empty for a scalar. In paper mode there is
     /// one entry for each subscripted part, so two for `a(i)%b(j)`.
     pub written: Vec<Rc<ArrayReference>>,
@@ -38,6 +40,10 @@ pub(super) struct Root {
     /// Whether reads may be missing because the search was cut short: a statement flows in from too many iterations, or
     /// the work limit for the unit was reached.
     pub is_incomplete: bool,
+    /// Whether a missing include file may define a scalar that flows to the root.
+    pub has_missing_include: bool,
+    /// Whether a value from an earlier iteration flows to the root and depends on its own earlier values.
+    pub has_carried_history: bool,
     /// Number of other assignments whose values flow to this assignment.
     pub contributing_assignments: usize,
     /// Whether a call with unknown reads flows to the root.
@@ -52,10 +58,13 @@ impl Root {
         Root {
             position,
             is_root: true,
+            is_assignment: true,
             written: Vec::new(),
             contributions: Vec::new(),
             unparsed: Vec::new(),
             is_incomplete: false,
+            has_missing_include: false,
+            has_carried_history: false,
             contributing_assignments: 0,
             has_unknown_call: false,
             entry_variables: Vec::new(),

@@ -1,32 +1,48 @@
 //! The dimensions of an array reference.
 
 use camfort_source::Span;
-use camfort_syntax::{ArgumentValue, Expression, Section};
+use camfort_syntax::{Expression, Section};
 
+use super::subscript::Subscript;
 use crate::indices::Index;
 
-/// The first index and the stride of an array section.
-#[derive(Clone, Debug)]
-pub(super) struct SectionStart {
+/// The indices of an array section.
+#[derive(Clone, Default, Debug)]
+pub(super) struct SectionRange {
     /// The first index, or `None` if it is unknown. It may be a symbol for the lower bound of the dimension.
-    pub lower: Option<Vec<Index>>,
+    pub lower: Option<Index>,
+    /// The limit, if it is written.
+    pub upper: Option<Index>,
+    /// The stride, if it is not 1.
+    pub stride: Option<Index>,
     /// Whether no lower bound is written.
     pub is_lower_omitted: bool,
     /// Whether the lower bound of the dimension is unknown, and so may or may not be 1.
     pub has_unknown_lower_bound: bool,
-    /// The stride, if it is not 1.
-    pub stride: Option<Vec<Index>>,
+    /// The lower bound of the dimension, if it is a known constant.
+    pub declared_lower: Option<i64>,
 }
 
-impl SectionStart {
-    /// Creates the start of a section that does not simply begin at the lower bound of its dimension.
-    pub(super) fn explicit(lower: Option<Vec<Index>>, stride: Option<Vec<Index>>) -> Self {
-        SectionStart { lower, is_lower_omitted: false, has_unknown_lower_bound: false, stride }
+impl SectionRange {
+    /// Returns the first index. An unknown lower bound of a whole dimension is assumed to be 1.
+    pub(super) fn first_index(&self) -> Option<Index> {
+        if self.has_unknown_lower_bound { Some(Index::constant(1)) } else { self.lower.clone() }
+    }
+
+    /// Returns the stride if it is a constant.
+    pub(super) fn step(&self) -> Option<i64> {
+        self.stride.as_ref().map_or(Some(1), |stride| stride.form.as_constant())
+    }
+
+    /// Returns the index of the element with the given number, counted from 1.
+    pub(super) fn element(&self, number: &Index) -> Option<Index> {
+        let steps = number.plus_scaled(&Index::constant(1), -1)?;
+        self.first_index()?.plus_scaled(&steps, self.step()?)
     }
 }
 
 /// One dimension of a reference to an array.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct ReferenceDimension<'e> {
     pub kind: DimensionKind<'e>,
     /// The span of the subscript, or of the array's name if the whole array is referenced.
@@ -34,15 +50,15 @@ pub(super) struct ReferenceDimension<'e> {
 }
 
 /// The kinds of subscripts in a dimension.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum DimensionKind<'e> {
-    /// A section, with its syntax. The syntax is `None` for a dimension of a whole array.
-    Section(SectionStart, Option<&'e Section>),
+    /// A section, with its syntax if that is in the current statement.
+    Section(SectionRange, Option<&'e Section>),
     /// A vector subscript (R923): an array of indices.
     Vector(&'e Expression),
-    Index(&'e Expression),
+    Index(Subscript),
     /// Anything else, such as a section of a name that may not be an array.
-    Unknown(&'e ArgumentValue),
+    Unknown,
 }
 
 impl ReferenceDimension<'_> {

@@ -1,18 +1,18 @@
 //! Classifies the form of every index of a computation, for the survey (paper, section 2.1).
 //!
-//! [`super::relate`] stops at the first index that cannot be described, whereas this module gives every index a form.
-//! The two agree: the reads of an array can be classified if and only if all their indices are neighbourhood or
-//! absolute indices.
+//! As in the paper, only DO variables and sections are origins here. So the reads of an array can be described only if
+//! all their indices are neighbourhood or absolute indices.
 
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::Span;
 
+use super::classify::{Classifier, iterations_of};
 use super::contribution::{Contribution, Root};
-use super::coordinate::{Axis, Coordinate, classify_reference, classify_subscript, iterations_of};
-use super::subscript::{ArrayReference, Subscript, SubscriptKind};
+use super::coordinate::{Axis, ClassifiedRead, Coordinate, LeftSide};
+use super::subscript::{Subscript, SubscriptKind};
 use super::unit::UnitContext;
-use super::{Computation, Reason, relative};
-use crate::indices::{Distance, IndexAtom, IndexSum, ValueContext};
+use super::{Computation, Reason, describe};
+use crate::indices::{IndexAtom, IndexSum};
 
 /// The class of one subscript by its form, such as `i + c` or `f * i + c`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -30,8 +30,8 @@ pub enum IndexForm {
 /// An array read, with the form (such as `i + c`) of each subscript.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SurveyRead {
-    /// One form per dimension. If some index is neither a neighbourhood index nor absolute, each index with several
-    /// values is represented by its first value.
+    /// One form per dimension. A reference with an index that is neither a neighbourhood index nor absolute has only one
+    /// read.
     pub indices: Vec<IndexForm>,
     pub span: Span,
     /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
@@ -54,89 +54,74 @@ pub struct SurveyComputation {
 
 /// Describes the computation of a root assignment, and determines the form of each of its subscripts.
 pub(super) fn survey_computation(unit: &UnitContext<'_>, root: &Root) -> SurveyComputation {
-    let by_array = relative::group_by_array(root);
-    let reads = by_array.iter().map(|(_, contributions)| {
-        contributions.iter().flat_map(|contribution| survey_reads(&unit.values, root.position, contribution)).collect()
-    });
+    let by_array = describe::group_by_array(unit, root);
+    let computation = describe::describe(unit, None, root, &by_array);
+    let forms = |contribution: &&Contribution| survey_reads(unit, root.position, &computation.left, contribution);
+    let reads = by_array.iter().map(|contributions| contributions.iter().flat_map(forms).collect()).collect();
     SurveyComputation {
         left: left_forms(unit, root),
-        reads: reads.collect(),
+        reads,
         contributing_assignments: root.contributing_assignments,
-        computation: relative::relativise(unit, root, &by_array),
+        computation,
     }
 }
 
 /// Returns the reads of one reference: several if an index has several values.
-fn survey_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Contribution) -> Vec<SurveyRead> {
-    let read: &ArrayReference = &contribution.read;
-    let survey_read = |indices| SurveyRead { indices, span: read.span, ordinal: read.ordinal };
-    let mut classified_reads = Vec::new();
-    let Err((reason, blamed_span)) = classify_reference(values, root, contribution, &mut classified_reads) else {
-        let form_of = |coordinate| match coordinate {
-            Coordinate::Relative(axis, offset) => IndexForm::Neighbour(axis, offset),
-            Coordinate::Absolute(index) => IndexForm::Absolute(index.form),
-        };
-        let forms = classified_reads.into_iter().map(|read| read.coordinates.into_iter().map(form_of).collect());
-        return forms.map(survey_read).collect();
-    };
-    let path = FlowPath { root, read: contribution.position, distance: Distance::from_slice(&contribution.distance) };
-    let mut indices: Vec<IndexForm> =
-        read.subscripts.iter().map(|subscript| subscript_form(values, &path, subscript)).collect();
-    let is_special = |form: &IndexForm| matches!(form, IndexForm::Affine(..) | IndexForm::Other(_));
-    if !indices.iter().any(is_special) {
-        // Each index is valid, but the pairing of their values is unknown.
-        let dimension = read.subscripts.iter().position(|subscript| subscript.span == blamed_span).unwrap_or(0);
-        if let Some(index) = indices.get_mut(dimension) {
-            *index = IndexForm::Other(reason);
-        }
+fn survey_reads(
+    unit: &UnitContext<'_>,
+    root: FlowPosition,
+    left: &LeftSide,
+    contribution: &Contribution,
+) -> Vec<SurveyRead> {
+    let Contribution { ref read, position, ref distance, .. } = *contribution;
+    let classifier = Classifier { unit, root, left: Some(left), position, distance };
+    let mut reads: Vec<ClassifiedRead> = classifier.reads(read).collect();
+    if let Some(index) = reads.iter().position(|read| read.first_obstacle().is_some()) {
+        reads = vec![reads.swap_remove(index)];
     }
-    vec![survey_read(indices)]
+    let survey_read = |classified: ClassifiedRead| {
+        let forms = classified.coordinates.into_iter().zip(&read.subscripts);
+        let indices = forms.map(|(coordinate, subscript)| form_of(&classifier, coordinate, subscript)).collect();
+        SurveyRead { indices, span: read.span, ordinal: read.ordinal }
+    };
+    reads.into_iter().map(survey_read).collect()
 }
 
 /// Returns the form of each subscript on the left side of a root assignment, or `None` if the left side is a scalar.
 fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     let Root { position, written: ref references, .. } = *root;
-    let path = FlowPath { root: position, read: position, distance: Distance::new() };
-    let form_of = |subscript: &Subscript| match &subscript.kind {
+    let classifier = Classifier { unit, root: position, left: None, position, distance: &[] };
+    let form = |subscript: &Subscript| {
         // The sections of the left side define the axes.
-        SubscriptKind::Aligned { axis, .. } => IndexForm::Neighbour(Axis::Section(*axis), 0),
-        SubscriptKind::Index(_) | SubscriptKind::Window(_) | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_) => {
-            subscript_form(&unit.values, &path, subscript)
+        if let SubscriptKind::Aligned { axis, .. } = subscript.kind {
+            return IndexForm::Neighbour(Axis::Section(axis), 0);
         }
+        let mut coordinates = classifier.coordinates(subscript);
+        let index = coordinates.iter().position(|coordinate| coordinate.reason().is_some()).unwrap_or(0);
+        form_of(&classifier, coordinates.swap_remove(index), subscript)
     };
-    let forms = references.iter().flat_map(|reference| &reference.subscripts).map(form_of);
+    let forms = references.iter().flat_map(|reference| &reference.subscripts).map(form);
     (!references.is_empty()).then(|| forms.collect())
 }
 
-/// The data-flow path from an array read to the root assignment that uses its value.
-struct FlowPath {
-    root: FlowPosition,
-    read: FlowPosition,
-    distance: Distance,
-}
-
-/// Returns the form of one subscript, using its first value if it has several.
-fn subscript_form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> IndexForm {
-    let reason = match classify_subscript(values, path.root, path.read, &path.distance, subscript) {
-        Ok(candidates) => match candidates.first_interior() {
-            Some(Coordinate::Relative(axis, offset)) => return IndexForm::Neighbour(*axis, *offset),
-            Some(Coordinate::Absolute(index)) => return IndexForm::Absolute(index.form.clone()),
-            None => Reason::NonNeighbourIndex,
-        },
-        Err(reason) => reason,
-    };
-    affine_form(values, path, subscript).unwrap_or(IndexForm::Other(reason))
+fn form_of(classifier: &Classifier<'_, '_>, coordinate: Coordinate, subscript: &Subscript) -> IndexForm {
+    match coordinate {
+        Coordinate::Relative(axis, offset) => IndexForm::Neighbour(axis, offset),
+        Coordinate::Absolute(index) => IndexForm::Absolute(index.form),
+        Coordinate::Other(_, reason) => affine_form(classifier, subscript).unwrap_or(IndexForm::Other(reason)),
+    }
 }
 
 /// Returns the form of a subscript that is `f * i + c`.
-fn affine_form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> Option<IndexForm> {
+fn affine_form(classifier: &Classifier<'_, '_>, subscript: &Subscript) -> Option<IndexForm> {
+    let values = &classifier.unit.values;
     let SubscriptKind::Index(indices) = &subscript.kind else { return None };
     let [index] = indices.as_slice() else { return None };
     let (IndexAtom::Variable(symbol), factor) = index.form.single_term()? else { return None };
-    let common_loop = values.common_loop(path.root, path.read);
+    let common_loop = values.common_loop(classifier.root, classifier.position);
     let (id, variable) =
         values.flow.induction_variables(common_loop).find(|(_, variable)| variable.symbol == *symbol)?;
-    let shift = variable.change_over(iterations_of(&path.distance, id)?)?.checked_mul(factor)?;
+    let shift = variable.change_over(iterations_of(classifier.distance, id)?)?.checked_mul(factor)?;
     let offset = index.form.constant_term().checked_sub(shift)?;
     (factor != 1).then_some(IndexForm::Affine(Axis::Variable(*symbol), factor, offset))
 }

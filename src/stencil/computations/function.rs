@@ -120,14 +120,8 @@ pub enum FunctionSubscript {
     Undescribable(Reason),
 }
 
-/// An index that depends on scalar dummy arguments.
-#[derive(Clone, Debug)]
-pub struct FunctionIndex {
-    /// The index as an affine expression in the dummy arguments, which are identified by position.
-    pub form: Affine<usize>,
-    /// Whether the index is periodic or clamped, as in `min(i+1, n)`. `form` is then its value away from the boundary.
-    pub is_periodic_or_clamped: bool,
-}
+/// An index as an affine expression in the scalar dummy arguments, which are identified by position.
+pub type FunctionIndex = Affine<usize>;
 
 /// The lower-case names of a module and of a procedure. The module is `None` for an external procedure.
 pub(super) type ProcedureName = (Option<String>, String);

@@ -3,6 +3,7 @@
 //! - *root*: an assignment in a loop whose value depends on an array read with an induction variable in its subscripts;
 //! - *neighbourhood index*: `i + c` for an induction variable `i`;
 //! - *absolute index*: an index that has no induction variable and is invariant in the loops;
+//! - *origin*: the value from which an offset counts. It is usually an induction variable;
 //! - *relativisation*: if the left side has `i + c`, every read index over `i` is shifted by `-c`;
 //! - *consistency*: in each dimension, the reads use variables of the left side, use a single other variable, or are
 //!   absolute;
@@ -16,14 +17,19 @@
 mod alignment;
 mod call;
 mod called;
+mod classify;
 mod computation;
 mod constructor;
 mod contribution;
 mod coordinate;
+mod describe;
+mod designator;
 mod dimension;
 mod dump;
 mod forms;
 mod function;
+mod lines;
+mod operands;
 mod origins;
 mod passed;
 mod reader;
@@ -37,7 +43,10 @@ mod subscript;
 mod summarise;
 mod unit;
 
-pub use computation::{ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray};
+pub use computation::{
+    ArrayAccess, Computation, ComputationId, ConstantNames, Description, Offsets, OpenSubscript, RelativeRead,
+    UndescribedArray, parts_of,
+};
 pub use coordinate::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenReference, WrittenSubscript,
 };
@@ -47,9 +56,11 @@ pub use function::{
     FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
     NoLibrary, SummaryLibrary,
 };
-pub use origins::{BaseKind, BasedIndex, Interpretation, Interpretations, relate_to_origins};
+pub use lines::statements_on_line;
+pub use operands::has_specifiable_operands;
+pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 pub use reason::Reason;
-pub use relative::{RelativeReads, relate, specifiable_offsets, to_paper_model};
+pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
 pub use subscript::{ArrayReference, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
 
@@ -63,9 +74,10 @@ use camfort_syntax::{StatementId, StatementKind, Tree};
 use crate::indices::{ScalarMemo, ValueContext};
 use contribution::Root;
 use function::ReadSummaries;
-use origins::{GridDimensions, Origins, may_have_offset};
+use origins::GridDimensions;
 use reads::is_array_valued;
-use roots::ExtraAssignments;
+use roots::may_read_neighbour;
+use search::FlowSearch;
 use unit::UnitContext;
 
 /// Returns all computations of a file in source order: the roots, and the assignments in `specified_statements`, which
@@ -77,7 +89,8 @@ pub fn computations(
     specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
-    let may_be_root = |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_have_offset(tree, id);
+    let may_be_root =
+        |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
     let is_needed =
         |statements: &[StatementId]| statements.iter().any(|&id| specified_statements.contains(&id) || may_be_root(id));
     computations_of_units(tree, resolved, paper_mode, specified_statements, library, is_needed)
@@ -93,11 +106,11 @@ pub fn loop_computations(
     let mut computations = Vec::new();
     let is_needed =
         |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
-    for_each_unit(tree, resolved, paper_mode, library, is_needed, |unit| {
-        let describe = |root: &Root| describe_computation(unit, None, root, false);
-        computations.extend(unit.describe_roots(ExtraAssignments::Requested(&BTreeSet::new()), describe).0);
+    for_each_unit(tree, resolved, Model::for_loops(paper_mode), library, is_needed, |unit| {
+        let describe = |root: &Root| describe::describe(unit, None, root, &describe::group_by_array(unit, root));
+        computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), false, describe).0);
     });
-    computations.sort_by_key(|computation: &Computation| computation.statement);
+    computations.sort_by_key(Computation::id);
     computations
 }
 
@@ -126,24 +139,75 @@ fn computations_of_units(
     is_needed: impl Fn(&[StatementId]) -> bool,
 ) -> Vec<Computation> {
     let mut computations = Vec::new();
-    let grids = GridDimensions::new(tree, resolved);
-    for_each_unit(tree, resolved, paper_mode, library, is_needed, |unit| {
-        let flow = unit.values.flow;
-        let (Some(&first), Some(&last)) = (flow.statements.first(), flow.statements.last()) else { return };
-        let positions =
-            specified_statements.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
-        let origins = (!paper_mode).then(|| Origins::new(unit, &grids));
-        let describe =
-            |root: &Root| describe_computation(unit, origins.as_ref(), root, !specified_statements.is_empty());
-        let (roots, covered_positions) = unit.describe_roots(ExtraAssignments::Requested(&positions), describe);
-        computations.extend(roots);
-        if !paper_mode {
-            computations.extend(unit.origin_roots(covered_positions, describe));
+    let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
+    let model = if paper_mode { Model::Paper } else { Model::Origins };
+    for_each_unit(tree, resolved, model, library, is_needed, |unit| {
+        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements);
+        if specified_statements.is_empty() {
+            for description in unit_computations.iter_mut().flat_map(|computation| &mut computation.arrays) {
+                let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
+                *classified = Vec::new();
+            }
         }
+        computations.extend(unit_computations);
     });
-    // A specified assignment may also be the root of an origin.
-    computations.sort_by_key(|computation: &Computation| (computation.statement, !computation.is_root));
-    computations.dedup_by_key(|computation| computation.statement);
+    computations.sort_by_key(Computation::id);
+    computations
+}
+
+/// Returns the roots of a unit, and the other computations on their lines and on those of `specified_statements`.
+fn unit_computations(
+    unit: &UnitContext<'_>,
+    grids: Option<&GridDimensions<'_>>,
+    specified_statements: &BTreeSet<StatementId>,
+) -> Vec<Computation> {
+    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
+    let describe = |root: &Root| {
+        let loops = unit.values.counters(root.position).filter(|_| !specified_statements.is_empty());
+        let loops = loops
+            .map(|(id, counter)| (counter.symbol, flow.loops.loops[id].header..=flow.loops.loops[id].last_statement));
+        Computation {
+            loops: loops.collect(),
+            ..describe::describe(unit, grids, root, &describe::group_by_array(unit, root))
+        }
+    };
+    let mut search = FlowSearch::new(unit);
+    let (mut computations, covered_positions) = unit.describe_roots(&mut search, false, describe);
+    let range = flow.statements.first().zip(flow.statements.last());
+    let mut statements: BTreeSet<StatementId> =
+        range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
+    if !paper_mode {
+        computations.extend(unit.origin_roots(&mut search, covered_positions, describe));
+        computations.extend(unit.operand_roots(&mut search, describe));
+        let is_alone = |computation: &&Computation| {
+            computation.is_assignment
+                && statements_on_line(tree, computation.statement) == (computation.statement..computation.statement + 1)
+        };
+        statements.extend(
+            computations.iter().filter(|computation| !is_alone(computation)).map(|computation| computation.statement),
+        );
+        let lines: BTreeSet<_> = statements
+            .iter()
+            .map(|&statement| statements_on_line(tree, statement))
+            .map(|line| (line.start.raw(), line.end.raw()))
+            .collect();
+        statements = lines.into_iter().flat_map(|(start, end)| start..end).map(StatementId::from_raw).collect();
+    }
+    let roots: BTreeSet<ComputationId> = computations.iter().map(Computation::id).collect();
+    for statement in statements {
+        let missing = [false, true]
+            .into_iter()
+            .filter(|&is_assignment| !roots.contains(&ComputationId { statement, is_assignment }));
+        let non_roots =
+            missing.filter_map(|is_assignment| unit.non_root(&mut search, flow.position(statement)?, is_assignment));
+        computations.extend(
+            non_roots.filter(|root| root.is_assignment || !root.contributions.is_empty()).map(|root| describe(&root)),
+        );
+    }
+    computations.sort_by_key(Computation::id);
+    if !paper_mode {
+        lines::join_lines(tree, &mut computations);
+    }
     computations
 }
 
@@ -158,19 +222,36 @@ pub fn survey_computations(
     let mut computations = Vec::new();
     let is_needed =
         |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
-    for_each_unit(tree, resolved, paper_mode, library, is_needed, |unit| {
+    for_each_unit(tree, resolved, Model::for_loops(paper_mode), library, is_needed, |unit| {
         let describe = |root: &Root| forms::survey_computation(unit, root);
-        computations.extend(unit.describe_roots(ExtraAssignments::FixedReads, describe).0);
+        computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), true, describe).0);
     });
     computations.sort_by_key(|entry: &SurveyComputation| entry.computation.statement);
     computations
+}
+
+/// The rules by which reads are described.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Model {
+    /// The rules of the paper and of CamFort.
+    Paper,
+    /// The extensions, but only DO variables and sections are origins.
+    Loops,
+    /// All extensions.
+    Origins,
+}
+
+impl Model {
+    fn for_loops(paper_mode: bool) -> Self {
+        if paper_mode { Model::Paper } else { Model::Loops }
+    }
 }
 
 /// Analyses each program unit whose list of statements `is_needed` accepts.
 fn for_each_unit(
     tree: &Tree,
     resolved: &Resolved,
-    paper_mode: bool,
+    model: Model,
     library: &dyn SummaryLibrary,
     is_needed: impl Fn(&[StatementId]) -> bool,
     mut visit: impl FnMut(&UnitContext<'_>),
@@ -184,18 +265,18 @@ fn for_each_unit(
             continue;
         }
         let flow = unit_flow(tree, resolved, unit, statements.clone(), summaries.conservative_effects(unit));
-        let names_in_unparsed = relative::names_in_unparsed(tree, resolved, &flow);
+        let names_in_unparsed = describe::names_in_unparsed(tree, resolved, &flow);
         let values = ValueContext {
             tree,
             resolved,
             flow: &flow,
-            paper_mode,
+            paper_mode: model == Model::Paper,
             changed_by_internal: &changed_by_internal,
             lower_bounds: &summaries.lower_bounds,
             is_summarising: false,
             memo: ScalarMemo::default(),
         };
-        visit(&UnitContext::new(values, &names_in_unparsed, &summaries));
+        visit(&UnitContext::new(values, &names_in_unparsed, &summaries, model == Model::Origins));
     }
 }
 
@@ -206,39 +287,4 @@ fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper_mode: bool, id: Statem
     let context = ExpressionContext { tree, resolved, statement: id };
     matches!(kind, StatementKind::Do { .. } | StatementKind::ForallConstruct(_) | StatementKind::Forall { .. })
         || !paper_mode && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
-}
-
-/// Builds the `Computation` for a root assignment. `keep_classified` also retains the reads as written, which are
-/// needed to check a specification.
-fn describe_computation(
-    unit: &UnitContext<'_>,
-    origins: Option<&Origins<'_, '_>>,
-    root: &Root,
-    keep_classified: bool,
-) -> Computation {
-    let by_array = relative::group_by_array(root);
-    let mut computation = relative::relativise(unit, root, &by_array);
-    if let Some(origins) = origins {
-        origins.apply(root, &by_array, &mut computation);
-    }
-    if keep_classified {
-        let loops = &unit.values.flow.loops;
-        let induction_variables = unit.values.flow.induction_variables(loops.innermost(root.position));
-        computation.loops = induction_variables
-            .map(|(id, variable)| (variable.symbol, loops.loops[id].header..=loops.loops[id].last_statement))
-            .collect();
-    } else {
-        computation.interpretations.clear();
-        for array in &mut computation.arrays {
-            match array {
-                Ok(access) => access.classified = Vec::new(),
-                Err(undescribed) => {
-                    undescribed.classified = Vec::new();
-                    undescribed.partly_classified = Box::default();
-                    undescribed.partial.iter_mut().for_each(|access| access.classified = Vec::new());
-                }
-            }
-        }
-    }
-    computation
 }

@@ -73,6 +73,20 @@ impl ReadCollector<'_, '_> {
         argument_reads.for_each(|read| read.is_passed_to_unknown = true);
     }
 
+    /// Marks the elements that a CALL is known to pass to dummy arrays.
+    pub(super) fn mark_sequence_association(&mut self, callee: SymbolId, call: &Reference) {
+        for (position, actual) in call.arguments().enumerate() {
+            let Some(argument) = actual.expression().filter(|argument| self.passed_array(argument).is_some()) else {
+                continue;
+            };
+            if self.context().is_scalar(argument)
+                && matches!(self.dummy_rank(callee, position, actual), DummyRank::Array)
+            {
+                self.mark_passed_to_unknown(0, argument);
+            }
+        }
+    }
+
     /// Returns whether `x` in `name(x)` may be an integer, in which case `name` may be an array.
     pub(super) fn may_be_index(&self, argument: &Expression) -> bool {
         let context = self.context();
@@ -100,13 +114,14 @@ impl ReadCollector<'_, '_> {
         }
     }
 
-    /// Returns the rank of the dummy argument for an actual argument of a function.
+    /// Returns the rank of the dummy argument for an actual argument of a procedure.
     #[expect(clippy::wildcard_enum_match_arm, reason = "without an interface only a body in the file says more")]
     fn dummy_rank(&self, function: SymbolId, position: usize, actual: &Argument) -> DummyRank {
         let context = self.context();
         let classify_dummy = |is_array| if is_array { DummyRank::Array } else { DummyRank::Scalar };
         match &context.resolved.symbol(function).kind {
-            SymbolKind::Function { interface: Some(interface) } => {
+            SymbolKind::Function { interface: Some(interface) }
+            | SymbolKind::Subroutine { interface: Some(interface) } => {
                 let dummy = interface.dummy_for(actual, position, &context.tree.names);
                 dummy.map_or(DummyRank::Unknown, |dummy| classify_dummy(dummy.shape.is_some()))
             }

@@ -8,11 +8,10 @@
 //!
 //! Entry points: [`assignment_references`] for an assignment, [`ReadCollector`] for any expression.
 
-use camfort_semantics::flow::{FlowPosition, associated_element, canonical_symbol, selector_of};
-use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::flow::{FlowPosition, canonical_symbol, selector_of};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Part, Reference,
     Section, StatementId, UnaryOperator,
@@ -21,7 +20,8 @@ use rustc_hash::FxHashMap;
 
 use super::Reason;
 use super::alignment::{Alignment, Alignments, operand_alignments};
-use super::dimension::{DimensionKind, ReferenceDimension};
+use super::designator::{Designator, Dimensions, variable_selector};
+use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
 use super::reader::ReadCollector;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use super::unit::UnitContext;
@@ -37,14 +37,8 @@ pub(super) fn assignment_references(
     value: &Expression,
 ) -> (Vec<ArrayReference>, Vec<ArrayReference>) {
     let mut collector = ReadCollector::new(unit, position);
-    if !unit.values.paper_mode {
-        collector.axes = collector.section_starts(target);
-    }
-    let alignments = Alignments::aligned(collector.axes.len());
-    let span = collector.context().tree.statements[collector.context().statement].span;
-    collector.collect_array(target, span, &alignments);
-    let writes = collector.reads.extract_if(.., |reference| reference.span == span).collect();
-    collector.collect_expression(value, &alignments);
+    let writes = collector.collect_target(target);
+    collector.collect_expression(value, &Alignments::aligned(collector.axes.len()));
     if collector.context().is_from_macro() {
         number_macro_reads(&mut collector.reads);
     }
@@ -52,7 +46,7 @@ pub(super) fn assignment_references(
 }
 
 /// Numbers the reads from one macro expansion in order, so that they can be distinguished although they share a span.
-fn number_macro_reads(reads: &mut [ArrayReference]) {
+pub(super) fn number_macro_reads(reads: &mut [ArrayReference]) {
     let mut read_counts: FxHashMap<(Span, StatementId), u32> = FxHashMap::default();
     for read in &*reads {
         *read_counts.entry((read.span, read.statement)).or_default() += 1;
@@ -65,6 +59,19 @@ fn number_macro_reads(reads: &mut [ArrayReference]) {
 }
 
 impl ReadCollector<'_, '_> {
+    /// Takes the sections of a left side as the axes, collects the reads in its subscripts, and returns the arrays that
+    /// it writes.
+    pub(super) fn collect_target(&mut self, target: &Reference) -> Vec<ArrayReference> {
+        let span = self.context().tree.statements[self.context().statement].span;
+        let first_read = self.reads.len();
+        if !self.collect_array(target, span, None) {
+            return Vec::new();
+        } else if self.values().paper_mode {
+            return self.reads.extract_if(first_read.., |reference| reference.span == span).collect();
+        }
+        self.reads.pop().into_iter().collect()
+    }
+
     /// Collects the array reads of an expression. `alignments` relates the expression's dimensions to the sections of
     /// the left side.
     pub(super) fn collect_expression(&mut self, expression: &Expression, alignments: &Alignments) {
@@ -142,7 +149,7 @@ impl ReadCollector<'_, '_> {
         if let Some((function, list)) = intrinsic.filter(|_| !self.values().paper_mode) {
             return self.collect_intrinsic(function, list, alignments);
         }
-        if self.collect_array(reference, span, alignments) {
+        if self.collect_array(reference, span, Some(alignments)) {
             return;
         }
         if !self.values().paper_mode
@@ -223,7 +230,7 @@ impl ReadCollector<'_, '_> {
 
     /// Runs `read` to collect the reads of the selector in `statement`, and attributes them to the associate name at
     /// `span`. Returns `false` if the selector cannot be inlined.
-    fn inline_selector(&mut self, statement: StatementId, span: Span, read: impl FnOnce(&mut Self)) -> bool {
+    pub(super) fn inline_selector(&mut self, statement: StatementId, span: Span, read: impl FnOnce(&mut Self)) -> bool {
         let values = self.values();
         let Some(position) = values.flow.position(statement) else { return false };
         if !self.unit.try_count_inlining() {
@@ -233,102 +240,72 @@ impl ReadCollector<'_, '_> {
         let saved_evaluator = std::mem::replace(&mut self.evaluator, Evaluator::new(values, position));
         read(self);
         self.evaluator = saved_evaluator;
-        self.move_reads_to_use(first_read, self.evaluator.position, position);
         self.attribute_reads(first_read, span);
         true
     }
 
-    /// If a reference denotes an array, records the read of that array and the reads in its subscripts. Returns `false`
-    /// for a scalar or a function.
-    fn collect_array(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
-        let context = self.context();
+    /// If a reference denotes an array, records the reads in its subscripts and then the read of that array. Returns
+    /// `false` for a scalar or a function. `alignments` is `None` for a left side, which defines the axes.
+    fn collect_array(&mut self, reference: &Reference, span: Span, alignments: Option<&Alignments>) -> bool {
+        let (context, paper_mode) = (self.context(), self.values().paper_mode);
         let Some(first) = reference.parts.first() else { return false };
         let Some(symbol) = context.resolved.symbol_at(context.statement, first.name.name) else { return false };
-        if !self.values().paper_mode && self.collect_associated_element(reference, symbol, span, alignments) {
-            return true;
-        }
         let is_array = |class: &PartClass| matches!(class, PartClass::Array { .. });
-        if reference.as_name().is_some() && !is_array(&context.resolved.classify_first_part(symbol, first)) {
+        let is_associated = !paper_mode && variable_selector(context, symbol).is_some();
+        if !is_associated
+            && reference.as_name().is_some()
+            && !is_array(&context.resolved.classify_first_part(symbol, first))
+        {
             return false;
         }
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         let is_unknown = |(part, class): (&Part, &PartClass)| *class == PartClass::Unknown && !part.lists.is_empty();
         let has_unknown = reference.parts.iter().zip(&classes).any(is_unknown);
-        if !classes.iter().any(is_array) && !has_unknown {
+        let is_call =
+            classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::StructureConstructor));
+        if is_call || !is_associated && !has_unknown && !classes.iter().any(is_array) {
             return false;
         }
-        if classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::StructureConstructor)) {
-            return false;
-        }
-        let array = |key, parts: &[Part], subscripts, is_known_array| ArrayReference {
+        let array = |key, spelling, subscripts, is_known_array| ArrayReference {
             is_known_array,
-            ..ArrayReference::new(key, spelling(context, parts), span, context.statement, subscripts)
+            ..ArrayReference::new(key, spelling, span, context.statement, subscripts)
         };
-        if self.values().paper_mode {
+        if paper_mode {
             let parts = reference.parts.iter().zip(&classes).enumerate();
             let arrays = parts.filter(|(_, (part, class))| is_array(class) || is_unknown((part, class)));
             for (index, (part, class)) in arrays {
                 let subscripts = paper_subscripts(&self.evaluator, part, class);
                 let key = ArrayKey::new(symbol, &reference.parts[..=index]);
-                self.reads.push(array(key, std::slice::from_ref(part), subscripts, is_array(class)));
+                self.reads.push(array(key, spelling(context, std::slice::from_ref(part)), subscripts, is_array(class)));
             }
             let lists = reference.parts.iter().flat_map(|part| part.all_lists());
-            lists.for_each(|list| self.collect_arguments(list, alignments));
+            lists.for_each(|list| self.collect_arguments(list, &Alignments::scalar()));
             return true;
         }
-        let subscripts = self.subscripts(reference, &classes, alignments);
-        let key = ArrayKey::new(canonical_symbol(context.resolved, symbol), &reference.parts);
-        self.reads.push(array(key, &reference.parts, subscripts, !has_unknown));
-        true
-    }
-
-    /// Records an array read through an associate name whose selector is an array element or part of an element.
-    fn collect_associated_element(
-        &mut self,
-        reference: &Reference,
-        symbol: SymbolId,
-        span: Span,
-        alignments: &Alignments,
-    ) -> bool {
-        let context = self.context();
-        let Some((statement, selector)) = associated_element(context.tree, context.resolved, symbol) else {
-            return false;
+        let written = self.written_designator(symbol, reference, &classes);
+        let resolved = if is_associated { self.resolved_designator(&written, reference, span) } else { None };
+        let (designator, alias) = match resolved {
+            Some(resolved) if resolved.is_composed && is_array(&classes[0]) => (resolved, Some(written)),
+            resolved => (resolved.unwrap_or(written), None),
         };
-        let ExpressionKind::Reference(selector_reference) = &selector.kind else { return false };
-        let read_element = |collector: &mut Self| {
-            collector.collect_array(selector_reference, selector.span, &Alignments::scalar());
-        };
-        if !self.inline_selector(statement, span, read_element) {
+        if designator.dimensions.is_empty() && !has_unknown {
             return false;
         }
-        let Some(mut element) = self.reads.pop() else { return false };
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
-        element.subscripts.extend(self.subscripts(reference, &classes, alignments));
-        let components = &reference.parts[1..];
-        element.array.components.extend(components.iter().map(|part| part.name.name));
-        if !components.is_empty() {
-            element.spelling += &format!("%{}", spelling(context, components));
+        if alignments.is_none() {
+            self.axes = designator.dimensions.iter().filter_map(axis).collect();
+            self.limits = vec![None; self.axes.len()];
         }
-        self.reads.push(element);
+        let left_alignments = Alignments::aligned(if alignments.is_none() { self.axes.len() } else { 0 });
+        self.collect_subscript_reads(reference, &classes);
+        if let Some((Designator { key, spelling, dimensions, .. }, alignments)) = alias.zip(alignments) {
+            let subscripts = self.subscripts(dimensions, alignments);
+            self.reads.push(ArrayReference { is_alias: true, ..array(key, spelling, subscripts, !has_unknown) });
+        }
+        let Designator { key, spelling, dimensions, is_composed } = designator;
+        let subscripts = self.subscripts(dimensions, alignments.unwrap_or(&left_alignments));
+        self.reads
+            .push(ArrayReference { ordinal: is_composed.into(), ..array(key, spelling, subscripts, !has_unknown) });
         true
-    }
-
-    /// Moves the reads in `self.reads[first_read..]` from the statement that evaluates their subscripts to the
-    /// statement that uses them. A subscript whose value may differ between the two becomes an unknown fixed index, or
-    /// a loop-varying index if a loop encloses both statements.
-    fn move_reads_to_use(&mut self, first_read: usize, use_position: FlowPosition, position: FlowPosition) {
-        let values = self.values();
-        let no_loop = values.common_loop(use_position, position).is_none();
-        for subscript in self.reads[first_read..].iter_mut().flat_map(|read| &mut read.subscripts) {
-            let (SubscriptKind::Index(indices) | SubscriptKind::Window(indices)) = &subscript.kind else { continue };
-            if !indices.iter().all(|value| values.has_same_meaning(use_position, position, value)) {
-                subscript.kind = if no_loop {
-                    SubscriptKind::Index(vec![Index::unknown(OpaqueKey::Evaluated(indices.clone(), position))])
-                } else {
-                    SubscriptKind::Other(Reason::LoopVaryingIndex)
-                };
-            }
-        }
     }
 
     /// Attributes the reads in `self.reads[first_read..]` to the reference at `span`, and numbers them in order.
@@ -339,61 +316,52 @@ impl ReadCollector<'_, '_> {
         }
     }
 
-    /// Returns the subscripts of all parts of a reference to an array, given the alignments of its sections.
-    fn subscripts(&mut self, reference: &Reference, classes: &[PartClass], alignments: &Alignments) -> Vec<Subscript> {
-        let dimensions = self.dimensions(reference, classes);
-        let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
-        let mut sections = 0..rank;
-        let mut alignment = || {
-            sections.next().map_or(Alignment::Unknown(Reason::NonNeighbourIndex), |dimension| {
-                alignments.dimension(dimension, rank)
-            })
-        };
-        let mut subscripts = Vec::with_capacity(dimensions.len());
-        for ReferenceDimension { kind, span } in dimensions {
-            let (mut constant_name, mut name_with_offset) = (None, None);
-            let kind = match kind {
-                DimensionKind::Section(start, triplet) => {
-                    triplet.into_iter().for_each(|section| self.collect_bounds(section));
-                    self.section_subscript(triplet, &start, &alignment(), span)
-                }
-                DimensionKind::Vector(index) => {
-                    self.collect_expression(index, &Alignments::PerDimension(vec![alignment()]));
-                    SubscriptKind::Other(Reason::IndirectIndex)
-                }
-                DimensionKind::Index(index) => {
-                    let first_read = self.reads.len();
-                    self.collect_expression(index, &Alignments::scalar());
-                    if classes.contains(&PartClass::Unknown) && !self.may_be_index(index) {
-                        self.mark_passed_to_unknown(first_read, index);
-                    }
-                    constant_name = self.constant_name(index);
-                    let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(index);
-                    name_with_offset = name.map(|name| (name, offset));
-                    SubscriptKind::Index(self.evaluator.evaluate(index))
-                }
-                DimensionKind::Unknown(value) => {
-                    self.collect_argument(value, &Alignments::unknown());
-                    SubscriptKind::Other(Reason::NonNeighbourIndex)
-                }
-            };
-            subscripts.push(Subscript { kind, span, constant_name, name_with_offset });
-        }
+    /// Collects the reads in the subscripts of a reference, except in vector subscripts.
+    pub(super) fn collect_subscript_reads(&mut self, reference: &Reference, classes: &[PartClass]) {
         for (part, class) in reference.parts.iter().zip(classes) {
-            let has_subscripts = matches!(class, PartClass::Array { .. } | PartClass::Unknown);
-            let other_lists = part.all_lists().skip(usize::from(has_subscripts));
-            other_lists.for_each(|list| self.collect_arguments(list, &Alignments::scalar()));
+            let (is_array, is_unknown) = (matches!(class, PartClass::Array { .. }), *class == PartClass::Unknown);
+            for subscript in part.all_lists().flat_map(|list| &list.items) {
+                let first_read = self.reads.len();
+                match subscript.expression() {
+                    Some(index) if is_array && self.context().is_array(index) => {}
+                    Some(index) => {
+                        self.collect_expression(index, &Alignments::scalar());
+                        if classes.contains(&PartClass::Unknown) && !self.may_be_index(index) {
+                            self.mark_passed_to_unknown(first_read, index);
+                        }
+                    }
+                    None if is_unknown => self.collect_argument(&subscript.value, &Alignments::unknown()),
+                    None => self.collect_argument(&subscript.value, &Alignments::scalar()),
+                }
+            }
         }
-        subscripts
     }
 
-    /// Returns the source spelling of an index if it is a named constant.
-    fn constant_name(&self, index: &Expression) -> Option<Box<str>> {
-        let ExpressionKind::Reference(reference) = &index.kind else { return None };
-        reference.as_name()?;
-        let context = self.context();
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
-        (classes.as_slice() == [PartClass::Constant]).then(|| spelling(context, &reference.parts).into())
+    /// Returns the subscripts of an array's dimensions, given the alignments of its sections. Also collects the reads in
+    /// vector subscripts.
+    fn subscripts(&mut self, dimensions: Dimensions<'_>, alignments: &Alignments) -> Vec<Subscript> {
+        let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
+        let mut sections = (0..rank).map(|dimension| alignments.dimension(dimension, rank));
+        let mut alignment = || sections.next().unwrap_or(Alignment::Unknown(Reason::NonNeighbourIndex));
+        let subscript = |ReferenceDimension { kind, span }| match kind {
+            DimensionKind::Section(range, triplet) => self.section_subscript(triplet, &range, &alignment(), span),
+            DimensionKind::Vector(index) => {
+                self.collect_expression(index, &Alignments::PerDimension(vec![alignment()]));
+                Subscript::new(SubscriptKind::Other(Reason::IndirectIndex), span)
+            }
+            DimensionKind::Index(subscript) => subscript,
+            DimensionKind::Unknown => Subscript::new(SubscriptKind::Other(Reason::NonNeighbourIndex), span),
+        };
+        dimensions.into_iter().map(subscript).collect()
+    }
+}
+
+/// Returns the indices of a dimension of a left side, if it has several.
+fn axis(dimension: &ReferenceDimension<'_>) -> Option<SectionRange> {
+    match &dimension.kind {
+        DimensionKind::Section(range, _) => Some(range.clone()),
+        DimensionKind::Vector(_) => Some(SectionRange::default()),
+        DimensionKind::Index(_) | DimensionKind::Unknown => None,
     }
 }
 
@@ -410,7 +378,7 @@ fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClas
         | PartClass::StructureConstructor
         | PartClass::Constant => return Vec::new(),
     };
-    let whole_dimension = SubscriptKind::Aligned { axis: 0, offset: Ok(0) };
+    let whole_dimension = SubscriptKind::Aligned { axis: 0, offset: Ok(0), value: None };
     let subscript_kind = |subscript: &Argument| match &subscript.value {
         ArgumentValue::Expression(expression) => SubscriptKind::Index(evaluator.evaluate(expression)),
         ArgumentValue::Section(section) if section.stride.is_some() => SubscriptKind::Other(Reason::StridedSection),

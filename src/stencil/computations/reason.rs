@@ -19,14 +19,22 @@ pub enum Reason {
     LeftSideNotNeighbour,
     /// A subscript changes in the loop but has no induction variable, such as a scalar that the loop assigns.
     LoopVaryingIndex,
+    /// A scalar carries the element, and not every iteration refreshes that scalar.
+    UnknownAge,
     /// It is unknown whether the name is an array or a function.
     UndeclaredArray,
     /// An unparsed statement may define a scalar that flows to the computation.
     UnparsedStatementInFlow,
+    /// A missing include file may define a scalar that flows to the computation.
+    MissingInclude,
     /// The array is passed to a procedure whose reads are unknown.
     ProcedureInFlow,
     /// An array section with a stride.
     StridedSection,
+    /// An array section that seems longer or shorter than the left side.
+    SectionLength,
+    /// The statement is not an assignment, a condition, a loop or a CALL. It is usually input or output.
+    NotAComputation,
     /// The statement shares its line with others, so no comment can apply to it alone.
     SeveralStatementsOnLine,
     /// The statement begins in a macro expansion.
@@ -42,7 +50,7 @@ pub enum Reason {
 }
 
 impl Reason {
-    pub const ALL: [Reason; 17] = [
+    pub const ALL: [Reason; 21] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,
         Reason::SymbolicOffset,
@@ -51,10 +59,14 @@ impl Reason {
         Reason::SeveralOffsetsOnLeft,
         Reason::LeftSideNotNeighbour,
         Reason::LoopVaryingIndex,
+        Reason::UnknownAge,
         Reason::UndeclaredArray,
         Reason::UnparsedStatementInFlow,
+        Reason::MissingInclude,
         Reason::ProcedureInFlow,
         Reason::StridedSection,
+        Reason::SectionLength,
+        Reason::NotAComputation,
         Reason::SeveralStatementsOnLine,
         Reason::InsideMacro,
         Reason::InsideInclude,
@@ -73,10 +85,14 @@ impl Reason {
             Reason::SeveralOffsetsOnLeft => "several-offsets-on-left",
             Reason::LeftSideNotNeighbour => "left-side-not-neighbour",
             Reason::LoopVaryingIndex => "loop-varying-index",
+            Reason::UnknownAge => "unknown-age",
             Reason::UndeclaredArray => "undeclared-array",
             Reason::UnparsedStatementInFlow => "unparsed-statement-in-flow",
+            Reason::MissingInclude => "missing-include",
             Reason::ProcedureInFlow => "procedure-in-flow",
             Reason::StridedSection => "strided-section",
+            Reason::SectionLength => "section-length",
+            Reason::NotAComputation => "not-a-computation",
             Reason::SeveralStatementsOnLine => "several-statements-on-line",
             Reason::InsideMacro => "inside-macro",
             Reason::InsideInclude => "inside-include",
@@ -98,10 +114,14 @@ impl Reason {
             Reason::SeveralOffsetsOnLeft => "an induction variable appears on the left side with two different offsets",
             Reason::LeftSideNotNeighbour => "an index on the left side is not of the form i + c",
             Reason::LoopVaryingIndex => "an index without an induction variable changes inside the loop",
+            Reason::UnknownAge => "a scalar carries the element from an unknown earlier iteration",
             Reason::UndeclaredArray => "it is not known whether this is an array or a function",
             Reason::UnparsedStatementInFlow => "a statement that may affect this one could not be parsed",
+            Reason::MissingInclude => "a missing include file may change a scalar that the statement uses",
             Reason::ProcedureInFlow => "a called procedure may read more of the array than the element passed to it",
             Reason::StridedSection => "an array section has a stride",
+            Reason::SectionLength => "an array section does not seem to have the same length as the others",
+            Reason::NotAComputation => "the statement is not an assignment, a condition, a loop or a CALL",
             Reason::SeveralStatementsOnLine => "the statement shares its line with another one",
             Reason::InsideMacro => "the statement begins in a macro",
             Reason::InsideInclude => {

@@ -1,37 +1,31 @@
 //! Computation roots and the reads that flow to them (docs/reference/semantics.md, section 2).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition};
-use camfort_syntax::visit::walk_indices;
-use camfort_syntax::{Expression, ExpressionKind, Reference};
+use camfort_syntax::visit::{walk_expressions, walk_indices, walk_subexpressions};
+use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
 use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
-use super::origins::may_have_offset;
+use super::operands::{has_specifiable_operands, operand_references, operands};
+use super::origins::is_shifted;
 use super::reads::is_array_valued;
 use super::search::FlowSearch;
-use super::subscript::{ArrayReference, SubscriptKind};
+use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
-use super::{ArrayAccess, Computation, Reason};
+use super::{Computation, Reason};
 use crate::indices::{Index, ValueContext};
 
-/// The assignments to describe in addition to the computation roots.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum ExtraAssignments<'a> {
-    /// The assignments at these positions, whether or not arrays flow to them.
-    Requested(&'a BTreeSet<FlowPosition>),
-    /// The assignments whose array reads have no induction variable (paper, section 2.1).
-    FixedReads,
-}
-
 impl UnitContext<'_> {
-    /// Calls `describe` on each computation root and on each assignment that `selection` selects, in source order, and
-    /// returns the results with the positions of the roots and of their parts. The `Root` values are not retained,
-    /// because they can be large.
+    /// Calls `describe` on each root that varies with a loop or section, in source order, and returns the results with
+    /// the positions of the roots and of their parts. The `Root` values are not retained, because they can be large.
+    /// `includes_fixed_reads` adds the assignments whose array reads have no induction variable (paper, section 2.1).
     pub(super) fn describe_roots<T>(
         &self,
-        selection: ExtraAssignments<'_>,
+        search: &mut FlowSearch<'_, '_>,
+        includes_fixed_reads: bool,
         mut describe: impl FnMut(&Root) -> T,
     ) -> (Vec<T>, FixedBitSet) {
         let flow = self.values.flow;
@@ -42,7 +36,6 @@ impl UnitContext<'_> {
         };
         let (mut scalars, elements): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(may_be_root).partition(|&position| self.defines_scalar(position));
-        let mut search = FlowSearch::new(self);
         let mut in_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
         let mut in_non_root = in_root.clone();
         let mut roots: BTreeMap<FlowPosition, T> = BTreeMap::new();
@@ -58,38 +51,30 @@ impl UnitContext<'_> {
             if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
                 in_root.extend(absorbed_indices);
                 roots.insert(position, describe(&root));
-            } else if matches!(selection, ExtraAssignments::FixedReads)
-                && !root.contributions.is_empty()
-                && !in_non_root.contains(position.index())
+            } else if includes_fixed_reads && !root.contributions.is_empty() && !in_non_root.contains(position.index())
             {
                 in_non_root.extend(absorbed_indices);
                 non_roots.insert(position, describe(&Root { is_root: false, ..root }));
             }
         };
         // An assignment to an array element flows to nothing, so these come first.
-        elements.into_iter().for_each(|position| try_as_root(&mut search, &mut in_root, position));
+        elements.into_iter().for_each(|position| try_as_root(search, &mut in_root, position));
         scalars.retain(|position| !in_root.contains(position.index()));
         for position in search.consumers_first(&scalars) {
-            try_as_root(&mut search, &mut in_root, position);
+            try_as_root(search, &mut in_root, position);
         }
         // With cyclic flow, a statement may be visited before the root that it is part of.
         non_roots.retain(|&position, _| !in_root.contains(position.index()));
-        if let ExtraAssignments::Requested(specified_positions) = selection {
-            let remaining_positions = specified_positions.iter().filter(|position| !roots.contains_key(position));
-            for &position in remaining_positions.filter(|&&position| self.values.assignment(position).is_some()) {
-                let (non_root, _) = search.contributions(position);
-                non_roots.insert(position, describe(&Root { is_root: false, ..non_root }));
-            }
-        }
         in_root.extend(roots.keys().map(|position| position.index()));
         roots.append(&mut non_roots);
         (roots.into_values().collect(), in_root)
     }
 
-    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet in
+    /// Returns the assignments that read a neighbour or two elements of one array, and are not yet in
     /// `covered_positions` as a root or a part of one.
     pub(super) fn origin_roots(
         &self,
+        search: &mut FlowSearch<'_, '_>,
         mut covered_positions: FixedBitSet,
         describe: impl Fn(&Root) -> Computation,
     ) -> Vec<Computation> {
@@ -101,10 +86,9 @@ impl UnitContext<'_> {
         let (scalars, mut candidates): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(is_candidate).partition(|&position| self.defines_scalar(position));
         let mut computations = Vec::new();
-        if !scalars.iter().chain(&candidates).any(|&position| may_have_offset(tree, flow.statements[position])) {
+        if !scalars.iter().chain(&candidates).any(|&position| may_read_neighbour(tree, flow.statements[position])) {
             return computations;
         }
-        let mut search = FlowSearch::new(self);
         candidates.extend(search.consumers_first(&scalars));
         for position in candidates {
             if covered_positions.contains(position.index()) {
@@ -116,17 +100,74 @@ impl UnitContext<'_> {
                 continue;
             }
             let computation = describe(&root);
-            let is_root = computation.arrays.iter().flatten().any(ArrayAccess::reads_neighbour);
             // A part can reveal a neighbour only in an array that could not be described as a whole.
             let mut undescribed_arrays = computation.arrays.iter().filter_map(|array| array.as_ref().err());
-            if is_root || undescribed_arrays.all(|array| array.reason == Reason::AbsoluteOnly) {
+            if computation.reads_neighbour || undescribed_arrays.all(|array| array.reason == Reason::AbsoluteOnly) {
                 covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
             }
-            if is_root {
+            if computation.reads_neighbour
+                || has_two_elements(root.contributions.iter().map(|contribution| &*contribution.read))
+            {
                 computations.push(Computation { is_origin_root: true, ..computation });
             }
         }
         computations
+    }
+
+    /// Returns the conditions, masks, bounds and argument lists that read a neighbour or two elements of one array.
+    pub(super) fn operand_roots(
+        &self,
+        search: &mut FlowSearch<'_, '_>,
+        describe: impl Fn(&Root) -> Computation,
+    ) -> Vec<Computation> {
+        let ValueContext { tree, flow, .. } = self.values;
+        let mut computations = Vec::new();
+        for (position, &statement) in flow.statements.iter_enumerated() {
+            let kind = &tree.statements[statement].kind;
+            let is_specifiable =
+                has_specifiable_operands(kind) && operands(tree, kind, false).into_iter().any(has_subscripts);
+            if !is_specifiable && !operands(tree, kind, true).into_iter().any(has_subscripts) {
+                continue;
+            }
+            let reads = operand_references(self, position, !is_specifiable);
+            let has_two_elements = has_two_elements(reads.iter());
+            let may_be_neighbour = |subscript: &Subscript| {
+                subscript
+                    .values()
+                    .iter()
+                    .any(|value| value.form.constant_term() != 0 && value.form.as_constant().is_none())
+                    || matches!(subscript.kind, SubscriptKind::Aligned { offset: Ok(offset), .. } if offset != 0)
+            };
+            if !has_two_elements
+                && (!is_specifiable || !reads.iter().flat_map(|read| &read.subscripts).any(may_be_neighbour))
+            {
+                continue;
+            }
+            let mut computation =
+                Computation { is_origin_root: true, ..describe(&search.operand_reads(position, reads)) };
+            if !is_specifiable {
+                computation.withdraw(Reason::NotAComputation, tree.statements[statement].span);
+            }
+            computations.extend((has_two_elements || computation.reads_neighbour).then_some(computation));
+        }
+        computations
+    }
+
+    /// Describes the assignment or the operands of the statement at a position, although they are not a root.
+    pub(super) fn non_root(
+        &self,
+        search: &mut FlowSearch<'_, '_>,
+        position: FlowPosition,
+        is_assignment: bool,
+    ) -> Option<Root> {
+        let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;
+        let root = if is_assignment {
+            self.values.assignment(position).map(|_| search.contributions(position).0)
+        } else {
+            let has_operands = !self.values.paper_mode && has_specifiable_operands(kind);
+            has_operands.then(|| search.operand_reads(position, operand_references(self, position, false)))
+        };
+        root.map(|root| Root { is_root: false, ..root })
     }
 
     fn defines_scalar(&self, position: FlowPosition) -> bool {
@@ -173,4 +214,49 @@ impl UnitContext<'_> {
             SubscriptKind::Other(_) => false,
         })
     }
+}
+
+/// Returns whether a statement has an expression such as `i+1`, or two references with subscripts. Code without such a
+/// statement reads no neighbour.
+pub(super) fn may_read_neighbour(tree: &Tree, statement: StatementId) -> bool {
+    let kind = &tree.statements[statement].kind;
+    let mut count = usize::from(
+        matches!(kind.executed_statement(), StatementKind::Assignment { target, .. } if target.as_name().is_none()),
+    );
+    if !matches!(kind, declarative!()) {
+        walk_expressions(&tree.names, kind, &mut |expression| {
+            count += 2 * usize::from(is_shifted(expression)) + usize::from(is_subscripted(expression))
+        });
+    }
+    count >= 2
+}
+
+fn is_subscripted(expression: &Expression) -> bool {
+    matches!(&expression.kind, ExpressionKind::Reference(reference) if reference.parts.iter().any(|part| !part.lists.is_empty()))
+}
+
+fn has_subscripts(expression: &Expression) -> bool {
+    let mut has_subscripts = false;
+    walk_subexpressions(expression, &mut |subexpression| has_subscripts |= is_subscripted(subexpression));
+    has_subscripts
+}
+
+/// Returns whether two references to one array may have different subscripts.
+fn has_two_elements<'r>(mut references: impl Iterator<Item = &'r ArrayReference>) -> bool {
+    let mut first_references = FxHashMap::default();
+    let is_equal = |(left, right): (&Subscript, &Subscript)| match (&left.kind, &right.kind) {
+        (SubscriptKind::Aligned { offset: Ok(left), .. }, SubscriptKind::Aligned { offset: Ok(right), .. }) => {
+            left == right
+        }
+        _ => {
+            !left.values().is_empty()
+                && left.values().iter().map(|value| &value.form).eq(right.values().iter().map(|value| &value.form))
+        }
+    };
+    references.any(|reference| {
+        let first = *first_references.entry(&reference.array).or_insert(reference);
+        reference.is_known_array
+            && !std::ptr::eq(first, reference)
+            && !first.subscripts.iter().zip(&reference.subscripts).all(is_equal)
+    })
 }

@@ -1,19 +1,22 @@
 //! Array sections: their first element, and their offset from the left side.
 
-use camfort_semantics::flow::canonical_symbol;
+use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::{ExpressionContext, PartClass, Shape};
 use camfort_source::Span;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
 use smallvec::SmallVec;
 
 use super::Reason;
 use super::alignment::Alignment;
-use super::dimension::{DimensionKind, ReferenceDimension, SectionStart};
+use super::designator::Dimensions;
+use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
 use super::reader::ReadCollector;
-use super::subscript::SubscriptKind;
+use super::subscript::{Subscript, SubscriptKind, spelling};
 use crate::indices::{
-    Bindings, Evaluator, Index, IndexAtom, LowerBound, OpaqueDependencies, OpaqueKey, TrackedArray, TrackedArrayKey,
+    Bindings, Evaluator, Index, IndexAtom, IndexSum, LowerBound, OpaqueDependencies, OpaqueKey, TrackedArray,
+    TrackedArrayKey,
 };
 
 /// The maximum length of an array section that is expanded into individual reads.
@@ -21,11 +24,7 @@ const MAX_WINDOW_LENGTH: i64 = 64;
 
 impl ReadCollector<'_, '_> {
     /// Returns the array dimensions of all parts of a reference, in order. The parts must already be classified.
-    pub(super) fn dimensions<'e>(
-        &self,
-        reference: &'e Reference,
-        classes: &[PartClass],
-    ) -> SmallVec<[ReferenceDimension<'e>; 4]> {
+    pub(super) fn dimensions<'e>(&self, reference: &'e Reference, classes: &[PartClass]) -> Dimensions<'e> {
         let context = self.context();
         let shapes = context.resolved.part_shapes(context.tree, context.statement, reference);
         let mut dimensions = SmallVec::new();
@@ -50,16 +49,18 @@ impl ReadCollector<'_, '_> {
             for (dimension, subscript) in subscripts.items.iter().enumerate() {
                 let kind = match &subscript.value {
                     ArgumentValue::Section(section) if rank.is_some() => {
-                        DimensionKind::Section(self.section_start(section, default_start(dimension)), Some(section))
+                        DimensionKind::Section(self.section_range(section, default_start(dimension)), Some(section))
                     }
                     ArgumentValue::Expression(index) if rank.is_some() && context.is_array(index) => {
                         DimensionKind::Vector(index)
                     }
-                    ArgumentValue::Expression(index) => DimensionKind::Index(index),
+                    ArgumentValue::Expression(index) => {
+                        DimensionKind::Index(self.index_subscript(index, subscript.span))
+                    }
                     ArgumentValue::Section(_)
                     | ArgumentValue::AlternateReturn(_)
                     | ArgumentValue::Omitted
-                    | ArgumentValue::Multiple(_) => DimensionKind::Unknown(&subscript.value),
+                    | ArgumentValue::Multiple(_) => DimensionKind::Unknown,
                 };
                 dimensions.push(ReferenceDimension { kind, span: subscript.span });
             }
@@ -67,35 +68,39 @@ impl ReadCollector<'_, '_> {
         dimensions
     }
 
-    /// Returns the first index and stride of each array section in a reference, in order. The list is empty if the
-    /// reference is not an array.
-    pub(super) fn section_starts(&self, reference: &Reference) -> Vec<SectionStart> {
-        let context = self.context();
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let start = |dimension: ReferenceDimension<'_>| match dimension.kind {
-            DimensionKind::Section(start, _) => Some(start),
-            DimensionKind::Vector(_) => Some(SectionStart::explicit(None, None)),
-            DimensionKind::Index(_) | DimensionKind::Unknown(_) => None,
-        };
-        self.dimensions(reference, &classes).into_iter().filter_map(start).collect()
+    fn index_subscript(&self, index: &Expression, span: Span) -> Subscript {
+        let (context, values) = (self.context(), self.evaluator.evaluate(index));
+        let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(index);
+        let mut constant_name = None;
+        if let ExpressionKind::Reference(reference) = &index.kind
+            && reference.as_name().is_some()
+            && context.resolved.classify(context.tree, context.statement, reference)[..] == [PartClass::Constant]
+        {
+            constant_name = Some(spelling(context, &reference.parts).into());
+        }
+        Subscript {
+            constant_name,
+            name_with_offset: name.map(|name| (name, offset)),
+            exact: (values.len() > 1).then(|| self.evaluator.exact(index).into()),
+            ..Subscript::new(SubscriptKind::Index(values), span)
+        }
     }
 
-    fn section_start(&self, section: &Section, default_start: SectionStart) -> SectionStart {
-        let explicit_lower = section.lower.as_ref().map(|lower| self.evaluator.evaluate(lower));
-        let stride = section.stride.as_ref().map(|stride| self.evaluator.evaluate(stride));
-        let stride = stride.filter(|stride| !is_one(stride.as_slice()));
-        let is_forward = |step: &[Index]| matches!(step, [value] if value.form.as_constant() > Some(0));
-        match (explicit_lower, &stride) {
-            (Some(lower), _) => SectionStart::explicit(Some(lower), stride),
-            // A section with only an upper bound is not aligned with whole dimensions.
-            (None, None) if section.upper.is_some() => SectionStart {
-                is_lower_omitted: default_start.is_lower_omitted && !default_start.has_unknown_lower_bound,
-                ..default_start
-            },
-            (None, None) => default_start,
-            (None, Some(step)) if is_forward(step) => SectionStart { stride, ..default_start },
+    fn section_range(&self, section: &Section, whole: SectionRange) -> SectionRange {
+        let value = |bound: &Option<Box<Expression>>| bound.as_deref().map(|bound| self.evaluator.exact(bound));
+        let stride = value(&section.stride).filter(|stride| !is_one(stride));
+        let range = SectionRange { upper: value(&section.upper), stride, ..whole };
+        let from =
+            |lower, range| SectionRange { lower, is_lower_omitted: false, has_unknown_lower_bound: false, ..range };
+        match value(&section.lower) {
+            Some(lower) => from(Some(lower), range),
             // It may begin at the upper bound.
-            (None, Some(_)) => SectionStart::explicit(None, stride),
+            None if range.step() < Some(1) => from(None, range),
+            // A section with only an upper bound is not aligned with whole dimensions.
+            None if range.stride.is_none() && range.upper.is_some() => {
+                SectionRange { is_lower_omitted: range.is_lower_omitted && !range.has_unknown_lower_bound, ..range }
+            }
+            None => range,
         }
     }
 
@@ -107,13 +112,14 @@ impl ReadCollector<'_, '_> {
         part_index: usize,
         shape: Option<&Shape>,
         dimension: usize,
-    ) -> SectionStart {
+    ) -> SectionRange {
         let bounds = self.evaluator.values.lower_bounds;
-        let start = |lower, is_lower_omitted, has_unknown_lower_bound| SectionStart {
-            lower: Some(vec![lower]),
+        let start = |lower: Index, is_lower_omitted, has_unknown_lower_bound| SectionRange {
+            declared_lower: lower.form.as_constant(),
+            lower: Some(lower),
             is_lower_omitted,
             has_unknown_lower_bound,
-            stride: None,
+            ..SectionRange::default()
         };
         let declared_lower = shape.and_then(|shape| shape.bounds.get(dimension)).and_then(|bounds| bounds.lower);
         if let Some(lower) = declared_lower {
@@ -126,7 +132,7 @@ impl ReadCollector<'_, '_> {
             TrackedArray::new(self.context(), &prefix())
         };
         let Some(array) = array else {
-            return SectionStart { lower: None, is_lower_omitted: true, has_unknown_lower_bound: true, stride: None };
+            return SectionRange { is_lower_omitted: true, has_unknown_lower_bound: true, ..SectionRange::default() };
         };
         let lower = bounds.lower_bound(&array, dimension);
         if let (LowerBound::Symbolic { is_undetermined: true, .. }, TrackedArrayKey::Array(key)) = (&lower, &array.key)
@@ -152,127 +158,150 @@ impl ReadCollector<'_, '_> {
         let values = self.evaluator.values;
         let unit = *context.tree.unit_of.get(statement)?;
         let mut bindings = Bindings::new();
-        let mut entry_atoms: Vec<IndexAtom> = Vec::new();
         walk_subexpressions(bound, &mut |expression| {
             let ExpressionKind::Reference(reference) = &expression.kind else { return };
-            let Some(first) = reference.parts.first() else { return };
+            let Some(first) = reference.parts.first().filter(|_| unit != Some(values.flow.unit)) else { return };
             let Some(symbol) = context.resolved.symbol_at(statement, first.name.name) else { return };
             let symbol = canonical_symbol(context.resolved, symbol);
-            if unit != Some(values.flow.unit) || values.changes_in_unit(symbol) {
-                let key = OpaqueKey::OnEntry(symbol, unit);
-                entry_atoms.push(IndexAtom::Opaque(key.clone().into()));
-                bindings.insert(symbol, vec![Index::unknown(key)]);
-            }
+            bindings.insert(symbol, vec![Index::unknown(OpaqueKey::OnEntry(symbol, unit))]);
         });
-        let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
-        let values = evaluator.evaluate(bound);
-        let [value] = values.as_slice() else { return None };
-        let is_known = |atom: &IndexAtom| matches!(atom, IndexAtom::Variable(_)) || entry_atoms.contains(atom);
-        value.form.atoms().all(is_known).then(|| value.clone())
+        let position = FlowPosition::default();
+        let value = Evaluator { context, position, bindings: Some(&bindings), ..self.evaluator }.exact(bound);
+        let is_expression =
+            |atom: &IndexAtom| matches!(atom, IndexAtom::Opaque(key) if matches!(**key, OpaqueKey::Expression(..)));
+        let is_known = !value.form.atoms().any(is_expression);
+        is_known.then_some(value)
     }
 
     /// Converts an array section to a subscript, given its alignment with the left side.
     pub(super) fn section_subscript(
-        &self,
+        &mut self,
         triplet: Option<&Section>,
-        start: &SectionStart,
+        range: &SectionRange,
         alignment: &Alignment,
         span: Span,
-    ) -> SubscriptKind {
-        match alignment {
+    ) -> Subscript {
+        let kind = match *alignment {
             Alignment::Aligned { axis, shift } => {
-                let offset = match (self.axes.get(*axis), shift) {
-                    (Some(left), Ok(shift)) => self.section_offset(left, start, *shift),
-                    (_, Err(reason)) => Err(*reason),
-                    (None, _) => Err(Reason::NonNeighbourIndex),
+                let left = self.axes.get(axis).ok_or(Reason::NonNeighbourIndex);
+                let offset = shift.and_then(|shift| self.section_offset(left?, range, shift));
+                let value = offset.err().and_then(|_| {
+                    let position =
+                        Index::unknown(OpaqueKey::LeftSection(axis)).plus_scaled(&Index::constant(shift.ok()?), 1)?;
+                    first_offset_by(range, &position, range.step()?).map(Box::new)
+                });
+                let kind = SubscriptKind::Aligned { axis: axis as u32, offset, value };
+                return Subscript {
+                    has_other_length: self.has_other_length(axis, range),
+                    ..Subscript::new(kind, span)
                 };
-                SubscriptKind::Aligned { axis: *axis as u32, offset }
             }
-            Alignment::Reduced | Alignment::Unknown(_) if start.stride.is_some() => {
+            Alignment::Reduced | Alignment::Unknown(_) if range.stride.is_some() => {
                 SubscriptKind::Other(Reason::StridedSection)
             }
-            Alignment::Reduced => self.reduced_subscript(triplet, start, span),
-            Alignment::Unknown(reason) if self.axes.is_empty() => SubscriptKind::Other(*reason),
-            Alignment::Unknown(reason) => SubscriptKind::Unaligned(*reason),
+            Alignment::Reduced => self.reduced_subscript(triplet, range, span),
+            Alignment::Unknown(reason) if self.axes.is_empty() => SubscriptKind::Other(reason),
+            Alignment::Unknown(reason) => SubscriptKind::Unaligned(reason),
+        };
+        Subscript::new(kind, span)
+    }
+
+    /// Returns whether a section seems not to conform with the first section on its axis that has both bounds. Different
+    /// names may stand for the same length, as in `a(2:n1)` beside `b(3:n2)`. That is not assumed if the sections start
+    /// at the same index, or if the limit is that of another axis.
+    fn has_other_length(&mut self, axis: usize, range: &SectionRange) -> bool {
+        let (Some(lower), Some(upper), None) = (&range.lower, &range.upper, &range.stride) else { return false };
+        let (lower, upper) = (&lower.form, &upper.form);
+        let Some(model) = self.limits.get_mut(axis) else { return false };
+        let (model_lower, model_upper) = model.get_or_insert_with(|| (lower.clone(), upper.clone())).clone();
+        let length = |lower, upper: &IndexSum| upper.clone().checked_add_multiple(lower, -1);
+        let lengths = length(lower, upper).zip(length(&model_lower, &model_upper));
+        if let Some(difference) = lengths.and_then(|(length, model_length)| length.distance_from(&model_length)) {
+            return difference != 0;
         }
+        let is_limit = |(_, limit): &(IndexSum, IndexSum)| limit.as_constant().is_none() && limit.has_same_terms(upper);
+        *lower == model_lower || lower.has_same_terms(&model_lower) && self.limits.iter().flatten().any(is_limit)
     }
 
     /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for
     /// `b(1:n) = a(2:n+1)`. `read` is first shifted by `shift` elements.
-    fn section_offset(&self, left: &SectionStart, read: &SectionStart, shift: i64) -> Result<i64, Reason> {
-        let single_value = |values: &Vec<Index>| match values.as_slice() {
-            [value] => Ok(value.clone()),
-            _ => Err(Reason::LoopVaryingIndex),
-        };
-        match (&left.stride, &read.stride) {
-            (None, None) => {}
-            (Some(left), Some(right)) if single_value(left)?.form == single_value(right)?.form => {}
-            _ => return Err(Reason::StridedSection),
+    fn section_offset(&self, left: &SectionRange, read: &SectionRange, shift: i64) -> Result<i64, Reason> {
+        if left.stride.as_ref().map(|stride| &stride.form) != read.stride.as_ref().map(|stride| &stride.form) {
+            return Err(Reason::StridedSection);
         }
-        let step = match &read.stride {
-            Some(stride) if shift != 0 => single_value(stride)?.form.as_constant().ok_or(Reason::StridedSection)?,
-            _ => 1,
-        };
+        let step = if shift == 0 { 1 } else { read.step().ok_or(Reason::StridedSection)? };
         let displacement = shift.checked_mul(step).ok_or(Reason::NonNeighbourIndex)?;
         // Unknown lower bounds are assumed to be equal if both dimensions are whole, and otherwise to be 1.
-        let is_usual = |start: &SectionStart| {
-            start.is_lower_omitted && (start.has_unknown_lower_bound || start.lower.as_deref().is_some_and(is_one))
-        };
+        let is_usual =
+            |range: &SectionRange| range.is_lower_omitted && range.first_index().as_ref().is_some_and(is_one);
         let are_usual = is_usual(left) && is_usual(read);
         let (Some(left_lower), Some(read_lower)) = (&left.lower, &read.lower) else {
             return if are_usual { Ok(displacement) } else { Err(Reason::SymbolicOffset) };
         };
-        let difference =
-            single_value(read_lower)?.plus_scaled(&single_value(left_lower)?, -1).ok_or(Reason::NonNeighbourIndex)?;
+        let difference = read_lower.plus_scaled(left_lower, -1).ok_or(Reason::NonNeighbourIndex)?;
         match difference.form.as_constant() {
-            Some(offset) => return offset.checked_add(displacement).ok_or(Reason::NonNeighbourIndex),
-            None if are_usual => return Ok(displacement),
-            None => {}
+            Some(offset) => offset.checked_add(displacement).ok_or(Reason::NonNeighbourIndex),
+            None if are_usual => Ok(displacement),
+            None if difference.inside.indirect => Err(Reason::IndirectIndex),
+            None if difference
+                .variables()
+                .any(|symbol| self.values().is_loop_counter(self.evaluator.position, symbol)) =>
+            {
+                Err(Reason::NonNeighbourIndex)
+            }
+            None => Err(Reason::SymbolicOffset),
         }
-        let has_counter =
-            difference.variables().any(|symbol| self.values().is_loop_counter(self.evaluator.position, symbol));
-        Err(if difference.inside.indirect {
-            Reason::IndirectIndex
-        } else if has_counter {
-            Reason::NonNeighbourIndex
-        } else {
-            Reason::SymbolicOffset
-        })
     }
 
-    /// Classifies a section whose elements are all read. A short section of known length is expanded into its indices,
-    /// and any other section becomes an unknown fixed index.
-    fn reduced_subscript(&self, triplet: Option<&Section>, start: &SectionStart, span: Span) -> SubscriptKind {
-        let context = self.context();
-        let lower = start.lower.as_deref().filter(|_| !start.is_lower_omitted);
-        let upper = triplet.and_then(|section| section.upper.as_ref()).map(|upper| self.evaluator.evaluate(upper));
+    /// Classifies a section whose elements are all read. A short section of known length that starts at a variable is
+    /// expanded into its indices.
+    fn reduced_subscript(&self, triplet: Option<&Section>, range: &SectionRange, span: Span) -> SubscriptKind {
+        let lower = range.lower.as_ref().filter(|_| !range.is_lower_omitted);
+        // A window such as `max(i-1, 1):min(i+1, n)` has its full length away from the boundary.
+        let interior = |bound: Option<&Expression>, exact: Option<&Index>| {
+            let mut values = bound.map_or_else(Vec::new, |bound| self.evaluator.evaluate(bound));
+            let reach = values.first().map_or(1, |value| value.offset().unsigned_abs().max(1));
+            values.retain(|value| value.derivation.boundary_width.is_none_or(|width| width > reach));
+            values.pop().filter(|_| values.is_empty()).or(exact.cloned())
+        };
+        let first = interior(triplet.and_then(|section| section.lower.as_deref()), lower);
+        let last = interior(triplet.and_then(|section| section.upper.as_deref()), range.upper.as_ref());
+        if let Some(elements) = first.zip(last).and_then(|(first, last)| window(&first, &last)) {
+            return SubscriptKind::Window(elements);
+        }
         let mut dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
-        for bound in lower.into_iter().flatten().chain(upper.iter().flatten()) {
+        for bound in lower.into_iter().chain(&range.upper) {
             dependencies.variables.extend(bound.variables());
             dependencies.add(&bound.inside);
         }
-        let has_counter = dependencies.variables.iter().any(|&symbol| self.evaluator.is_loop_counter(symbol));
-        if has_counter
-            && start.stride.is_none()
-            && let (Some([lower]), Some([upper])) = (lower, upper.as_deref())
-            && let Some(elements) = index_range(lower, upper)
-        {
-            return SubscriptKind::Window(elements);
-        }
-        SubscriptKind::Index(vec![Index::opaque(OpaqueKey::Section(context.text(span)), dependencies)])
+        let length =
+            range.first_index().zip(range.upper.as_ref()).and_then(|(lower, upper)| upper.plus_scaled(&lower, -1));
+        let positions = length.map(|length| Index::opaque(OpaqueKey::Range(length.form), dependencies.clone()));
+        let value = positions.and_then(|positions| first_offset_by(range, &positions, 1));
+        SubscriptKind::Index(vec![
+            value.unwrap_or_else(|| Index::opaque(OpaqueKey::Section(self.context().text(span)), dependencies)),
+        ])
     }
 }
 
-/// Returns whether the only possible value of an index is 1.
-pub(super) fn is_one(values: &[Index]) -> bool {
-    matches!(values, [value] if value.form.as_constant() == Some(1))
+/// Returns the first index of a section plus `step` times `position`. A constant index counts from the lower bound.
+fn first_offset_by(range: &SectionRange, position: &Index, step: i64) -> Option<Index> {
+    let mut first = range.first_index()?;
+    if first.form.as_constant().is_some() {
+        first = first.plus_scaled(&Index::constant(range.declared_lower.unwrap_or(1)), -1)?;
+    }
+    let mut value = first.plus_scaled(position, step)?;
+    value.derivation.source = first.derivation.source;
+    Some(value)
 }
 
-/// Returns every index from `lower` to `upper`, or `None` unless the two bounds differ by a constant.
-fn index_range(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
-    let last = upper.plus_scaled(lower, -1)?.form.as_constant()?;
-    if !(0..MAX_WINDOW_LENGTH).contains(&last) {
-        return None;
-    }
-    (0..=last).map(|step| lower.plus_scaled(&Index::constant(step), 1)).collect()
+pub(super) fn is_one(value: &Index) -> bool {
+    value.form.as_constant() == Some(1)
+}
+
+/// Returns every index from `lower` to `upper`, if the two are variable and differ by a small constant.
+fn window(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
+    let last = upper.form.distance_from(&lower.form).filter(|last| (0..MAX_WINDOW_LENGTH).contains(last))?;
+    let steps = lower.form.as_constant().is_none().then_some(0..=last)?;
+    steps.map(|step| lower.plus_scaled(&Index::constant(step), 1)).collect()
 }

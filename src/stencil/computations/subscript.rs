@@ -19,12 +19,21 @@ pub struct Subscript {
     pub constant_name: Option<Box<str>>,
     /// The name and the number, if the subscript is written as their sum: `m` and -1 for `m-1`.
     pub name_with_offset: Option<(Name, i64)>,
+    /// If the subscript has several values, its one [exact](crate::indices::Evaluator::exact) value.
+    pub exact: Option<Box<Index>>,
+    /// Whether the subscript is a section whose length differs from that of the left side, or seems to.
+    pub has_other_length: bool,
 }
 
 impl Subscript {
     /// Creates a subscript that is not a named constant.
     pub fn new(kind: SubscriptKind, span: Span) -> Self {
-        Subscript { kind, span, constant_name: None, name_with_offset: None }
+        Subscript { kind, span, constant_name: None, name_with_offset: None, exact: None, has_other_length: false }
+    }
+
+    /// Returns the values of the subscript, unless it is aligned with the left side or cannot be described.
+    pub fn values(&self) -> &[Index] {
+        if let SubscriptKind::Index(values) | SubscriptKind::Window(values) = &self.kind { values } else { &[] }
     }
 }
 
@@ -41,6 +50,8 @@ pub enum SubscriptKind {
         axis: u32,
         /// The offset from the left side, or the reason why it is unknown.
         offset: Result<i64, Reason>,
+        /// If the offset is unknown, the section's first index plus a multiple of the position on the left side.
+        value: Option<Box<Index>>,
     },
     /// A subscript that cannot be described.
     Other(Reason),
@@ -70,6 +81,9 @@ pub struct ArrayReference {
     /// Whether the array is a factor of a matrix product, whose dimensions correspond to those of the result by
     /// position.
     pub is_factor: bool,
+    /// Whether this repeats another read under the associate name of a section, so that a specification may use either
+    /// name.
+    pub is_alias: bool,
 }
 
 impl ArrayReference {
@@ -91,6 +105,7 @@ impl ArrayReference {
             is_known_array: true,
             is_passed_to_unknown: false,
             is_factor: false,
+            is_alias: false,
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use camfort_semantics::flow::{Effects, FlowPosition, VariableId, Variables, unit_flow};
+use camfort_semantics::flow::{BlockId, Effects, FlowPosition, UnitFlow, VariableId, Variables, unit_flow};
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::{
     ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
@@ -20,7 +20,7 @@ use super::function::{
 use super::search::FlowSearch;
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
-use super::{Reason, relative};
+use super::{Reason, describe};
 use crate::indices::{Index, IndexAtom, IndexSum, ScalarMemo, ValueContext};
 
 /// The maximum number of reads in a summary.
@@ -113,7 +113,7 @@ impl<'t> ReadSummaries<'t> {
     fn with_unit_context<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
-        let names_in_unparsed = relative::names_in_unparsed(tree, resolved, &flow);
+        let names_in_unparsed = describe::names_in_unparsed(tree, resolved, &flow);
         let values = ValueContext {
             tree,
             resolved,
@@ -124,7 +124,7 @@ impl<'t> ReadSummaries<'t> {
             is_summarising: true,
             memo: ScalarMemo::default(),
         };
-        analyse(&UnitContext::new(values, &names_in_unparsed, self))
+        analyse(&UnitContext::new(values, &names_in_unparsed, self, false))
     }
 
     fn summarise_subroutine(&self, unit: UnitId) -> Option<SubroutineReads> {
@@ -227,13 +227,13 @@ impl<'t> ReadSummaries<'t> {
         for root in roots {
             let is_unclear =
                 |contribution: &Contribution| !contribution.read.is_known_array || contribution.is_passed_to_unknown;
-            if root.is_incomplete || root.has_unknown_call || !root.unparsed.is_empty() {
+            if root.is_incomplete || root.has_unknown_call || root.has_missing_include || !root.unparsed.is_empty() {
                 return None;
             }
             if root.contributions.iter().any(is_unclear) {
                 return None;
             }
-            contributions.extend(root.contributions);
+            contributions.extend(root.contributions.into_iter().filter(|contribution| !contribution.read.is_alias));
             on_entry.extend(root.entry_variables);
         }
         // A read that flows to several returns counts once.
@@ -337,12 +337,15 @@ pub fn file_summaries(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLib
 
 /// Returns the positions at which a procedure returns.
 fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
-    let statements = &context.values.flow.statements;
+    let UnitFlow { statements, control, .. } = context.values.flow;
+    let reachable_blocks = control.reachable_from(&[BlockId::default()]);
     let returns = statements.iter_enumerated().filter(|&(position, &id)| {
         position + 1 == statements.next_idx()
             || matches!(context.values.tree.statements[id].kind.executed_statement(), StatementKind::Return(_))
     });
-    returns.map(|(position, _)| position)
+    returns
+        .map(|(position, _)| position)
+        .filter(move |&position| reachable_blocks.contains(control.block_of[position].index()))
 }
 
 /// Returns a read of a function, expressed in terms of its dummy arguments.
@@ -390,7 +393,7 @@ fn function_index(
         return Err(Reason::IndirectIndex);
     }
     let is_counter = |symbol: SymbolId| values.is_loop_counter(position, symbol);
-    if value.variables().any(|symbol| !is_counter(symbol) && values.changes_in_unit(symbol)) {
+    if value.inside.version.is_some() {
         return Err(Reason::LoopVaryingIndex);
     }
     // The value of a host or module variable at the reference is unknown here.
@@ -405,6 +408,5 @@ fn function_index(
         IndexAtom::Variable(_) | IndexAtom::Opaque(_) => None,
     };
     let form = value.form.map_atoms(|atom| dummy(atom).ok_or(Reason::NonNeighbourIndex))?;
-    let form = form.ok_or(Reason::NonNeighbourIndex)?;
-    Ok(Some(FunctionIndex { form, is_periodic_or_clamped: value.derivation.at_border }))
+    form.map(Some).ok_or(Reason::NonNeighbourIndex)
 }

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use camfort_semantics::flow::{DefinitionKind, FlowPosition};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
-use camfort_syntax::StatementKind;
 use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Name, StatementKind};
 use rustc_hash::FxHashSet;
 
 use super::function::ReadSummaries;
@@ -24,6 +24,10 @@ pub(super) struct UnitContext<'t> {
     pub names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
     /// The read summaries of the procedures that the unit can reference.
     pub functions: &'t ReadSummaries<'t>,
+    /// Whether offsets may count from origins other than DO variables and sections.
+    pub uses_origins: bool,
+    /// The names in the bounds of arrays, loops and sections, computed on first use.
+    pub names_in_bounds: OnceCell<FxHashSet<Name>>,
     /// The number of function references and associate names that have been inlined so far.
     inlined_count: Cell<usize>,
     /// The variables that are assigned or initialised, as opposed to only being passed to a function. The set is
@@ -37,9 +41,18 @@ impl<'t> UnitContext<'t> {
         values: ValueContext<'t>,
         names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
         functions: &'t ReadSummaries<'t>,
+        uses_origins: bool,
     ) -> Self {
-        let (inlined_count, defined_variables) = (Cell::new(0), OnceCell::new());
-        UnitContext { values, names_in_unparsed, functions, inlined_count, defined_variables }
+        let (names_in_bounds, inlined_count, defined_variables) = Default::default();
+        UnitContext {
+            values,
+            names_in_unparsed,
+            functions,
+            uses_origins,
+            names_in_bounds,
+            inlined_count,
+            defined_variables,
+        }
     }
 
     /// Returns whether a local variable can get a value only by being passed as an argument to a function.

@@ -1,94 +1,129 @@
-//! The values that periodic and clamped indices have away from the edges of an array (docs/reference/semantics.md,
-//! section 6).
+//! Periodic and clamped indices (docs/reference/semantics.md, section 6).
 //!
 //! `mod(i - 2 + n, n) + 1` is *i - 1* except where it wraps around, and `min(i + 1, n)` is *i + 1* except at the edge.
+//! Such an index has both values. The second is a *boundary value* only if the range of the loop shows that it applies
+//! near an end.
 
+use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
 use camfort_syntax::{Argument, ArgumentList, Expression};
 
+use super::context::ValueContext;
 use super::evaluator::Evaluator;
-use super::index::{Index, IndexSelection, IndexSum, computed};
+use super::index::{Index, IndexAtom, IndexSum, VALUES, computed};
+use super::iterations::Iterations;
+use super::range::End;
+
+/// The greatest width of a boundary, and the greatest offset that suggests a neighbour. `f(100)` is not next to the
+/// row 1, and `w(k+192)` is part of a table.
+pub const MAX_BOUNDARY_WIDTH: u64 = 8;
 
 /// The smallest period of a periodic index that is recognised. With a shorter period, two steps forward reach the same
 /// element as one or two steps backward.
 const MIN_PERIOD: i64 = 6;
 
 impl Evaluator<'_, '_> {
-    /// Returns the values that a periodic or clamped index has away from the array's edges: `i + 1` for
-    /// `min(i + 1, n)`. Returns `None` if the intrinsic is not periodic or clamping.
+    /// Returns the values of a reference to an intrinsic function that selects, clamps, wraps or converts an index.
+    /// Returns `None` for any other reference.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other function is opaque")]
-    pub(super) fn border_function(&self, function: &Intrinsic, arguments: &ArgumentList) -> Option<Vec<Index>> {
-        let argument = |keyword: &str| function.argument(keyword, arguments, &self.context.tree.names);
-        let evaluation = function.evaluation?;
-        match evaluation {
-            Evaluation::Remainder | Evaluation::Modulo => {
-                let [first, second] = arguments.items.as_slice() else { return None };
-                self.periodic_index(first.expression()?, second.expression()?)
-            }
-            Evaluation::Minimum | Evaluation::Maximum => {
-                let arguments: Option<Vec<&Expression>> = arguments.items.iter().map(Argument::expression).collect();
-                self.clamped_index(evaluation == Evaluation::Maximum, &arguments?)
-            }
-            Evaluation::Choice => {
-                let alternatives = [argument("tsource")?, argument("fsource")?];
-                let selection = argument("mask").map_or(IndexSelection::Data, |mask| self.condition_selection(mask));
-                self.alternative_values(alternatives.into_iter().map(|alternative| (alternative, selection)))
-            }
+    pub(super) fn border_function(
+        &self,
+        call: &Expression,
+        function: &Intrinsic,
+        list: &ArgumentList,
+    ) -> Option<Vec<Index>> {
+        let argument = |keyword: &str| function.argument(keyword, list, &self.context.tree.names);
+        let arguments = || list.items.iter().map(Argument::expression).collect::<Option<Vec<&Expression>>>();
+        match function.evaluation? {
             Evaluation::Integer => {
                 let values = self.evaluate(argument("a")?);
                 let is_integer =
                     |value: &Index| value.is_linear() && value.variables().all(|symbol| self.values.is_integer(symbol));
-                values.iter().all(is_integer).then(|| computed(values, false))
+                values.iter().all(is_integer).then(|| computed(values))
+            }
+            _ if self.is_exact => None,
+            Evaluation::Remainder | Evaluation::Modulo => self.periodic_index(call, argument("a")?, argument("p")?),
+            Evaluation::Minimum => self.clamped_index(End::Upper, &arguments()?),
+            Evaluation::Maximum => self.clamped_index(End::Lower, &arguments()?),
+            Evaluation::Choice => {
+                self.selected_values([(argument("mask")?, argument("tsource")?)].into_iter(), argument("fsource")?)
             }
             _ => None,
         }
     }
 
-    /// Evaluates MOD or MODULO as a periodic index, by dropping multiples of the modulus.
-    fn periodic_index(&self, dividend: &Expression, modulus: &Expression) -> Option<Vec<Index>> {
-        let modulus = self.evaluate(modulus);
-        let [modulus] = modulus.as_slice() else { return None };
-        let dividend = self.evaluate(dividend);
-        // Only a value that varies with a loop can be periodic.
-        let is_varying = |value: &Index| value.is_linear() && self.varies_with_loop(value);
-        if !dividend.iter().all(is_varying)
-            || self.varies_with_loop(modulus)
-            || !self.values.is_invariant(self.position, modulus)
-        {
-            return None;
-        }
-        let goes_round_once = |symbol| !self.is_loop_counter(symbol) || self.covers_at_most_one_period(symbol, modulus);
-        if !dividend.iter().flat_map(Index::variables).all(goes_round_once) {
-            return None;
-        }
-        let reduced_values: Option<_> =
-            dividend.into_iter().map(|value| without_multiples(value, &modulus.form)).collect();
-        Some(computed(reduced_values?, true))
+    /// Returns the values of a choice: those of each branch, with its condition, and then those of `last`.
+    pub(super) fn selected_values<'e>(
+        &self,
+        branches: impl Iterator<Item = (&'e Expression, &'e Expression)>,
+        last: &'e Expression,
+    ) -> Option<Vec<Index>> {
+        let (conditions, mut expressions): (Vec<_>, Vec<_>) =
+            branches.map(|(condition, value)| (self.condition(condition), value)).unzip();
+        expressions.push(last);
+        let alternatives = expressions.iter().map(|value| self.linear_values(value).map(computed));
+        let values =
+            self.values.join_alternatives(self.position, alternatives.collect::<Option<_>>()?, |iterations, number| {
+                let truth = |condition| iterations.truth(self.position, condition);
+                conditions[..number].iter().any(|condition| truth(condition) == Some(true))
+                    || conditions.get(number).is_some_and(|condition| truth(condition) == Some(false))
+            });
+        (values.len() <= VALUES).then_some(values)
     }
 
-    /// Evaluates MIN or MAX as a clamped index: the argument that varies with a loop, if the others are fixed limits.
-    fn clamped_index(&self, is_maximum: bool, arguments: &[&Expression]) -> Option<Vec<Index>> {
-        let argument_values: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
-        let (mut varying_arguments, fixed_arguments): (Vec<_>, Vec<_>) =
-            argument_values.into_iter().partition(|values| values.iter().any(|value| self.varies_with_loop(value)));
-        let is_clamped = !fixed_arguments.is_empty();
-        // A limit must be invariant in the loop.
-        if !fixed_arguments.iter().flatten().all(|limit| self.values.is_invariant(self.position, limit)) {
+    /// Evaluates MOD or MODULO as a periodic index. Its interior value is the dividend without multiples of the
+    /// modulus, and its boundary value is opaque.
+    fn periodic_index(&self, call: &Expression, dividend: &Expression, modulus: &Expression) -> Option<Vec<Index>> {
+        let (dividend, modulus) = (self.exact(dividend), self.exact(modulus));
+        if !self.has_counter(&dividend) || !self.values.is_invariant(self.position, &modulus) {
             return None;
         }
-        let mut extremum = varying_arguments.pop()?;
-        for values in varying_arguments {
-            // Both vary, but one is always the smaller if they differ by a constant.
-            let ([current], [candidate]) = (extremum.as_slice(), values.as_slice()) else { return None };
-            if !current.form.has_same_terms(&candidate.form) {
+        let interior = without_multiples(dividend, &modulus.form)?;
+        let last = modulus.form.checked_add_constant(-1)?;
+        let below = self.overshoot(&interior.form, &IndexSum::constant(0), End::Lower)?;
+        let mut boundary = self.opaque(call);
+        boundary[0].derivation.boundary_width = Some(below.max(self.overshoot(&interior.form, &last, End::Upper)?));
+        Some(computed([vec![interior], boundary].concat()))
+    }
+
+    /// Evaluates MIN or MAX as a clamped index: one argument moves, and the others are invariant limits at one `end`.
+    fn clamped_index(&self, end: End, arguments: &[&Expression]) -> Option<Vec<Index>> {
+        let mut arguments: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
+        let find = |moves: &dyn Fn(&Index) -> bool| arguments.iter().position(|values| values.iter().any(moves));
+        let is_neighbour = |value: &Index| value.derivation.source.is_some() && value.offset() != 0;
+        let mut values = arguments.swap_remove(find(&|value| self.has_counter(value)).or_else(|| find(&is_neighbour))?);
+        let moving_value = values.iter().find(|value| self.has_counter(value) || is_neighbour(value))?.clone();
+        for mut limit in arguments.into_iter().flatten() {
+            if let (Some(distance), [_]) = (limit.form.distance_from(&moving_value.form), values.as_slice()) {
+                // Both move, but one of them is always the smaller.
+                if (distance < 0) == (end == End::Upper) {
+                    values[0] = limit;
+                }
+                continue;
+            }
+            let width = self.overshoot(&moving_value.form, &limit.form, end);
+            // Without proof, a clamp is plausible only if it opposes the offset and the limit is not at the other end.
+            let opposes_offset =
+                if end == End::Upper { moving_value.offset() >= 0 } else { moving_value.offset() <= 0 };
+            let is_plausible =
+                || opposes_offset && self.overshoot(&moving_value.form, &limit.form, end.opposite()).is_none();
+            if !self.values.is_invariant(self.position, &limit) || width.is_none() && !is_plausible() {
                 return None;
             }
-            if (candidate.form.constant_term() > current.form.constant_term()) == is_maximum {
-                extremum = values;
-            }
+            limit.derivation.boundary_width = width;
+            values.push(limit);
         }
-        Some(computed(extremum, is_clamped))
+        values.iter_mut().for_each(|value| value.derivation.is_clamped = true);
+        (values.len() <= VALUES).then(|| computed(values))
+    }
+
+    /// Returns how far a value passes a limit at one end of the loops, if that is known to be a small distance.
+    fn overshoot(&self, value: &IndexSum, limit: &IndexSum, end: End) -> Option<u64> {
+        let difference = value.clone().checked_add_multiple(limit, -1)?;
+        let bound = self.values.constant_bound(self.position, &difference, end, None)?;
+        let distance = if end == End::Upper { bound.max(0) } else { bound.min(0) };
+        Some(distance.unsigned_abs()).filter(|&distance| distance <= MAX_BOUNDARY_WIDTH)
     }
 
     /// Returns whether a variable is the counter of an enclosing loop, or is a dummy argument that may receive a loop
@@ -97,8 +132,44 @@ impl Evaluator<'_, '_> {
         self.values.is_loop_counter(self.position, symbol) || self.values.is_fixed_dummy(symbol)
     }
 
-    fn varies_with_loop(&self, value: &Index) -> bool {
-        value.variables().any(|symbol| self.is_loop_counter(symbol))
+    /// Returns whether a loop counter is one of the terms of a value.
+    pub(super) fn has_counter(&self, value: &Index) -> bool {
+        value.form.atoms().any(|atom| matches!(atom, IndexAtom::Variable(symbol) if self.is_loop_counter(*symbol)))
+    }
+}
+
+impl ValueContext<'_> {
+    /// Returns the values of all alternatives of an index at a position, and marks the boundary values among them.
+    /// `is_excluded` returns whether the alternative with a given number cannot apply in some iterations.
+    pub(super) fn join_alternatives(
+        &self,
+        position: FlowPosition,
+        alternatives: Vec<Vec<Index>>,
+        is_excluded: impl Fn(&Iterations<'_, '_>, usize) -> bool,
+    ) -> Vec<Index> {
+        // Only the ends of the loop that moves the index are its boundary.
+        let moves_index = |symbol| {
+            alternatives.iter().flatten().any(|value| value.form.coefficient(&IndexAtom::Variable(symbol)) != 0)
+        };
+        let counter =
+            self.counters(position).find(|(_, counter)| alternatives.len() > 1 && moves_index(counter.symbol));
+        let mut values = Vec::new();
+        for (number, alternative) in alternatives.into_iter().enumerate() {
+            let width = counter.and_then(|(id, counter)| {
+                let is_within = |&width: &u64| {
+                    is_excluded(&Iterations::all(self, id, &[]).interior(counter, width.cast_signed()), number)
+                };
+                // Trying the greatest width first saves the other searches for an interior value.
+                Some(MAX_BOUNDARY_WIDTH).filter(is_within).map(|widest| (1..widest).find(is_within).unwrap_or(widest))
+            });
+            for mut value in alternative {
+                value.derivation.boundary_width = value.derivation.boundary_width.into_iter().chain(width).min();
+                if !values.contains(&value) {
+                    values.push(value);
+                }
+            }
+        }
+        values
     }
 }
 

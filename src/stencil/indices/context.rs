@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use camfort_semantics::flow::{FlowPosition, ReachingDefinition, UnitFlow, assignment_of, is_statement_function};
+use camfort_semantics::flow::{
+    FlowPosition, InductionVariable, LoopId, UnitFlow, VariableId, assignment_of, is_statement_function,
+};
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_syntax::{Expression, Reference, StatementId, Tree};
 
@@ -48,8 +50,27 @@ impl<'t> ValueContext<'t> {
         (!is_statement_function(self.resolved, id, target)).then_some((target, value))
     }
 
-    /// Returns the definitions that reach the variable use with this index.
-    pub fn reaching_definitions(&self, index: usize) -> Vec<ReachingDefinition> {
-        self.flow.reaching_at_most(index, usize::MAX).unwrap_or_default()
+    /// Returns the index of the use of a variable by the statement at a position, if there is one.
+    pub fn use_index(&self, position: FlowPosition, variable: VariableId) -> Option<usize> {
+        self.flow.uses_at(position).find(|&index| self.flow.effects.uses[index].variable == variable)
+    }
+
+    /// Returns whether a variable is the counter of a loop around a position.
+    pub fn is_loop_counter(&self, position: FlowPosition, symbol: SymbolId) -> bool {
+        self.counters(position).any(|(_, counter)| counter.symbol == symbol)
+    }
+
+    /// Returns the induction variables of the loops around a position, innermost first.
+    pub fn counters(&self, position: FlowPosition) -> impl Iterator<Item = (LoopId, InductionVariable)> + use<'t> {
+        self.flow.induction_variables(self.flow.loops.innermost(position))
+    }
+
+    /// Returns the innermost loop around both positions.
+    pub fn common_loop(&self, left: FlowPosition, right: FlowPosition) -> Option<LoopId> {
+        self.flow.loops.common_ancestor(self.flow.loops.innermost(left), self.flow.loops.innermost(right))
+    }
+
+    pub fn is_integer(&self, symbol: SymbolId) -> bool {
+        self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer())
     }
 }

@@ -1,74 +1,184 @@
 //! The number of iterations between the definition of a scalar and its use.
 
-use camfort_semantics::flow::{FlowPosition, LoopId, ReachingDefinition, SsaValue};
+use std::rc::Rc;
+
+use camfort_semantics::flow::{FlowPosition, LoopId, ReachingDefinition, SsaValue, VariableId};
 use smallvec::SmallVec;
 
+use super::condition::Fact;
 use super::context::ValueContext;
+use super::index::{Index, IndexAtom};
+use super::iterations::Iterations;
 
 /// The number of iterations of each loop between a definition and its use. `None` means that the number varies, and an
 /// unlisted loop has distance 0.
 pub type Distance = SmallVec<[(LoopId, Option<i64>); 4]>;
 
-impl<'t> ValueContext<'t> {
-    /// Returns the innermost loop around both positions.
-    pub fn common_loop(&self, left: FlowPosition, right: FlowPosition) -> Option<LoopId> {
-        self.flow.loops.common_ancestor(self.flow.loops.innermost(left), self.flow.loops.innermost(right))
+impl ValueContext<'_> {
+    /// Returns the [`distance`](Self::distance) of the array reads that flow through a definition to a use.
+    ///
+    /// An *update* such as `s = s + a(i)` keeps the earlier values of its variable. The reads of its own earlier
+    /// executions are history, and do not count. But a value that enters the variable from elsewhere in the loop can then
+    /// have any age.
+    pub fn age_of_reads(&self, index: usize, reaching: ReachingDefinition) -> Option<Distance> {
+        let (flow, usage) = (self.flow, self.flow.effects.uses[index]);
+        let position = flow.effects.definitions[reaching.definition].position;
+        let mut common_loops = flow.loops.self_and_ancestors(self.common_loop(usage.position, position));
+        let accumulation = common_loops.find_map(|id| Some((id, self.resets_of_accumulator(id, usage.variable)?)));
+        let Some((id, resets)) = accumulation else { return self.distance(index, reaching, false) };
+        let header = flow.loops.loops[id].first_position;
+        let gets_earlier_value = |target: FlowPosition| {
+            Iterations::all(self, id, &self.facts_at(target, true)).after_first(false).connects(header, target, &resets)
+        };
+        let is_accumulated = self.is_update(position, usage.variable) && gets_earlier_value(position);
+        let mut distance = self.distance(index, reaching, is_accumulated)?;
+        let later = Iterations::all(self, id, &[]).after_first(false);
+        let may_enter = || later.is_executed(position) != Some(false) && later.connects(header, position, &[]);
+        if !is_accumulated
+            && may_enter()
+            && later.connects(position, header, &resets)
+            && gets_earlier_value(usage.position)
+        {
+            distance.retain(|(other, _)| *other != id);
+            distance.insert(distance.partition_point(|(other, _)| *other < id), (id, None));
+        }
+        Some(distance)
     }
 
-    /// Returns the number of iterations of each loop between a definition and the use with this index.
-    pub fn distance(&self, index: usize, reaching: ReachingDefinition) -> Distance {
-        if self.paper_mode {
-            return Distance::new();
-        }
-        let loops = &self.flow.loops;
-        let use_position = self.flow.effects.uses[index].position;
-        let definition_position = self.flow.effects.definitions[reaching.definition].position;
-        // The common loops that carry the value, innermost first.
-        let is_carrying = |&id: &LoopId| Some(id) != reaching.scope;
-        let carrying_loops =
-            loops.self_and_ancestors(self.common_loop(use_position, definition_position)).take_while(is_carrying);
-        let mut distance: Distance = carrying_loops.map(|id| (id, None)).collect();
-        while distance.last().is_some_and(|&(id, _)| !loops.loops[id].is_sequential) {
-            distance.pop();
-        }
-        // The value passes the back edge of the outermost loop, and the inner loops are left and entered again.
-        if let Some((_, iterations)) = distance.last_mut() {
-            *iterations = Some(1);
-        }
-        distance.reverse();
-        distance
+    /// Returns whether the statement at a position assigns a variable a value that depends on the old one.
+    fn is_update(&self, position: FlowPosition, variable: VariableId) -> bool {
+        self.assigned_scalar(position) == Some(variable)
+            && self.use_index(position, variable).is_some_and(|index| self.flow.effects.uses[index].is_data_flow)
     }
 
-    /// Like [`Self::distance`], but returns no fixed distance for a variable that is not redefined in every iteration,
-    /// because its value may be several iterations old.
-    pub fn conservative_distance(&self, index: usize, reaching: ReachingDefinition) -> Distance {
-        let variable = self.flow.effects.uses[index].variable;
-        let mut distance = self.distance(index, reaching);
-        for (id, iterations) in &mut distance {
-            *iterations = iterations.filter(|_| !self.may_keep_value(*id, variable));
-        }
-        distance.extend(self.loops_with_unknown_age(index, reaching).map(|id| (id, None)));
-        distance
+    /// Returns the positions in a loop that overwrite a variable and are not updates. Returns `None` unless the loop
+    /// updates the variable and has an iteration that avoids these positions.
+    fn resets_of_accumulator(&self, id: LoopId, variable: VariableId) -> Option<Rc<[FlowPosition]>> {
+        let flow = self.flow;
+        self.memo.resets.get_or_compute((id, variable), || {
+            let mut definitions = flow.values.definitions.items(variable).iter();
+            let is_update = |position| flow.positions_of(id).contains(&position) && self.is_update(position, variable);
+            if self.paper_mode
+                || !definitions.any(|&definition| is_update(flow.effects.definitions[definition].position))
+            {
+                return None;
+            }
+            let iterations = Iterations::all(self, id, &[]).after_first(true);
+            let mut resets = iterations.overwrites(variable, None);
+            resets.retain(|&position| !self.is_update(position, variable));
+            iterations.connects(iterations.header(), iterations.header(), &resets).then(|| resets.into())
+        })
     }
 
-    /// Returns the loops in which a definition reaches a use both within an iteration and from earlier ones, so that
-    /// the value's age is unknown.
-    fn loops_with_unknown_age(
+    /// Returns the number of iterations of each loop between a definition and the use with this index, or `None` if no
+    /// execution takes the value to the use. If `is_accumulated` is set, only the latest execution of the definition
+    /// counts, because the earlier ones are its history.
+    pub(super) fn distance(
         &self,
         index: usize,
         reaching: ReachingDefinition,
-    ) -> impl Iterator<Item = LoopId> + use<'_, 't> {
-        let flow = self.flow;
-        let usage = flow.effects.uses[index];
-        let definition_position = flow.effects.definitions[reaching.definition].position;
-        let is_direct =
-            flow.values.value_by_use[index].is_none_or(|value| matches!(flow.values.all[value], SsaValue::Defined(_)));
-        let innermost_loop = reaching.scope.filter(|_| !is_direct);
-        flow.loops.self_and_ancestors(innermost_loop).filter(move |&id| {
-            let header = *flow.positions_of(id).start();
-            flow.loops.loops[id].is_sequential
-                && self.has_kill_free_path(id, usage.variable, header, usage.position)
-                && self.has_kill_free_path(id, usage.variable, definition_position, header)
-        })
+        is_accumulated: bool,
+    ) -> Option<Distance> {
+        let (flow, usage) = (self.flow, self.flow.effects.uses[index]);
+        let value = flow.values.value_by_use[index].map(|value| flow.values.all[value]);
+        if self.paper_mode || matches!(value, Some(SsaValue::Defined(_))) {
+            return Some(Distance::new());
+        }
+        let position = flow.effects.definitions[reaching.definition].position;
+        let is_sequential = |id: &LoopId| flow.loops.loops[*id].is_sequential;
+        let common_loops = || flow.loops.self_and_ancestors(self.common_loop(usage.position, position));
+        // The loop whose back edge the control-flow graph takes, if the value cannot arrive within one iteration.
+        let nearest_carrier = common_loops().take_while(|&id| Some(id) != reaching.scope).filter(is_sequential).last();
+        let facts = || self.facts_at(usage.position, usage.is_data_flow);
+        let candidates =
+            self.memo.carrying_loops.get_or_compute(index, || self.carrying_loops(index, &facts, None).into());
+        if nearest_carrier.is_none() && (candidates.is_empty() || is_accumulated) {
+            return Some(Distance::new());
+        }
+        // A condition that does not change in the loops has the same value as when the definition was executed.
+        let mut invariant_facts = self.facts_at(position, true);
+        invariant_facts.retain(|fact| self.is_invariant(position, &fact.value));
+        let facts = || [facts(), invariant_facts.clone()].concat();
+        let leaves_iteration = |id: LoopId| {
+            let iterations = Iterations::all(self, id, &[]);
+            iterations.connects(position, iterations.header(), &iterations.overwrites(usage.variable, None))
+        };
+        let mut carriers =
+            if candidates.is_empty() { Vec::new() } else { self.carrying_loops(index, &facts, Some(position)) };
+        carriers.retain(|id| is_sequential(id) && common_loops().any(|common| common == *id) && leaves_iteration(*id));
+        let Some(nearest_carrier) = nearest_carrier else {
+            return Some(carriers.into_iter().rev().map(|id| (id, None)).collect());
+        };
+        let Some(&carrier) = carriers.first() else {
+            // A jump may leave the loops and enter them again.
+            return (!leaves_iteration(nearest_carrier)).then(|| common_loops().map(|id| (id, None)).collect());
+        };
+        let skipped = Iterations::all(self, carrier, &invariant_facts).after_first(true);
+        let (header, overwrites) = (skipped.header(), skipped.overwrites(usage.variable, Some(position)));
+        let iterations = (is_accumulated || !skipped.connects(header, header, &overwrites)).then_some(1);
+        // The inner loops are left and entered again.
+        let mut distance: Distance = common_loops().take_while(|&id| id != carrier).map(|id| (id, None)).collect();
+        distance.push((carrier, iterations));
+        distance.reverse();
+        Some(distance)
+    }
+
+    /// Returns the loops around a use in which a value from an earlier iteration can reach the use, innermost first.
+    /// `repeated` is the definition that gave the value, if it is known.
+    fn carrying_loops(
+        &self,
+        index: usize,
+        facts: &dyn Fn() -> Vec<Fact>,
+        repeated: Option<FlowPosition>,
+    ) -> Vec<LoopId> {
+        let usage = self.flow.effects.uses[index];
+        let (mut loops, mut target) = (Vec::new(), usage.position);
+        for id in self.flow.loops.self_and_ancestors(self.flow.loops.innermost(usage.position)) {
+            let reaches_use = |iterations: Iterations<'_, '_>| {
+                iterations.connects(iterations.header(), target, &iterations.overwrites(usage.variable, repeated))
+            };
+            // Most values are overwritten on every path, and need no conditions.
+            if !reaches_use(Iterations::all(self, id, &[])) {
+                break;
+            }
+            let facts = facts();
+            if reaches_use(Iterations::all(self, id, &facts).after_first(false)) {
+                loops.push(id);
+            } else if !reaches_use(Iterations::all(self, id, &facts).first()) {
+                break;
+            }
+            target = self.flow.loops.loops[id].first_position;
+        }
+        loops
+    }
+
+    /// Returns whether every iteration of a loop overwrites the scalar that the statement at a position assigns.
+    pub fn is_overwritten_in(&self, id: LoopId, position: FlowPosition) -> bool {
+        let iterations = Iterations::all(self, id, &[]);
+        let header = iterations.header();
+        let variable = self.assigned_scalar(position);
+        variable.is_some_and(|variable| !iterations.connects(header, header, &iterations.overwrites(variable, None)))
+    }
+
+    /// Expresses a value from an earlier iteration in terms of the current one: with step 1, `i` from the previous
+    /// iteration becomes `i - 1`. Returns `None` if the value changes in another way, or if its age is unknown.
+    pub fn shifted_by(&self, mut value: Index, distance: &[(LoopId, Option<i64>)]) -> Option<Index> {
+        for &(id, iterations) in distance {
+            if self.begins_in(id, value.inside.version) {
+                return None;
+            }
+            for counter in &self.flow.loops.loops[id].variables {
+                let coefficient = value.form.coefficient(&IndexAtom::Variable(counter.symbol));
+                if value.inside.variables.contains(&counter.symbol) {
+                    return None;
+                } else if coefficient != 0 {
+                    let displacement = counter.change_over(iterations?)?.checked_mul(coefficient)?;
+                    value.form = value.form.checked_add_constant(displacement.checked_neg()?)?;
+                }
+            }
+            let age = iterations.map(i64::unsigned_abs);
+            value.derivation.boundary_width = value.derivation.boundary_width.zip(age).map(|(width, age)| width + age);
+        }
+        Some(value)
     }
 }

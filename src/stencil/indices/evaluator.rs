@@ -1,12 +1,11 @@
 //! Computes the possible values of an expression, in normal form ([`Index`]).
 //!
-//! A scalar that changes in the loops is replaced by its reaching values ([`super::scalar_values`]). Periodic and
-//! clamped forms (`mod(i, n) + 1`, `min(i + 1, n)`) are replaced by their interior value ([`super::border`]). An index
-//! can therefore have several values, one for each incoming path.
+//! A scalar that changes is replaced by its reaching values ([`super::scalar_values`]), and a periodic or clamped form
+//! by its interior and boundary values ([`super::border`]). An index can therefore have several values.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_semantics::flow::{FlowPosition, canonical_symbol};
+use camfort_semantics::flow::{FlowPosition, canonical_symbol, scalar_variable};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::sums::summands;
 use camfort_source::{Span, limits};
@@ -17,7 +16,7 @@ use camfort_syntax::{Expression, ExpressionKind, Reference};
 
 use super::bounded::TrackedArray;
 use super::context::ValueContext;
-use super::index::{Index, IndexSelection, IndexSum, OpaqueDependencies, VALUES, scaled_sums};
+use super::index::{Index, IndexSum, OpaqueDependencies, scaled_sums};
 use super::opaque::{self, OpaqueKey, ReplacedValues};
 
 /// The maximum [size](opaque::size) of the values that are listed for a variable inside a non-linear part of an index.
@@ -37,12 +36,14 @@ pub struct Evaluator<'a, 't> {
     pub position: FlowPosition,
     /// The values of the dummy arguments.
     pub bindings: Option<&'a Bindings>,
+    /// Whether a choice between several values is an atom, so that every expression has exactly one value.
+    pub is_exact: bool,
 }
 
 impl<'a, 't> Evaluator<'a, 't> {
     /// Creates an evaluator for the statement at a position.
     pub fn new(values: &'a ValueContext<'t>, position: FlowPosition) -> Self {
-        Evaluator { values, context: values.expression_context(position), position, bindings: None }
+        Evaluator { values, context: values.expression_context(position), position, bindings: None, is_exact: false }
     }
 
     /// Returns the values that an expression may have, at least one.
@@ -50,9 +51,19 @@ impl<'a, 't> Evaluator<'a, 't> {
         self.linear_values(expression).filter(|values| !values.is_empty()).unwrap_or_else(|| self.opaque(expression))
     }
 
+    /// Returns the value of an expression as one sum, in which a choice between several values is an atom.
+    pub fn exact(&self, expression: &Expression) -> Index {
+        let evaluator = Evaluator { is_exact: true, ..*self };
+        let mut values = evaluator.evaluate(expression);
+        if values.len() > 1 {
+            values = evaluator.opaque(expression);
+        }
+        values.swap_remove(0)
+    }
+
     /// Returns the possible values of an expression as linear sums, or `None` if an integer overflows or there are too
     /// many values.
-    fn linear_values(&self, expression: &Expression) -> Option<Vec<Index>> {
+    pub(super) fn linear_values(&self, expression: &Expression) -> Option<Vec<Index>> {
         let mut sum: Option<Vec<Index>> = None;
         for (summand, coefficient) in summands(expression, &|operand| self.constant_operand(operand))? {
             let values = self.summand(summand)?;
@@ -77,16 +88,8 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the possible values of an expression that is not a sum.
     fn summand(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
-            ExpressionKind::Conditional(branches, last) if !self.values.paper_mode => {
-                // Each test precedes the values that it selects.
-                let mut selection = IndexSelection::Always;
-                let mut alternatives = Vec::with_capacity(branches.len() + 1);
-                for (condition, value) in branches {
-                    selection = selection.max(self.condition_selection(condition));
-                    alternatives.push((value, selection));
-                }
-                alternatives.push((&**last, selection));
-                self.alternative_values(alternatives.into_iter())
+            ExpressionKind::Conditional(branches, last) if !self.values.paper_mode && !self.is_exact => {
+                self.selected_values(branches.iter().map(|(condition, value)| (condition, value)), last)
             }
             ExpressionKind::Reference(reference) => self.reference(expression, reference),
             ExpressionKind::Literal(_)
@@ -103,24 +106,6 @@ impl<'a, 't> Evaluator<'a, 't> {
             | ExpressionKind::Star
             | ExpressionKind::Repeat(..) => Some(self.constant_or_opaque(expression)),
         }
-    }
-
-    /// Returns the possible values of all `alternatives`, which are expressions of which a condition selects one.
-    pub(super) fn alternative_values<'e>(
-        &self,
-        alternatives: impl Iterator<Item = (&'e Expression, IndexSelection)>,
-    ) -> Option<Vec<Index>> {
-        let mut values = Vec::new();
-        for (alternative, selection) in alternatives {
-            for mut value in self.linear_values(alternative)? {
-                value.derivation.is_computed = true;
-                value.derivation.selection = value.derivation.selection.max(selection);
-                if !values.contains(&value) {
-                    values.push(value);
-                }
-            }
-        }
-        (values.len() <= VALUES).then_some(values)
     }
 
     /// Returns the value of an expression if it is constant, and otherwise the whole expression as one opaque atom.
@@ -149,7 +134,7 @@ impl<'a, 't> Evaluator<'a, 't> {
                 return self.linear_values(dividend);
             }
         } else if let Some((function, arguments)) = self.context.intrinsic(reference)
-            && let Some(values) = self.border_function(function, arguments)
+            && let Some(values) = self.border_function(expression, function, arguments)
         {
             return Some(values);
         } else if let Some((array, dimension)) = TrackedArray::from_dimension_inquiry(self.context, expression)
@@ -183,7 +168,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         if let Some(bound) = self.bindings.and_then(|bindings| bindings.get(&symbol)) {
             return Some(bound.clone());
         }
-        Some(self.values.scalar_values(self.position, symbol)?.to_vec())
+        Some(self.values.scalar_values(self.position, symbol, self.is_exact)?.to_vec())
     }
 
     /// Returns an expression as a single opaque atom, which is identified by its text and not analysed further.
@@ -203,6 +188,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             }
         });
         // The same text is a different index if its variables have different values.
+        let version = dependencies.version;
         let mut replaced_values = Vec::new();
         for symbol in replaced_symbols {
             let values = self.variable_values(symbol).unwrap_or_default();
@@ -215,7 +201,8 @@ impl<'a, 't> Evaluator<'a, 't> {
             let values = if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(sums) };
             replaced_values.push((symbol, values));
         }
-        vec![Index::opaque(OpaqueKey::Expression(self.context.text(expression.span), replaced_values), dependencies)]
+        let key = OpaqueKey::Expression(self.context.text(expression.span), replaced_values, version);
+        vec![Index::opaque(key, dependencies)]
     }
 
     fn record_reference(
@@ -227,30 +214,41 @@ impl<'a, 't> Evaluator<'a, 't> {
         let Some(first) = reference.parts.first() else { return };
         let Some(symbol) = self.context.resolved.symbol_at(self.context.statement, first.name.name) else { return };
         let symbol = self.canonical_symbol(symbol);
-        for class in self.context.resolved.classify(self.context.tree, self.context.statement, reference) {
+        let ExpressionContext { tree, resolved, statement } = self.context;
+        let version = || {
+            let scalar = scalar_variable(tree, resolved, statement, reference).filter(|_| !self.values.paper_mode);
+            let variable = scalar.and_then(|(symbol, path)| self.values.flow.effects.variables.get(symbol, path));
+            self.values.version(self.position, symbol, variable)
+        };
+        for class in resolved.classify(tree, statement, reference) {
+            let has_arguments = || reference.parts.iter().any(|part| !part.lists.is_empty());
             match class {
                 PartClass::Array { .. } => {
                     dependencies.indirect = true;
                     dependencies.arrays.insert(symbol);
+                    dependencies.version = dependencies.version.max(version());
                 }
-                PartClass::Function | PartClass::StatementFunction => {
-                    dependencies.indirect = true;
-                    dependencies.calls = true;
-                }
-                PartClass::Unknown if reference.parts.iter().any(|part| !part.lists.is_empty()) => {
-                    dependencies.indirect = true;
-                    dependencies.calls = true;
-                }
+                PartClass::Unknown if has_arguments() => self.record_call(dependencies),
+                PartClass::Function | PartClass::StatementFunction => self.record_call(dependencies),
                 PartClass::Scalar | PartClass::Substring | PartClass::Unknown => {
-                    let is_name = reference.parts.len() == 1;
-                    if is_name && self.variable_values(symbol).is_some() {
+                    if reference.parts.len() == 1 && self.variable_values(symbol).is_some() {
                         replaced_symbols.insert(symbol);
-                    } else {
-                        dependencies.variables.insert(symbol);
+                        continue;
+                    }
+                    dependencies.variables.insert(symbol);
+                    if !self.values.is_loop_counter(self.position, symbol) {
+                        dependencies.version = dependencies.version.max(version());
                     }
                 }
                 PartClass::Intrinsic | PartClass::StructureConstructor | PartClass::Constant => {}
             }
         }
+    }
+
+    /// Records a function reference, which may have another value in each statement.
+    fn record_call(&self, dependencies: &mut OpaqueDependencies) {
+        let version = Some(self.position);
+        let call = OpaqueDependencies { version, assigned_version: version, ..OpaqueDependencies::default() };
+        dependencies.add(&OpaqueDependencies { indirect: true, calls: true, ..call });
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
-use camfort_semantics::flow::BlockId;
+use camfort_semantics::flow::{BlockId, FlowPosition};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 
@@ -58,6 +58,10 @@ pub struct OpaqueDependencies {
     pub calls: bool,
     /// Whether the atoms contain a section or the variable of an implied DO, which take several values.
     pub runs_over: bool,
+    /// The latest [version](super::ValueContext::version) of the variables in the atoms, if any of them may change.
+    pub version: Option<FlowPosition>,
+    /// Like `version`, but only assignments to scalars and function references count.
+    pub assigned_version: Option<FlowPosition>,
 }
 
 /// The steps by which an index value was derived from the written text.
@@ -66,41 +70,16 @@ pub struct Derivation {
     /// Whether the value differs from the source text, because a scalar was replaced by its value or a function such as
     /// MOD was simplified.
     pub is_computed: bool,
-    /// Whether this is the value that a periodic or clamped index has away from the edges of the array.
-    pub at_border: bool,
-    /// Whether a scalar was shifted by a variable or a named constant, as in `im = im + n`, which wraps a periodic
-    /// index around at the array's edges.
-    pub wraps: bool,
-    /// The kind of condition that selects this value.
-    pub selection: IndexSelection,
+    /// Whether this is one of the values of MIN or MAX. It may occur with any value of another index.
+    pub is_clamped: bool,
+    /// For a value that applies only near an end of a loop, the greatest distance from that end plus 1.
+    pub boundary_width: Option<u64>,
+    /// The first scalar in the chain of copies that leads to the value, with the constant term of that scalar. After
+    /// `c = int(x) + 1` and `next = c + 1`, the source of `next` is `c` with the constant 1.
+    pub source: Option<(SymbolId, i64)>,
     /// The basic block in which a scalar got this value, if another basic block may have given the scalar a different
     /// value.
     pub origin: Option<BlockId>,
-}
-
-/// The kind of condition that selects a value of an index.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub enum IndexSelection {
-    /// No condition: the value applies unless a conditional assignment overrides it.
-    #[default]
-    Always,
-    /// A test of a loop counter, such as `if (i == n)`.
-    Border,
-    /// A test of data or of a switch. The elements at both alternative indices then count as read.
-    Data,
-}
-
-impl Derivation {
-    /// Combines the derivations of two operands.
-    fn combine(self, other: Derivation) -> Derivation {
-        Derivation {
-            is_computed: self.is_computed || other.is_computed,
-            at_border: self.at_border || other.at_border,
-            wraps: self.wraps || other.wraps,
-            selection: self.selection.max(other.selection),
-            origin: self.origin.or(other.origin),
-        }
-    }
 }
 
 impl Index {
@@ -110,7 +89,8 @@ impl Index {
 
     /// Creates an index that is a single scalar variable.
     pub fn variable(symbol: SymbolId) -> Self {
-        Index { form: Affine::atom(IndexAtom::Variable(symbol)), ..Index::default() }
+        let derivation = Derivation { source: Some((symbol, 0)), ..Derivation::default() };
+        Index { form: Affine::atom(IndexAtom::Variable(symbol)), derivation, ..Index::default() }
     }
 
     /// Creates an index that is a single opaque atom.
@@ -138,10 +118,27 @@ impl Index {
         self.form.atoms().all(|atom| atom.variable().is_some())
     }
 
+    /// Returns the constant that was added to the value's source, or the constant term if it has no source.
+    pub fn offset(&self) -> i64 {
+        self.form.constant_term().saturating_sub(self.derivation.source.map_or(0, |(_, constant)| constant))
+    }
+
     /// Returns `self + factor * other`, or `None` on overflow.
     pub fn plus_scaled(&self, other: &Index, factor: i64) -> Option<Index> {
         let form = self.form.clone().checked_add_multiple(&other.form, factor)?;
-        let mut sum = Index { form, derivation: self.derivation.combine(other.derivation), ..Index::default() };
+        let (left, right) = (self.derivation, other.derivation);
+        let derivation = Derivation {
+            is_computed: left.is_computed || right.is_computed,
+            is_clamped: left.is_clamped || right.is_clamped,
+            boundary_width: left.boundary_width.into_iter().chain(right.boundary_width).min(),
+            source: match (self.form.as_constant(), other.form.as_constant()) {
+                (_, Some(_)) => left.source,
+                (Some(_), None) => right.source.filter(|_| factor == 1),
+                (None, None) => None,
+            },
+            origin: left.origin.or(right.origin),
+        };
+        let mut sum = Index { form, derivation, ..Index::default() };
         // Terms that cancel out do not count.
         if !sum.is_linear() {
             sum.inside = self.inside.clone();
@@ -159,6 +156,8 @@ impl OpaqueDependencies {
         self.indirect |= other.indirect;
         self.calls |= other.calls;
         self.runs_over |= other.runs_over;
+        self.version = self.version.max(other.version);
+        self.assigned_version = self.assigned_version.max(other.assigned_version);
     }
 }
 
@@ -196,12 +195,8 @@ pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option
         .then_some(true)
 }
 
-/// Marks index values as derived, which means that they differ from the source text. `is_at_border` also marks them as
-/// values of a periodic or clamped index.
-pub fn computed(mut values: Vec<Index>, is_at_border: bool) -> Vec<Index> {
-    for value in &mut values {
-        value.derivation.is_computed = true;
-        value.derivation.at_border |= is_at_border;
-    }
+/// Marks index values as derived, which means that they differ from the source text.
+pub fn computed(mut values: Vec<Index>) -> Vec<Index> {
+    values.iter_mut().for_each(|value| value.derivation.is_computed = true);
     values
 }

@@ -1,34 +1,64 @@
 //! A cache of the computed values of a unit's scalars.
 
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
+use std::hash::Hash;
 use std::rc::Rc;
 
 use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
-use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::index::{Index, IndexSum};
+use super::condition::Condition;
+use super::index::Index;
+use super::range::Range;
 
-/// A position and the scalar that is queried there.
-type ScalarAtPosition = (FlowPosition, SymbolId);
+/// A position, the scalar that is queried there, and whether its exact value is wanted.
+type Query = (FlowPosition, SymbolId, bool);
 
 /// The cached results for the scalars of a unit.
 #[derive(Default)]
 pub struct ScalarMemo {
     /// The values of each queried scalar.
-    pub(super) values: RefCell<FxHashMap<ScalarAtPosition, Option<Rc<[Index]>>>>,
-    pub(super) in_progress: RefCell<FxHashSet<ScalarAtPosition>>,
-    /// For a loop, a variable and two positions: whether a path within one iteration connects the positions without
-    /// certainly defining the variable.
-    pub(super) kill_free_paths: RefCell<FxHashMap<(LoopId, VariableId, FlowPosition, FlowPosition), bool>>,
-    /// For a loop and its counter, the divisors of the expressions that contain the counter, such as `n` in `i / n`.
-    pub(super) divisors: RefCell<FxHashMap<(LoopId, SymbolId), Vec<IndexSum>>>,
-    /// For a conditional assignment, the last statement up to which it has certainly been executed in every iteration
-    /// after the first.
-    pub(super) executed_until: RefCell<FxHashMap<FlowPosition, Option<StatementId>>>,
+    pub(super) values: RefCell<FxHashMap<Query, Rc<[Index]>>>,
+    pub(super) in_progress: RefCell<FxHashSet<Query>>,
     /// The number of queries for scalar values so far.
     pub(super) query_count: Cell<usize>,
     /// The subqueries of the current query that were abandoned before they had a result.
-    pub(super) abandoned_queries: RefCell<Vec<ScalarAtPosition>>,
+    pub(super) abandoned_queries: RefCell<Vec<Query>>,
+    /// The number of basic blocks that searches for paths have visited so far.
+    pub(super) visited_block_count: Cell<usize>,
+    /// For each use of a variable, the loops whose earlier iterations may supply its value.
+    pub(super) carrying_loops: Cache<usize, Rc<[LoopId]>>,
+    /// For each variable that a loop accumulates, the positions at which it starts anew.
+    pub(super) resets: Cache<(LoopId, VariableId), Option<Rc<[FlowPosition]>>>,
+    /// The condition of each IF, ELSE IF and DO WHILE.
+    pub(super) conditions: Cache<FlowPosition, Rc<Condition>>,
+    /// The range of each induction variable.
+    pub(super) ranges: Cache<(LoopId, SymbolId), Rc<Range>>,
+    /// The positions at which a variable with an alias changes, each with that variable.
+    pub(super) alias_changes: OnceCell<Vec<(FlowPosition, SymbolId)>>,
+    /// The positions of the executable statements that a missing include file follows.
+    pub(super) missing_includes: OnceCell<Vec<FlowPosition>>,
+    /// The target and the source of each backward jump, sorted by target.
+    pub(super) backward_jumps: OnceCell<Vec<(FlowPosition, FlowPosition)>>,
+}
+
+/// A map whose values are computed on first use. Computing one value may use the others.
+pub(super) struct Cache<K, V>(RefCell<FxHashMap<K, V>>);
+
+impl<K, V> Default for Cache<K, V> {
+    fn default() -> Self {
+        Cache(RefCell::default())
+    }
+}
+
+impl<K: Eq + Hash, V: Clone> Cache<K, V> {
+    pub(super) fn get_or_compute(&self, key: K, compute: impl FnOnce() -> V) -> V {
+        if let Some(value) = self.0.borrow().get(&key) {
+            return value.clone();
+        }
+        let value = compute();
+        self.0.borrow_mut().insert(key, value.clone());
+        value
+    }
 }

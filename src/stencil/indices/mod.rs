@@ -4,10 +4,11 @@
 //!   non-linear part is an *opaque* atom;
 //! - *value* of an index: its normal form with its derivation ([`Index`]). An index has several values if several paths
 //!   lead to it;
-//! - *settled* value: a value that has the same meaning at another position;
+//! - *version* of a variable: a stretch of code in which it does not change. Equal atoms have equal values within one
+//!   iteration, wherever they were evaluated;
 //! - *distance*: the number of iterations of each loop between a definition and its use ([`Distance`]);
-//! - *border*: the iterations in which a periodic or clamped index (`mod(i, n) + 1`, `min(i + 1, n)`) differs from its
-//!   usual form.
+//! - *boundary value*: a value that a periodic or clamped index (`mod(i, n) + 1`, `min(i + 1, n)`) has only near an end
+//!   of its loop.
 //!
 //! [`Evaluator::evaluate`] returns the possible values of an expression at a position in a [`ValueContext`]. There is
 //! always at least one.
@@ -23,19 +24,20 @@ mod context;
 mod distance;
 mod evaluator;
 mod index;
-mod later_iterations;
+mod iterations;
 mod memo;
 mod opaque;
-mod ring;
+mod range;
 mod scalar_values;
+mod versions;
 
+pub use border::MAX_BOUNDARY_WIDTH;
 pub use bounded::{TrackedArray, TrackedArrayKey};
 pub use bounds::{LowerBound, LowerBounds};
 pub use context::ValueContext;
 pub use distance::Distance;
 pub use evaluator::{Bindings, Evaluator};
-pub use index::{
-    Derivation, Index, IndexAtom, IndexSelection, IndexSum, OpaqueDependencies, are_paired, computed, scaled_sums,
-};
+pub use index::{Derivation, Index, IndexAtom, IndexSum, OpaqueDependencies, are_paired, computed, scaled_sums};
 pub use memo::ScalarMemo;
 pub use opaque::{OpaqueKey, ReplacedValues};
+pub use range::substitute;

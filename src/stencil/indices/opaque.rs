@@ -5,27 +5,28 @@ use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId};
 
-use super::index::{Index, IndexAtom, IndexSum};
+use super::index::{IndexAtom, IndexSum};
 
 /// The identity of an opaque atom: atoms with equal keys have equal values. Texts are in lower case, without blanks.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum OpaqueKey {
-    /// A non-linear expression, by its text and the values of the variables in it that are replaced.
-    Expression(String, Vec<(SymbolId, ReplacedValues)>),
-    /// The value that the statement at a position assigns to a scalar.
-    Assigned(SymbolId, FlowPosition),
-    /// The value of a scalar on entry to a unit.
+    /// A non-linear expression, by its text, the values of the scalars in it that are replaced, and the latest version
+    /// of its other variables.
+    Expression(String, Vec<(SymbolId, ReplacedValues)>, Option<FlowPosition>),
+    /// One version of a scalar that changes in the unit.
+    Scalar(SymbolId, FlowPosition),
+    /// The value of a scalar on entry to a host of the unit.
     OnEntry(SymbolId, Option<UnitId>),
-    /// A subscript with these values at a position, which may have other values where its element is used.
-    Evaluated(Vec<Index>, FlowPosition),
     /// The lower bound of a dimension of an array, which is a variable and the text of the components after it.
     LowerBound(SymbolId, String, usize),
     /// A lower bound that a statement sets, by its text.
     WrittenBound(String, StatementId),
     /// An index that the named function reads, whatever its arguments.
     InFunction(String, IndexSum),
-    /// The indices of a section, by its text.
+    /// The positions in a section of unknown length, by the section's text.
     Section(String),
+    /// The positions in a section whose last index exceeds its first by this sum.
+    Range(IndexSum),
     /// The values of the named variable of an implied DO.
     ImpliedDo(String),
     /// The index of the assigned element in the section with this number on the left side.
@@ -51,7 +52,7 @@ pub(super) fn size(values: &[IndexSum]) -> usize {
     for atom in values.iter().flat_map(IndexSum::atoms) {
         total += 1;
         if let IndexAtom::Opaque(key) = atom
-            && let OpaqueKey::Expression(_, replacements) = &**key
+            && let OpaqueKey::Expression(_, replacements, _) = &**key
         {
             for (_, values) in replacements {
                 total += if let ReplacedValues::Listed(values) = values { size(values) } else { 1 };

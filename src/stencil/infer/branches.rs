@@ -8,6 +8,7 @@ use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{InferOutcome, InferredComputation, Reason};
+use crate::computations::ComputationId;
 
 /// Merges the outcomes of the other preprocessor configurations into the outcome of the primary configuration.
 ///
@@ -27,8 +28,12 @@ pub(super) fn merge_configurations(
     merged.insertions = insertions;
     withdraw_disputed(view, &mut merged.inference.computations, &disputed_lines);
     let translate = view.all_texts().span_converter(view.texts());
-    let mut seen_spans: FxHashSet<Span> =
-        merged.inference.computations.iter().map(|computation| translate(computation.span)).collect();
+    let mut seen_spans: FxHashSet<(Span, bool)> = merged
+        .inference
+        .computations
+        .iter()
+        .map(|computation| (translate(computation.span), computation.is_assignment))
+        .collect();
     let mut first_id = view.tree().statements.len() as u32;
     for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
         withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed_lines);
@@ -38,9 +43,14 @@ pub(super) fn merge_configurations(
             .inference
             .computations
             .into_iter()
-            .filter(|computation| seen_spans.insert(translate(computation.span)));
+            .filter(|computation| seen_spans.insert((translate(computation.span), computation.is_assignment)));
         merged.inference.computations.extend(new.map(|computation| relocated(computation, &translate, &renumber)));
-        merged.covered.extend(outcome.covered.into_iter().map(|(statement, arrays)| (renumber(statement), arrays)));
+        merged.covered.extend(
+            outcome
+                .covered
+                .into_iter()
+                .map(|(id, arrays)| (ComputationId { statement: renumber(id.statement), ..id }, arrays)),
+        );
         outcome.included.retain(|new| merged.included.iter().all(|included_file| included_file.path != new.path));
         merged.included.extend(outcome.included);
         let is_reported = |code: &&str| merged.findings.iter().any(|finding| finding.rule.code == *code);
@@ -97,6 +107,7 @@ fn relocated(
         (renumber(*statement), renumber(*insertion_statement), translate(*span));
     computation.unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
     computation.boundary_subscripts.iter_mut().for_each(|subscript| subscript.span = translate(subscript.span));
+    computation.parts.iter_mut().for_each(|part| *part = translate(*part));
     computation.reads.iter_mut().for_each(|read| read.span = translate(read.span));
     computation
 }

@@ -1,6 +1,6 @@
 //! Converts computations to specifications (paper, section 6.3).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_math::region::{
@@ -28,8 +28,6 @@ pub struct InferenceOptions {
     pub language: Language,
     /// Whether to omit specifications that consist only of `pointed`.
     pub nontrivial: bool,
-    /// Whether to infer an upper bound when the index of one dimension is unknown.
-    pub partial_dimensions: bool,
     /// Whether to list the reads of every computation.
     pub lists_reads: bool,
 }
@@ -46,7 +44,7 @@ pub struct Language {
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, cache: &DraftCache) -> Inference {
     let roots = computations.iter().filter(|computation| computation.is_root);
-    let insertion_points = InsertionPoints::new(tree, computations.iter());
+    let insertion_points = InsertionPoints::new(tree, computations.iter(), options.language.paper);
     Inference {
         computations: roots.map(|root| infer_computation(tree, root, &insertion_points, options, cache)).collect(),
     }
@@ -71,26 +69,26 @@ struct ReadPattern {
     paper: bool,
     kind: ComputationKind,
     read_once: bool,
-    is_partial: bool,
     constant_names: ConstantNames,
 }
 
 impl ReadPattern {
     fn new(access: &ArrayAccess, language: Language) -> Self {
+        let is_retained = |dimension| language.fixed || access.interpretation.dimension(dimension).uses_fixed;
         let reads = if language.paper {
             access.reads.iter().map(|read| subscript_scheme(&to_paper_model(&read.offsets))).collect()
         } else {
-            specifiable_offsets(&access.reads, |_| language.fixed).iter().map(subscript_scheme).collect()
+            specifiable_offsets(&access.reads, is_retained).iter().map(subscript_scheme).collect()
         };
-        let ArrayAccess { kind, read_once, is_partial, ref constant_names, .. } = *access;
+        let ArrayAccess { kind, read_once, ref constant_names, .. } = *access;
         let constant_names = constant_names.clone();
-        ReadPattern { reads, paper: language.paper, kind, read_once, is_partial, constant_names }
+        ReadPattern { reads, paper: language.paper, kind, read_once, constant_names }
     }
 
     /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
     fn regions(&self) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
         let language = if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
-        regions_to_write(infer_regions(&self.reads, language), self.is_partial)
+        regions_to_write(infer_regions(&self.reads, language))
     }
 
     /// Returns the specification line, without array names, for each inferred region. An entry is `None` if the
@@ -135,35 +133,30 @@ fn infer_computation(
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
+        is_assignment: computation.is_assignment,
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),
         kind: computation.left.kind,
-        reads_neighbour: false,
+        reads_neighbour: computation.reads_neighbour,
         is_skipped: false,
         specifications: Vec::new(),
         unspecified: Vec::new(),
         boundary_subscripts: Vec::new(),
+        parts: parts(tree, computation),
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
     let mut lines = BTreeMap::new();
     let arrays = computation.arrays.iter().enumerate();
-    for (_, array) in arrays.filter(|(index, _)| !computation.index_lists.contains(index)) {
+    for (_, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
         let access = match array {
             Ok(access) => access,
-            Err(UndescribedArray { partial: Some(partial_access), .. })
-                if options.partial_dimensions && !cache.drafts(partial_access, options.language).is_empty() =>
-            {
-                &**partial_access
-            }
             Err(undescribed) => {
-                inferred.reads_neighbour |= undescribed.upper_bound().is_some_and(ArrayAccess::reads_neighbour);
                 let UndescribedArray { reason, span, .. } = *undescribed;
                 inferred.unspecified.push(UnspecifiedArray { variable: undescribed.spelling.clone(), reason, span });
                 continue;
             }
         };
-        inferred.reads_neighbour |= access.reads_neighbour();
         if access.kind == ComputationKind::Stencil {
             inferred.kind = access.kind;
         }
@@ -172,9 +165,12 @@ fn infer_computation(
         let variable = || access.spelling.clone();
         if let Some(reason) = obstacle {
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span: inferred.span });
+        } else if let Some(span) = access.other_length {
+            inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason: Reason::SectionLength, span });
         } else if drafts.is_empty() {
-            let span = blamed_read(access).unwrap_or(inferred.span);
-            inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason: Reason::AbsoluteOnly, span });
+            let open = access.open_subscripts.first().map(|open| (open.reason, open.span));
+            let (reason, span) = open.unwrap_or((Reason::AbsoluteOnly, blamed_read(access).unwrap_or(inferred.span)));
+            inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span });
         } else {
             let boundary_subscript =
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
@@ -187,6 +183,15 @@ fn infer_computation(
         specifications.filter(|specification| !(options.nontrivial && specification.is_trivial())).collect();
     inferred.specifications.sort_by_cached_key(InferredSpecification::sort_key);
     inferred
+}
+
+/// Returns the spans of the other statements that contribute two reads of one array to a computation.
+fn parts(tree: &Tree, computation: &Computation) -> Vec<Span> {
+    let reads = computation.arrays.iter().flatten().flat_map(|access| access.reads.windows(2));
+    let pairs =
+        reads.filter(|pair| pair[0].statement == pair[1].statement && pair[0].statement != computation.statement);
+    let statements: BTreeSet<_> = pairs.map(|pair| pair[0].statement).collect();
+    statements.into_iter().map(|statement| tree.statements[statement].span).collect()
 }
 
 fn add_line(lines: &mut BTreeMap<String, (SpecificationDraft, Vec<String>)>, line: &SpecificationDraft, array: &str) {
@@ -208,14 +213,12 @@ pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximatio
     ReadPattern::new(access, language).regions()
 }
 
-/// Selects the inferred regions to write, each marked as exact, `atMost` or `atLeast`. If `is_partial` is set, some
-/// indices of the array are unknown, so only an upper bound is returned.
-fn regions_to_write(regions: InferredRegions, is_partial: bool) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
+/// Selects the inferred regions to write, each marked as exact, `atMost` or `atLeast`.
+fn regions_to_write(regions: InferredRegions) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
     match regions {
-        InferredRegions::Exact(region) if is_partial => vec![(Approximation::AtMost, region)],
         InferredRegions::Exact(region) => vec![(Approximation::Exact, region)],
         InferredRegions::Bounds { at_least, at_most } => {
-            let lower = at_least.map(|region| (Approximation::AtLeast, region)).filter(|_| !is_partial);
+            let lower = at_least.map(|region| (Approximation::AtLeast, region));
             // An upper bound that allows every offset says nothing.
             let says_something = !at_most.schemes().iter().any(Scheme::is_unconstrained);
             let upper = says_something.then_some((Approximation::AtMost, at_most));

@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_source::SourceForm;
 use camfort_source::form::{guess_form, is_written_for_both_forms};
-use camfort_syntax::{StatementId, Tree};
+use camfort_syntax::Tree;
 
 use super::{Inference, InferredComputation, InferredSpecification};
+use crate::computations::ComputationId;
 
-/// The lower-case names of the arrays that already have a specification, for each statement.
-pub type CoveredArrays = BTreeMap<StatementId, BTreeSet<String>>;
+/// The lower-case names of the arrays that already have a specification, for each computation.
+pub type CoveredArrays = BTreeMap<ComputationId, BTreeSet<String>>;
 
 /// Returns the lines to insert into the input file, omitting arrays that already have a specification.
 pub fn insertions(
@@ -36,7 +37,7 @@ pub(super) fn lines_above<'c>(
     for computation in computations.filter(|computation| !computation.specifications.is_empty()) {
         let point = insertion_point(tree, computation, marker);
         for specification in &computation.specifications {
-            if let Some(text) = without_covered(specification, covered_arrays.get(&computation.statement)) {
+            if let Some(text) = without_covered(specification, covered_arrays.get(&computation.id())) {
                 let text = [point.prefix.as_slice(), text.as_bytes()].concat();
                 lines.push((specification, LineInsertion { before_line: point.line, text }));
             }

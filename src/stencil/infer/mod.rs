@@ -25,8 +25,8 @@ pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_included_or_expanded};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
 
-use super::computations::ConstantNames;
 pub use super::computations::Reason;
+use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
 pub use super::spec::{Approximation, ComputationKind};
 use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
@@ -54,10 +54,11 @@ impl Inference {
 /// A computation root with the specifications of the arrays that it reads.
 #[derive(Clone, Debug)]
 pub struct InferredComputation {
-    /// The assignment that is the root of the computation.
+    /// The statement that is the root of the computation.
     pub statement: StatementId,
-    /// The statement above which the comments are inserted: the root, or the opening of an enclosing construct on the
-    /// same line.
+    /// Whether the root is the statement's assignment, and not its condition, mask, bounds or arguments.
+    pub is_assignment: bool,
+    /// The statement above which the comments are inserted: the first one on the root's line.
     pub insertion_statement: StatementId,
     pub span: Span,
     /// The enclosing unit, as `module::procedure`.
@@ -65,7 +66,7 @@ pub struct InferredComputation {
     /// Whether the computation is a `stencil` or an `access`, according to its left side. An individual specification
     /// may differ: it is an `access` if the left side has no DO variable and the array uses no other origin.
     pub kind: ComputationKind,
-    /// Whether some array is known to be read at an offset other than 0.
+    /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,
     /// Whether the specifications were omitted because the computation reads no neighbour.
     pub is_skipped: bool,
@@ -75,12 +76,18 @@ pub struct InferredComputation {
     pub unspecified: Vec<UnspecifiedArray>,
     /// The arrays with a subscript whose special value at the array boundary is ignored.
     pub boundary_subscripts: Vec<BoundarySubscript>,
+    /// The spans of the other statements that contribute several reads of one array.
+    pub parts: Vec<Span>,
     /// The reads of the arrays that a specification can describe. The list is empty unless `lists_reads` is set in the
     /// options.
     pub reads: Vec<ListedRead>,
 }
 
 impl InferredComputation {
+    pub fn id(&self) -> ComputationId {
+        ComputationId { statement: self.statement, is_assignment: self.is_assignment }
+    }
+
     /// Removes all specifications, and records their arrays as unspecified for the given reason.
     fn withdraw(&mut self, reason: Reason) {
         let span = self.span;

@@ -1,7 +1,7 @@
-//! Chooses the position of a computation's comments: above the statement, or above the line that contains it.
+//! Chooses the position of a computation's comments: above the line that contains it.
 //!
-//! If the first statement of that line opens a loop, FORALL or WHERE around the computation, the comments go above that
-//! construct. A specification there applies to the only computation in the construct that reads the specified array.
+//! In the paper's model a comment describes only the next statement. A later statement on the line gets one only if the
+//! first opens a loop, FORALL or WHERE around it, and no other computation in that construct reads the array.
 
 use camfort_source::{LogicalStatement, SourceNote};
 use camfort_syntax::{StatementId, Tree};
@@ -16,16 +16,17 @@ pub struct InsertionPoints<'t> {
     tree: &'t Tree,
     /// The sorted offsets of the macros that could not be expanded.
     unexpanded_macros: Vec<u32>,
-    /// The root assignments that read each array, in source order. An array is listed under its lower-case name, such
-    /// as `grid%t`, and under the parts of that name.
+    paper_mode: bool,
+    /// In the paper's model, the root assignments that read each array, in source order. An array is listed under its
+    /// lower-case name, such as `grid%t`, and under the parts of that name.
     readers: FxHashMap<String, Vec<StatementId>>,
 }
 
 impl<'t> InsertionPoints<'t> {
     /// Creates the lookup for the computations of a file, which must be in source order.
-    pub fn new<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>) -> Self {
+    pub fn new<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>, paper_mode: bool) -> Self {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
-        for computation in computations.filter(|computation| computation.is_root) {
+        for computation in computations.filter(|computation| paper_mode && computation.is_root) {
             for array in &computation.arrays {
                 let spelling =
                     array.as_ref().map_or_else(|undescribed| &undescribed.spelling, |access| &access.spelling);
@@ -36,7 +37,7 @@ impl<'t> InsertionPoints<'t> {
                 readers.entry(name).or_default().push(computation.statement);
             }
         }
-        InsertionPoints { tree, unexpanded_macros: unexpanded_macros(tree), readers }
+        InsertionPoints { tree, unexpanded_macros: unexpanded_macros(tree), paper_mode, readers }
     }
 
     /// Returns the statement above which the comments of a computation go.
@@ -53,7 +54,7 @@ impl<'t> InsertionPoints<'t> {
             return Ok(computation);
         }
         let first = StatementId::from_raw(computation.raw().saturating_sub(logical_statement.position_on_line));
-        let is_enclosing = construct_end(self.tree, first).is_some_and(|last| computation <= last);
+        let is_enclosing = !self.paper_mode || construct_end(self.tree, first).is_some_and(|last| computation <= last);
         if is_enclosing && !self.differs_from_source(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
 

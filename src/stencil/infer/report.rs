@@ -73,6 +73,12 @@ impl Entry for ListedComputation<'_> {
         lines.extend(subscripts.map(|subscript| format!("{faint}= {}{faint:#}", boundary_text(texts, subscript))));
         if self.selection.reasons {
             lines.extend(self.omission_reason().map(|text| format!("{faint}={faint:#} {text}")));
+            let numbers: Vec<String> =
+                self.computation.parts.iter().map(|&part| texts.locate(part).1.line.to_string()).collect();
+            lines.extend(
+                (!numbers.is_empty())
+                    .then(|| format!("{faint}= includes the reads in line {}{faint:#}", numbers.join(", "))),
+            );
             let causes = group_by_cause(&self.computation.unspecified);
             let reasons = causes.iter().map(|arrays| reason_text(texts, arrays, palette));
             lines.extend(reasons.map(|text| format!("{faint}={faint:#} {text}")));
@@ -84,6 +90,8 @@ impl Entry for ListedComputation<'_> {
         let mut sentences: Vec<_> = self.texts().into_iter().map(|text| (self.computation.span, text)).collect();
         if self.selection.reasons {
             sentences.extend(self.omission_reason().map(|text| (self.computation.span, text.to_owned())));
+            let part_text = || "its reads belong to the statement that uses its value".to_owned();
+            sentences.extend(self.computation.parts.iter().map(|&part| (part, part_text())));
             sentences.extend(self.computation.unspecified.iter().map(|array| {
                 let (name, explanation) = (array.reason.name(), array.reason.explanation());
                 (array.span, format!("no specification for '{}': {name}: {explanation}", array.variable))
@@ -138,7 +146,7 @@ fn reason_text(texts: &SourceTexts, arrays: &[&UnspecifiedArray], palette: &Pale
     format!("no specification for {names}: {strong}{reason}{strong:#}: {explanation} {faint}({cause}){faint:#}")
 }
 
-/// An assignment in a loop, or to a whole array or section, that reads arrays.
+/// An assignment, a condition or a CALL that reads arrays.
 #[derive(Serialize, Debug)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "ComputationRecord"))]
 pub struct ComputationRecord<'i> {

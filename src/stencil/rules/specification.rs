@@ -182,7 +182,7 @@ applies to the next statement. That statement may contain no array computation, 
 assignments that read the array). The rule also reports an ambiguous name (`y` where both `p%y` and `q%y` are read),
 and a specification that follows code on the same line.
 
-**Why it matters.** The specification is not checked. Put it on its own line directly above the assignment, and use
+**Why it matters.** The specification is not checked. Put it on its own line directly above the statement, and use
 the full names of the arrays.",
     bad_example: Example::File(
         "\

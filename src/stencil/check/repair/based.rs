@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::bounds::shifted_bound;
 use super::change::{CoordinateEdit, Mistake, NewSubscript, mistake_for_shift, shift_amounts};
 use super::world::CheckedStatement;
-use crate::computations::{BasedIndex, WrittenSubscript};
+use crate::computations::{BasedIndex, WrittenForm, WrittenSubscript};
 
 /// Generates the changes of a reference that give one subscript another constant or another base of the statement, or
 /// that swap the constants of two subscripts.
@@ -14,21 +14,25 @@ pub(super) fn based_subscript_changes(
     written_subscripts: &[WrittenSubscript],
     texts: &[String],
 ) -> Vec<NewSubscript> {
-    let read_indices =
-        statement.all_reads().flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
-    let based_indices = read_indices.chain(statement.computation.left.bases().map(|(_, index)| index));
-    let bases: BTreeSet<_> =
-        based_indices.filter(|index| index.name.is_some()).filter_map(|index| index.with_offset(0)).collect();
+    let on_left = statement.computation.left.written.iter().flat_map(|target| &target.subscripts);
+    let subscripts = statement.all_reads().flat_map(|read| &read.subscripts).chain(on_left);
+    let indices =
+        subscripts.filter(|subscript| is_one_index(subscript)).filter_map(|subscript| subscript.based.as_ref());
+    let bases: BTreeSet<_> = indices
+        .filter(|index| index.name.is_some() && index.written.is_none())
+        .filter_map(|index| index.with_offset(0))
+        .collect();
     let change = |mistake, edits: &[(usize, &BasedIndex, i64)]| {
         let (mut texts, mut indices) = (texts.to_vec(), Vec::new());
         for &(dimension, base, offset) in edits {
             let (index, shift) = (base.with_offset(offset)?, offset.checked_sub(base.offset)?);
-            texts[dimension] = index.text().unwrap_or_else(|| shifted_bound(&texts[dimension], shift));
+            texts[dimension] =
+                if mistake == Mistake::Variable { index.text()? } else { shifted_bound(&texts[dimension], shift) };
             indices.push((dimension, index));
         }
         Some(NewSubscript { mistake, edit: CoordinateEdit::Rebase(indices), texts })
     };
-    let subscripts = written_subscripts.iter().enumerate();
+    let subscripts = written_subscripts.iter().enumerate().filter(|(_, subscript)| is_one_index(subscript));
     let based_subscripts = subscripts.filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
     let mut candidates = Vec::new();
     for (dimension, index) in based_subscripts.clone() {
@@ -50,4 +54,8 @@ pub(super) fn based_subscript_changes(
         }
     }
     candidates
+}
+
+fn is_one_index(subscript: &WrittenSubscript) -> bool {
+    matches!(subscript.form, WrittenForm::Direct | WrittenForm::Computed)
 }

@@ -1,6 +1,5 @@
 //! Generates the candidate repairs, each of which undoes a common mistake.
 
-use camfort_math::region::DecodedIndex;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
@@ -8,7 +7,7 @@ use camfort_syntax::ExpressionKind;
 use camfort_syntax::visit::walk_subexpressions;
 
 use super::based;
-use super::bounds::SectionText;
+use super::bounds::{SectionText, shifted_bound};
 use super::world::{ArrayId, ChangedComputation, CheckedStatement};
 use crate::check::input::CheckInput;
 use crate::check::notation;
@@ -100,7 +99,7 @@ impl CoordinateEdit {
             CoordinateEdit::Set(new) => {
                 for (dimension, coordinate) in new {
                     coordinates[*dimension] = coordinate.clone();
-                    subscripts[*dimension].based = None;
+                    (subscripts[*dimension].based, subscripts[*dimension].has_other_length) = (None, false);
                 }
             }
             CoordinateEdit::Permute(permutation) => {
@@ -109,7 +108,7 @@ impl CoordinateEdit {
             }
             CoordinateEdit::Rebase(new) => {
                 for (dimension, index) in new {
-                    coordinates[*dimension] = Coordinate::Absolute(index.absolute());
+                    coordinates[*dimension] = index.coordinate();
                     subscripts[*dimension].based = Some(index.clone());
                 }
             }
@@ -162,18 +161,21 @@ pub(super) fn reference_changes(
     changes
 }
 
-/// Returns whether a repair can shift every subscript of a read. It cannot shift a computed index such as `ip`, a
-/// section such as `2:`, or a read inside a function.
+/// Returns whether the candidate repairs include a shift of each subscript of a read. They cannot shift an index such as
+/// `min(i+1, n)`, a section such as `2:`, or a read inside a function or a selector.
 pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
-    let is_movable =
-        |(subscript, coordinate): (&WrittenSubscript, &Coordinate)| match (subscript.form, coordinate.axis()) {
-            (WrittenForm::Direct, _) | (_, None) => true,
-            (WrittenForm::Computed, Some(_)) | (WrittenForm::Several, Some(Axis::Variable(_))) => false,
-            (WrittenForm::Several, Some(Axis::Section(_))) => {
-                let text = notation::compact_text(input.scopes.tree, subscript.span).unwrap_or_default();
-                !SectionText::parse(&text).is_some_and(|section| section.is_open())
+    let is_movable = |(subscript, coordinate): (&WrittenSubscript, &Coordinate)| {
+        let text = || notation::compact_text(input.scopes.tree, subscript.span).unwrap_or_default();
+        match (subscript.form, coordinate) {
+            (WrittenForm::Direct | WrittenForm::Computed, _) => true,
+            (WrittenForm::Selected, _) => false,
+            (WrittenForm::Several, Coordinate::Relative(Axis::Section(_), _)) => {
+                !SectionText::parse(&text()).is_some_and(|section| section.is_open())
             }
-        };
+            // A whole dimension has no offset that could be wrong.
+            (WrittenForm::Several, _) => SectionText::parse(&text()).is_none() || text() == ":",
+        }
+    };
     read.ordinal == 0 && read.subscripts.iter().zip(&read.coordinates).all(is_movable)
 }
 
@@ -183,10 +185,10 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatem
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
-    // A neighbourhood index may be written out; any other stays as it is, since the kind of computation depends on it.
+    // A neighbourhood index may be written out; any other stays one, since the kind of computation depends on it.
     let mut written_subscripts = pattern.subscripts.clone();
     for (subscript, axis) in written_subscripts.iter_mut().zip(&left.subscripts) {
-        if subscript.form != WrittenForm::Several {
+        if let WrittenForm::Direct | WrittenForm::Computed = subscript.form {
             subscript.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
         }
     }
@@ -313,23 +315,32 @@ fn subscript_changes(
                     add(Mistake::Variable, Coordinate::Relative(*new_axis, *offset), text);
                 }
             }
-            Coordinate::Absolute(AbsoluteIndex { encoded: code, form }) if code.is_some() || is_direct => {
-                if let Some(DecodedIndex::Fixed(value)) = code.map(DecodedIndex::decode)
-                    && written_subscripts[dimension].based.is_none()
-                {
+            Coordinate::Relative(axis, offset) if form == WrittenForm::Computed => {
+                for (shift, offset) in shift_amounts().filter_map(|shift| Some((shift, offset.checked_add(shift)?))) {
+                    add(
+                        mistake_for_shift(shift),
+                        Coordinate::Relative(*axis, offset),
+                        shifted_bound(&texts[dimension], shift),
+                    );
+                }
+            }
+            Coordinate::Absolute(AbsoluteIndex { form: value, .. }) | Coordinate::Other(value, _)
+                if is_direct || matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { encoded: Some(_), .. })) =>
+            {
+                if let Some(value) = value.as_constant().filter(|_| written_subscripts[dimension].based.is_none()) {
                     for value in shift_amounts().filter_map(|shift| value.checked_add(shift)) {
                         let coordinate = Coordinate::Absolute(AbsoluteIndex::constant(value));
                         add(Mistake::FixedIndex, coordinate, value.to_string());
                     }
                 }
                 // `k+1`, with the variable of a finished loop, may be meant to be `i+1`.
-                let retained_offset = if is_direct && form.as_constant().is_none() { constant } else { 0 };
+                let retained_offset = if is_direct && value.as_constant().is_none() { constant } else { 0 };
                 for (axis, offset) in variables.iter().flat_map(|axis| [(axis, 0), (axis, retained_offset)]) {
                     let text = notation::axis_offset_text(input, *axis, None, offset);
                     add(Mistake::Variable, Coordinate::Relative(*axis, offset), text);
                 }
             }
-            Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
+            Coordinate::Relative(..) | Coordinate::Absolute(_) | Coordinate::Other(..) => {}
         }
     }
     candidates.extend(subscript_swaps(input, written_subscripts, coordinates, texts));
@@ -428,7 +439,10 @@ pub(super) fn rename_change(
 ) -> Option<Change> {
     let (moved_reads, remaining_reads): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
         statement.reads(old_array).iter().cloned().partition(|read| read.span == span);
-    if statement.is_partly_described(old_array) || moved_reads.iter().any(|read| read.ordinal != 0) {
+    if !statement.is_changeable(old_array)
+        || !statement.is_changeable(new_array)
+        || moved_reads.iter().any(|read| read.ordinal != 0)
+    {
         return None;
     }
     let mut reads = statement.reads(new_array).to_vec();

@@ -25,7 +25,7 @@ use camfort_source::{Span, limits};
 
 use super::input::CheckInput;
 use super::notation;
-use crate::computations::ClassifiedRead;
+use crate::computations::{ClassifiedRead, WrittenForm};
 use change::{Change, ChangeSite, Mistake};
 use order::Disorder;
 use world::{ArrayId, conforms};
@@ -70,7 +70,7 @@ impl<'j, 's> Repairs<'j, 's> {
         confirmed_reads: &ConfirmedReads,
     ) -> Self {
         let mut candidates: Vec<Candidate> = Vec::new();
-        if limits::exceeds!(statement.all_reads().count(), MAX_READS) {
+        if limits::exceeds!(statement.all_reads().count(), MAX_READS) || !is_every_read_tried(input, statement) {
             return Repairs { checked: statement, candidates };
         }
         for change in candidate_changes(input, statement, confirmed_reads) {
@@ -115,17 +115,28 @@ impl<'j, 's> Repairs<'j, 's> {
     /// which is good enough for advice but not for an automatic edit. After a wrong edit the code would satisfy the
     /// specification, and the bug could no longer be found.
     ///
-    /// A shift of the left side does not count as an alternative, because it is possible wherever all reads are off by
-    /// the same amount.
+    /// A shift of the left side is possible wherever all reads are off by the same amount, so it counts as an alternative
+    /// only if it simplifies the left side. A scalar in a subscript may have got a wrong value elsewhere, so a read with
+    /// one is never known to be wrong.
     pub(super) fn is_only_repair(&self, change: &Change, counts: &RepairCounts) -> bool {
         let count = |change: &Change| counts.get(&(change.span, change.replacement.clone()));
         let is_rival = |candidate: &Change| {
             !std::ptr::eq(candidate, change)
-                && candidate.site != ChangeSite::LeftSide
+                && (candidate.site != ChangeSite::LeftSide || candidate.length_change() < 0)
                 && count(candidate) >= count(change)
         };
-        !self.candidates.iter().any(|(_, candidate)| is_rival(candidate)) && !repeats_one_of_several(change)
+        let is_computed = |read: &ClassifiedRead| read.span == change.span && has_computed_change(read, change);
+        !self.checked.all_reads().any(is_computed)
+            && !self.candidates.iter().any(|(_, candidate)| is_rival(candidate))
+            && !repeats_one_of_several(change)
     }
+}
+
+/// Returns whether a change edits a subscript of a read whose value comes from another statement.
+fn has_computed_change(read: &ClassifiedRead, change: &Change) -> bool {
+    let [old_texts, new_texts] = &change.subscripts;
+    let mut subscripts = read.subscripts.iter().zip(old_texts.iter().zip(new_texts));
+    subscripts.any(|(subscript, (old, new))| old != new && subscript.form == WrittenForm::Computed)
 }
 
 /// Returns whether a change turns a reference into a copy of another read of the array, although the array has several
@@ -178,6 +189,14 @@ struct Likelihood {
     disorder: Disorder,
 }
 
+/// Returns whether every read that may be wrong is a candidate for a repair. If one is not, a change to another read may
+/// satisfy the specifications although that read was right.
+fn is_every_read_tried(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -> bool {
+    statement.failing_arrays().into_iter().all(|array| {
+        statement.is_changeable(array) && statement.reads(array).iter().all(|read| change::is_movable(input, read))
+    })
+}
+
 /// Returns all candidate changes that might remove every finding of a statement.
 fn candidate_changes(
     input: CheckInput<'_>,
@@ -210,8 +229,7 @@ fn candidate_changes(
         |name: &str| confirmed_reads.subscript_scalars.contains(&(statement.computation.unit, name.to_owned()));
     candidates.extend(definition::definition_changes(input, statement, &arrays, is_confirmed));
     // One finding is no evidence against the left side if the cause may be a read for which no change is tried.
-    let is_tried =
-        |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed_reads.references.contains(&read.span);
+    let is_tried = |read: &ClassifiedRead| !confirmed_reads.references.contains(&read.span);
     if !matches!(failing_arrays.as_slice(), [array] if !statement.reads(*array).iter().all(is_tried)) {
         candidates.extend(change::left_side_changes(input, statement));
     }

@@ -2,19 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::Native;
 use camfort_source::{Span, limits};
 use camfort_syntax::StatementId;
 
 use crate::attach::AttachedSpecification;
-use crate::check::claim::{self, ComputationArray};
+use crate::check::claim;
 use crate::check::conformance::specification_violation;
 use crate::check::input::CheckInput;
-use crate::check::interpret::interpretations;
+use crate::check::interpret::interpretation;
 use crate::check::sets::{self, ComparedSets};
 use crate::computations::{
-    AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, RelativeReads, relate, relate_to_origins,
+    ArrayAccess, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, parts_of, relate, relate_as_in_paper,
 };
 use crate::spec::Approximation;
 
@@ -60,31 +61,24 @@ impl<'s> CheckedStatement<'s> {
 
     /// Returns the reads of an array before any change.
     pub(crate) fn reads(&self, array: ArrayId) -> &'s [ClassifiedRead] {
-        match array {
-            ArrayId::Missing(_) => &[],
-            ArrayId::Read(index) => match &self.computation.arrays[index] {
-                Ok(access) => &access.classified,
-                Err(undescribed) if undescribed.classified.is_empty() => undescribed.partial_reads(),
-                Err(undescribed) => &undescribed.classified,
-            },
-        }
+        let ArrayId::Read(index) = array else { return &[] };
+        parts_of(&self.computation.arrays[index]).2
     }
 
     pub(crate) fn all_reads(&self) -> impl Iterator<Item = &'s ClassifiedRead> {
         (0..self.computation.arrays.len()).flat_map(|index| self.reads(ArrayId::Read(index)))
     }
 
-    /// Returns whether only a partial description of an array's reads is available, in which the subscripts that cannot
-    /// be classified are left unconstrained.
-    pub(crate) fn is_partly_described(&self, array: ArrayId) -> bool {
-        let ArrayId::Read(index) = array else { return false };
-        self.computation.arrays[index].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
+    /// Returns whether a change can be tested on an array: its reads are known, and are all in this computation.
+    pub(crate) fn is_changeable(&self, array: ArrayId) -> bool {
+        let ArrayId::Read(index) = array else { return true };
+        !self.reads(array).is_empty() && !self.computation.shared_arrays.contains_key(&index)
     }
 
     /// Returns the key that identifies an array, or `None` if the computation does not read the array.
     pub(crate) fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
         let ArrayId::Read(index) = array else { return None };
-        Some(ComputationArray { access: self.computation.arrays[index].as_ref() }.key())
+        Some(parts_of(&self.computation.arrays[index]).0)
     }
 
     /// Returns the loop variables that a repaired subscript in `statement` may use. They are the variables of the loops
@@ -106,7 +100,7 @@ impl<'s> CheckedStatement<'s> {
     pub(crate) fn spelling(&self, array: ArrayId) -> &str {
         match array {
             ArrayId::Missing(group) => self.groups[group].name,
-            ArrayId::Read(index) => ComputationArray { access: self.computation.arrays[index].as_ref() }.spelling(),
+            ArrayId::Read(index) => parts_of(&self.computation.arrays[index]).1,
         }
     }
 
@@ -141,14 +135,8 @@ pub(super) fn conforms(
             None if changed_computation.left.is_some() => statement.reads(array),
             None => return group.finding.is_none(),
         };
-        let stays_open = statement.is_partly_described(array) && reads.iter().any(has_any_index);
-        !stays_open && specifications_hold(input, left, &group.claims, reads)
+        statement.is_changeable(array) && specifications_hold(input, left, &group.claims, reads)
     })
-}
-
-fn has_any_index(read: &ClassifiedRead) -> bool {
-    let mut coordinates = read.coordinates.iter();
-    coordinates.any(|coordinate| matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { encoded: None, .. })))
 }
 
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
@@ -156,18 +144,17 @@ fn has_any_index(read: &ClassifiedRead) -> bool {
 /// missing read. The set is empty if one change cannot be enough.
 pub(super) fn suspect_spans(input: CheckInput<'_>, statement: &CheckedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
     let reads = statement.reads(array);
-    if statement.is_partly_described(array) {
-        return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();
-    }
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
     let groups = (0..statement.groups.len()).filter(|&group| statement.array_of(group) == array);
     let claims: Vec<&AttachedSpecification> =
         groups.flat_map(|group| &statement.groups[group].claims).copied().collect();
     let Some(relation) = relative_reads(input, &statement.computation.left, &claims, reads) else { return suspects };
-    // The default loop variable of a dimension depends on all reads, so one mistake can make the others look wrong.
+    // The origin and the default loop variable of a dimension depend on all reads, so one mistake can make the
+    // others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
-    if !have_same_axes && !limits::exceeds!(reads.len(), MAX_SUSPECTS) {
+    let has_origins = reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some());
+    if (!have_same_axes || has_origins) && !limits::exceeds!(reads.len(), MAX_SUSPECTS) {
         return suspects;
     }
     let mut narrow_to = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
@@ -208,12 +195,13 @@ fn relative_reads(
     left: &LeftSide,
     claims: &[&AttachedSpecification],
     reads: &[ClassifiedRead],
-) -> Option<RelativeReads> {
-    let rank = reads.first()?.coordinates.len();
-    if reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some()) {
-        return relate_to_origins(left, reads, &interpretations(input, claims, rank)).ok();
+) -> Option<ArrayAccess> {
+    let (array, rank) =
+        (ArrayKey { symbol: SymbolId::new(0), components: Vec::new() }, reads.first()?.coordinates.len());
+    if input.paper {
+        return relate_as_in_paper(&array, "", left, reads).ok();
     }
-    relate(left, reads, input.paper).ok()
+    relate(&array, "", &[(left, reads)], &interpretation(input, claims, rank)).ok()
 }
 
 /// Whether specifications hold for the given reads of an array.
@@ -228,7 +216,7 @@ fn specifications_hold(
     claims.iter().all(|attachment| {
         claim::evaluate_region(input, attachment, rank, &relation.default_dimensions).is_ok_and(|denotation| {
             let solver = &mut Native::default();
-            specification_violation((&relation).into(), &attachment.specification, &denotation.union, solver).is_none()
+            specification_violation(&relation, &attachment.specification, &denotation.union, solver).is_none()
         })
     })
 }

@@ -1,24 +1,20 @@
-//! Chooses the origins that `infer` uses.
+//! Chooses the interpretations that `infer` uses.
 
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
-use std::rc::Rc;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::ShiftedExpression;
-use camfort_syntax::visit::{walk_expressions, walk_references};
-use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree};
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Tree};
 use rustc_hash::FxHashSet;
 
-use super::classify::Bases;
-use super::frame::{Interpretation, Interpretations, origin_on_left};
-use super::{BaseKind, MAX_DISTANCE};
-use crate::computations::contribution::{Contribution, Root};
-use crate::computations::unit::UnitContext;
-use crate::computations::{ArrayAccess, ClassifiedRead, Computation, LeftSide, Reason};
-use crate::indices::IndexAtom;
+use super::measure::origin_on_left;
+use super::{BaseKind, BasedIndex, DimensionUse, Interpretation};
+use crate::computations::{ClassifiedRead, LeftSide};
+use crate::indices::{IndexSum, MAX_BOUNDARY_WIDTH};
 
 /// The largest constant extent of a dimension that is taken to number components, and not grid points.
 const MAX_COMPONENTS: u64 = 4;
@@ -57,30 +53,35 @@ impl<'t> GridDimensions<'t> {
         ends.is_some_and(|(lower, upper)| (1..MAX_COMPONENTS).contains(&upper.abs_diff(lower)))
     }
 
+    /// Returns whether a dimension of an array and one of the left side are on the grid.
+    fn is_row(&self, left: &LeftSide, left_dimension: usize, array: &ArrayKey, dimension: usize) -> bool {
+        left.array.as_ref().is_some_and(|target| {
+            !self.is_small(target, left_dimension)
+                && !self.is_small(array, dimension)
+                && (self.has_offsets(target, left_dimension) || self.has_offsets(array, dimension))
+        })
+    }
+
     /// Returns the dimensions of the left side (from 0) that some array of a computation shows to be on the grid.
-    fn grid_dimensions<'r>(
+    pub(crate) fn rows<'r>(
         &self,
         left: &LeftSide,
-        reads: impl Iterator<Item = (&'r ArrayKey, &'r ClassifiedRead)>,
+        arrays: impl Iterator<Item = (&'r ArrayKey, &'r [ClassifiedRead])>,
     ) -> BTreeSet<usize> {
         let mut rows = BTreeSet::new();
-        let Some(target) = &left.array else { return rows };
-        for (array, read) in reads {
-            for dimension in 0..read.coordinates.len() {
-                if let Some((left_dimension, _)) = origin_on_left(left, read, dimension)
-                    && !self.is_small(target, left_dimension)
-                    && !self.is_small(array, dimension)
-                    && (self.has_offsets(target, left_dimension) || self.has_offsets(array, dimension))
-                {
-                    rows.insert(left_dimension);
-                }
+        for (array, reads) in arrays.filter(|_| left.bases().next().is_some()) {
+            for (read, dimension) in
+                reads.iter().flat_map(|read| (0..read.coordinates.len()).map(move |dimension| (read, dimension)))
+            {
+                let origin = origin_on_left(left, read, dimension, false).map(|(left_dimension, _)| left_dimension);
+                rows.extend(origin.filter(|&left_dimension| self.is_row(left, left_dimension, array, dimension)));
             }
         }
         rows
     }
 
-    /// Returns whether the subscript of a read has an index list, a point or one of the `rows` as its origin.
-    fn has_grid_origin(
+    /// Returns whether an invariant subscript has a point or one of the `rows` on the left side as its origin.
+    fn follows_row(
         &self,
         left: &LeftSide,
         rows: &BTreeSet<usize>,
@@ -88,23 +89,107 @@ impl<'t> GridDimensions<'t> {
         read: &ClassifiedRead,
         dimension: usize,
     ) -> bool {
-        let Some(index) = read.based_index(dimension) else { return false };
-        if index.kind != BaseKind::Row {
-            return true;
-        }
-        let Some((left_dimension, offset)) = origin_on_left(left, read, dimension) else {
+        let Some((index, (left_dimension, offset))) =
+            read.based_index(dimension).zip(origin_on_left(left, read, dimension, false))
+        else {
             return false;
         };
         // A coefficient may never have an offset. But the number in `d(1,j) = weight(2)*f(2,j)` is not a row.
         let (rank, left_rank) = (read.coordinates.len(), left.subscripts.len());
+        let is_number = index.name.is_none() && index.form.as_constant().is_some();
         let is_like_left =
-            index.name.is_some() || (left_dimension, rank) == (dimension, left_rank) || offset == 0 && rank < left_rank;
-        let is_transposed = index.name.is_none() && rank == left_rank && left_dimension != dimension;
-        rows.contains(&left_dimension)
-            && !is_transposed
-            && !self.is_small(array, dimension)
-            && (is_like_left || self.has_offsets(array, dimension))
+            !is_number || (left_dimension, rank) == (dimension, left_rank) || offset == 0 && rank < left_rank;
+        let is_transposed = is_number && rank == left_rank && left_dimension != dimension;
+        index.kind == BaseKind::Point
+            || rows.contains(&left_dimension)
+                && !is_transposed
+                && !self.is_small(array, dimension)
+                && (is_like_left || self.has_offsets(array, dimension))
     }
+
+    /// Returns the interpretation of an array in a computation that reads a neighbour, and whether the array is read as
+    /// in a boundary rule: at fixed indices on the grid that are not those of the left side.
+    pub(crate) fn interpretation(
+        &self,
+        left: &LeftSide,
+        rows: &BTreeSet<usize>,
+        array: &ArrayKey,
+        reads: &[ClassifiedRead],
+    ) -> (Interpretation, bool) {
+        let mut is_boundary_rule = false;
+        let usage = |dimension: usize| {
+            if reads.iter().any(|read| read.moves_in(dimension)) {
+                return DimensionUse { uses_offsets: true, ..DimensionUse::default() };
+            }
+            let indices: Vec<&BasedIndex> = reads.iter().filter_map(|read| read.based_index(dimension)).collect();
+            let is_point = indices.iter().any(|index| index.kind == BaseKind::Point);
+            let is_small = self.is_small(array, dimension);
+            let has_neighbours = !is_small && !common_parts_in(reads, dimension).is_empty();
+            let uses_offsets =
+                has_neighbours || reads.iter().any(|read| self.follows_row(left, rows, array, read, dimension));
+            let is_at_other_row = |(left_dimension, row): (usize, &BasedIndex)| {
+                (left_dimension, left.subscripts.len()) == (dimension, reads[0].coordinates.len())
+                    && row.is_invariant()
+                    && indices.iter().any(|index| index.form != row.form)
+                    && self.is_row(left, dimension, array, dimension)
+            };
+            let has_several =
+                indices.iter().any(|index| index.form != indices[0].form) && self.has_offsets(array, dimension);
+            // One such index alone usually selects a part of a work array.
+            let is_shifted = |index: &&BasedIndex| {
+                index.name.is_some() && (1..=MAX_BOUNDARY_WIDTH).contains(&index.offset.unsigned_abs())
+            };
+            let is_on_grid = is_point || (0..reads[0].coordinates.len()).any(|other| reads[0].moves_in(other));
+            let is_shifted = !uses_offsets && is_on_grid && indices.iter().any(is_shifted);
+            let is_boundary = !is_small && (has_several || is_shifted || left.bases().any(is_at_other_row));
+            is_boundary_rule |= is_boundary;
+            let is_described = uses_offsets || is_boundary || is_point;
+            DimensionUse {
+                uses_offsets,
+                uses_fixed: is_described,
+                uses_names: is_described,
+                listed_indices: Vec::new(),
+            }
+        };
+        let dimensions = (0..reads[0].coordinates.len()).map(usage).collect();
+        (Interpretation { dimensions, has_free_origin: false }, is_boundary_rule)
+    }
+}
+
+impl Interpretation {
+    /// Returns the interpretation of an array in a computation that reads no neighbour. Only DO variables, sections and
+    /// the moving subscripts of the left side are origins.
+    pub(crate) fn pointwise(left: &LeftSide, reads: &[ClassifiedRead]) -> Self {
+        let usage = |dimension: usize| {
+            let is_offset = |read: &ClassifiedRead| {
+                read.coordinates[dimension].axis().is_some()
+                    || read.moves_in(dimension) && origin_on_left(left, read, dimension, false).is_some()
+            };
+            DimensionUse { uses_offsets: reads.iter().any(is_offset), ..DimensionUse::default() }
+        };
+        Interpretation { dimensions: (0..reads[0].coordinates.len()).map(usage).collect(), has_free_origin: false }
+    }
+}
+
+/// Returns each sum to which the reads of an array add different small constants in one dimension.
+pub(crate) fn common_parts(reads: &[ClassifiedRead]) -> impl Iterator<Item = IndexSum> {
+    (0..reads[0].coordinates.len()).flat_map(|dimension| common_parts_in(reads, dimension))
+}
+
+fn common_parts_in(reads: &[ClassifiedRead], dimension: usize) -> Vec<IndexSum> {
+    let mut constants: BTreeMap<IndexSum, BTreeSet<i64>> = BTreeMap::new();
+    for index in
+        reads.iter().filter_map(|read| read.based_index(dimension)).filter(|index| index.form.as_constant().is_none())
+    {
+        constants.entry(index.base()).or_default().insert(index.form.constant_term());
+    }
+    let has_neighbours = |constants: &BTreeSet<i64>| {
+        constants
+            .iter()
+            .zip(constants.iter().skip(1))
+            .any(|(lower, upper)| lower.abs_diff(*upper) <= 2 * MAX_BOUNDARY_WIDTH)
+    };
+    constants.into_iter().filter_map(|(base, constants)| has_neighbours(&constants).then_some(base)).collect()
 }
 
 /// Returns the names of the arrays that an assignment indexes with an offset, each with the dimension (from 0). A
@@ -133,114 +218,7 @@ fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
     dimensions
 }
 
-fn is_shifted(expression: &Expression) -> bool {
+pub(crate) fn is_shifted(expression: &Expression) -> bool {
     matches!(expression.kind, ExpressionKind::Binary(_))
         && matches!(ShiftedExpression::new(expression), ShiftedExpression { base: Some(_), offset, .. } if offset != 0)
-}
-
-/// Returns whether a statement is an assignment that has an expression such as `i+1`, or numbers as subscripts on both
-/// sides. Code without such a statement reads no neighbour of an origin.
-pub(crate) fn may_have_offset(tree: &Tree, statement: StatementId) -> bool {
-    let kind = tree.statements[statement].kind.executed_statement();
-    let Some((target, ..)) = assignment_of(kind) else { return false };
-    let has_number = |reference: &Reference| {
-        let subscripts = reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
-        subscripts.filter_map(Argument::expression).any(|index| ShiftedExpression::new(index).base.is_none())
-    };
-    let (assigns_row, mut has_offset) = (has_number(target), false);
-    walk_expressions(&tree.names, kind, &mut |expression| {
-        let reads_row = || matches!(&expression.kind, ExpressionKind::Reference(read) if has_number(read));
-        has_offset = has_offset || is_shifted(expression) || assigns_row && reads_row();
-    });
-    has_offset
-}
-
-/// Applies the origins to the computations of one program unit.
-pub(crate) struct Origins<'u, 't> {
-    unit: &'u UnitContext<'t>,
-    bases: Bases<'u, 't>,
-    grids: &'u GridDimensions<'u>,
-}
-
-impl<'u, 't> Origins<'u, 't> {
-    pub(in crate::computations) fn new(unit: &'u UnitContext<'t>, grids: &'u GridDimensions<'u>) -> Self {
-        Origins { unit, bases: Bases::new(unit), grids }
-    }
-
-    /// Records the possible interpretations of a computation's arrays. If the computation reads a neighbour, or assigns
-    /// a point of an index list, its arrays are described from their origins.
-    pub(in crate::computations) fn apply(
-        &self,
-        root: &Root,
-        by_array: &[(ArrayKey, Vec<&Contribution>)],
-        computation: &mut Computation,
-    ) {
-        let Computation { left, arrays, interpretations, .. } = &mut *computation;
-        if let (Some(left_reference), [target]) = (&mut left.written, root.written.as_slice()) {
-            let (read, position) = (Rc::clone(target), root.position);
-            let target = Contribution { read, position, distance: Rc::default(), is_passed_to_unknown: false };
-            let bases = self.bases.subscript_bases(position, &target);
-            left_reference.subscripts.iter_mut().zip(bases).for_each(|(subscript, base)| subscript.based = base);
-        }
-        for (array_index, (default_description, (_, contributions))) in arrays.iter().zip(by_array).enumerate() {
-            let rank = contributions[0].read.subscripts.len();
-            let has_one_rank = contributions.iter().all(|contribution| contribution.read.subscripts.len() == rank);
-            if !has_one_rank || default_description.as_ref().is_err_and(|undescribed| hides_reads(undescribed.reason)) {
-                continue;
-            }
-            let reads = self.bases.classify_reads(root.position, contributions);
-            let Some(reads) = reads.filter(|reads| !reads.is_empty()) else { continue };
-            interpretations.insert(array_index, Interpretations { plain: default_description.clone(), reads });
-        }
-        let reads = interpretations
-            .iter()
-            .flat_map(|(&array_index, candidates)| std::iter::repeat(&by_array[array_index].0).zip(&candidates.reads));
-        let rows = self.grids.grid_dimensions(left, reads);
-        let mut accesses: Vec<(usize, ArrayAccess)> = Vec::new();
-        for (&array_index, candidates) in &*interpretations {
-            let (array, reads) = (&by_array[array_index].0, &candidates.reads);
-            let is_grid =
-                |dimension| reads.iter().any(|read| self.grids.has_grid_origin(left, &rows, array, read, dimension));
-            let choices: Vec<_> = (0..candidates.rank())
-                .map(|dimension| Interpretation { uses_offsets: is_grid(dimension), uses_names: false })
-                .collect();
-            if choices.iter().any(|interpretation| interpretation.uses_offsets) {
-                accesses.extend(candidates.describe(left, &choices).ok().map(|access| (array_index, access)));
-            }
-        }
-        let is_wanted = left.bases().any(|(_, index)| index.kind == BaseKind::List)
-            || arrays.iter().flatten().any(ArrayAccess::reads_neighbour)
-            || accesses.iter().flat_map(|(_, access)| access.distances()).any(|distance| distance <= MAX_DISTANCE);
-        if is_wanted && !accesses.is_empty() {
-            accesses.into_iter().for_each(|(array_index, access)| arrays[array_index] = Ok(access));
-            computation.index_lists = self.index_lists(by_array, computation);
-        }
-    }
-
-    /// Returns the positions, among a computation's arrays, of those that only supply its origins.
-    fn index_lists(&self, by_array: &[(ArrayKey, Vec<&Contribution>)], computation: &Computation) -> Vec<usize> {
-        let reads = computation.arrays.iter().flatten().flat_map(|access| &access.classified);
-        let bases = reads.flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
-        let bases = bases.chain(computation.left.bases().map(|(_, index)| index));
-        let origins: Vec<_> =
-            bases.filter(|index| index.kind == BaseKind::List).flat_map(|index| index.form.atoms()).collect();
-        let effects = &self.unit.values.flow.effects;
-        let sets_origin = |contribution: &&Contribution| {
-            let definitions = effects.definitions_at(contribution.position).iter();
-            let mut defined_symbols = definitions.map(|definition| effects.variables.symbol(definition.variable));
-            contribution.read.ordinal == 0
-                && defined_symbols.any(|symbol| origins.contains(&&IndexAtom::Variable(symbol)))
-        };
-        let is_list = |&array_index: &usize| {
-            by_array[array_index].1.iter().all(sets_origin)
-                && !computation.arrays[array_index].as_ref().is_ok_and(ArrayAccess::reads_neighbour)
-        };
-        (0..by_array.len()).filter(is_list).collect()
-    }
-}
-
-/// Returns whether a reason means that some reads of the array may be unknown.
-fn hides_reads(reason: Reason) -> bool {
-    use Reason::{ProcedureInFlow, SearchLimit, UndeclaredArray, UnparsedStatementInFlow};
-    matches!(reason, ProcedureInFlow | SearchLimit | UndeclaredArray | UnparsedStatementInFlow)
 }

@@ -1,43 +1,88 @@
-//! Origins other than DO variables: index lists, the arguments of point procedures, and boundary rows
-//! (docs/reference/semantics.md, section 7).
+//! The origins from which offsets count (docs/reference/semantics.md, section 7).
+//!
+//! Each subscript is a symbolic sum. Its origin is a subscript of the left side from which it differs by a constant, or
+//! else the part that it has in common with other reads.
 //!
 //! In `d(m,j) = f(m-1,j)`, the subscript `m-1` is both a fixed index and the offset -1 from the assigned row. Both
 //! *interpretations* are true. `infer` chooses one by a heuristic, but `check` takes the one that the specification
 //! uses. So no verdict depends on the heuristic, and a specification that ignores an origin holds too.
 
+mod base;
 mod choice;
-mod classify;
-mod frame;
+mod measure;
 
-pub(super) use choice::{GridDimensions, Origins, may_have_offset};
-pub use frame::{Interpretation, Interpretations, relate_to_origins};
+pub(super) use choice::{GridDimensions, common_parts, is_shifted};
+pub(super) use measure::{Measure, measure};
 
-use super::AbsoluteIndex;
 use super::coordinate::encode_fixed_index;
+use super::{AbsoluteIndex, Coordinate, Reason};
 use crate::indices::IndexSum;
 use crate::spec::shifted_name;
 
-/// The largest offset that suggests a neighbour. `f(100)` is not next to the row 1, and `w(k+192)` is part of a table.
-const MAX_DISTANCE: u64 = 8;
-
-/// The role of the variable in a subscript that has no DO variable.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum BaseKind {
-    /// A scalar that each iteration sets to an unknown value, as in `i = list(p)`.
-    List,
-    /// An unchanged dummy argument that is neither a size nor a loop bound.
-    Point,
-    /// Any other fixed value. It is an origin only on the left side.
-    Row,
+/// The way in which the subscripts of one array are described, apart from those that are DO variables or aligned
+/// sections. The default leaves them all fixed or unconstrained.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Interpretation {
+    pub dimensions: Vec<DimensionUse>,
+    /// Whether an array that does not follow the left side is still part of a `stencil`.
+    pub has_free_origin: bool,
 }
 
-/// A subscript without a DO variable, as a base plus a constant: `m` and -1 for `m-1`.
+/// The regions that may describe one dimension of an array.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct DimensionUse {
+    /// Whether a subscript is an offset if it has an origin.
+    pub uses_offsets: bool,
+    /// Whether the dimension is described even if all its subscripts are fixed.
+    pub uses_fixed: bool,
+    /// Whether a fixed index such as `m-1` is distinguished by its name.
+    pub uses_names: bool,
+    /// The encoded fixed indices that a specification lists. They decide between the names of one index.
+    pub listed_indices: Vec<i64>,
+}
+
+impl Interpretation {
+    /// Returns the use of a dimension (from 0).
+    pub fn dimension(&self, dimension: usize) -> &DimensionUse {
+        static UNUSED: DimensionUse =
+            DimensionUse { uses_offsets: false, uses_fixed: false, uses_names: false, listed_indices: Vec::new() };
+        self.dimensions.get(dimension).unwrap_or(&UNUSED)
+    }
+
+    /// Adds the regions that another interpretation of the same array uses.
+    pub(super) fn join(&mut self, other: &Interpretation) {
+        self.dimensions.resize(self.dimensions.len().max(other.dimensions.len()), DimensionUse::default());
+        for (own, other) in self.dimensions.iter_mut().zip(&other.dimensions) {
+            own.uses_offsets |= other.uses_offsets;
+            own.uses_fixed |= other.uses_fixed;
+            own.uses_names |= other.uses_names;
+        }
+    }
+}
+
+/// The way in which the base of a subscript varies.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum BaseKind {
+    /// A value that the loops do not assign.
+    Fixed,
+    /// Such a value that is a dummy argument, and is neither a size nor a loop bound.
+    Point,
+    /// A value that depends on the iteration, as `2*i` and `list(p)` do.
+    Moving,
+    /// A section that moves with one on the left side, from another first index.
+    Section,
+    /// A section whose elements are all read for one result.
+    Reduced,
+}
+
+/// A subscript that is not a neighbourhood index, as a base plus a constant: `m` and -1 for `m-1`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct BasedIndex {
-    /// The role of the base.
     pub kind: BaseKind,
-    /// The spelling of the base, if it is a variable or a named constant.
+    /// The spelling of the base, if it is a named constant, or the first scalar that held the value.
     pub name: Option<Box<str>>,
+    /// The subscript as written, if it is another name plus a constant.
+    pub written: Option<Box<str>>,
     /// The value of the whole subscript.
     pub form: IndexSum,
     /// The constant that is added to the base.
@@ -45,10 +90,14 @@ pub struct BasedIndex {
 }
 
 impl BasedIndex {
+    pub fn is_invariant(&self) -> bool {
+        matches!(self.kind, BaseKind::Fixed | BaseKind::Point)
+    }
+
     /// Returns the index with the same base and another constant, or `None` on overflow.
     pub fn with_offset(&self, offset: i64) -> Option<Self> {
         let form = self.form.clone().checked_add_constant(offset.checked_sub(self.offset)?)?;
-        Some(BasedIndex { kind: self.kind, name: self.name.clone(), form, offset })
+        Some(BasedIndex { kind: self.kind, name: self.name.clone(), written: None, form, offset })
     }
 
     /// Returns the index as Fortran text, unless its base is an expression.
@@ -59,21 +108,18 @@ impl BasedIndex {
         }
     }
 
-    /// Returns the subscript as a fixed index whose name is not considered.
-    pub fn absolute(&self) -> AbsoluteIndex {
-        AbsoluteIndex { form: self.form.clone(), encoded: Some(encode_fixed_index(&self.form, None)) }
+    /// Returns a coordinate with this value.
+    pub fn coordinate(&self) -> Coordinate {
+        let form = self.form.clone();
+        if self.is_invariant() {
+            Coordinate::Absolute(AbsoluteIndex { encoded: Some(encode_fixed_index(&form, None)), form })
+        } else {
+            Coordinate::Other(form, Reason::NonNeighbourIndex)
+        }
     }
 
-    /// Returns the distance from an index with the same base. The value of a named constant may differ between builds,
-    /// so `m` has no distance from `1` even if its value is known.
-    fn distance_from(&self, origin: &BasedIndex) -> Option<i64> {
-        let distance = self.form.distance_from(&origin.form)?;
-        let has_same_base = match (&self.name, &origin.name) {
-            _ if self.form.as_constant().is_none() => true,
-            (Some(name), Some(origin_name)) => name.eq_ignore_ascii_case(origin_name),
-            (None, None) => distance.unsigned_abs() <= MAX_DISTANCE,
-            (Some(_), None) | (None, Some(_)) => false,
-        };
-        has_same_base.then_some(distance)
+    /// Returns the value without its constant term.
+    fn base(&self) -> IndexSum {
+        self.form.clone().with_constant(0)
     }
 }

@@ -6,8 +6,9 @@
 //! summarised, its loops are ignored and all its reads count.)
 //!
 //! A variable's dependence on its own earlier value is *history*, and adds no read. The search skips a definition from
-//! an earlier iteration, or from before the loop, if the current path already defines that variable. It never follows a
-//! statement into itself. The result below a statement therefore depends on the path to it.
+//! an earlier iteration, or from before the loop, if the current path already defines that variable. The exception is a
+//! definition after the statement that consumes the variable, as in `t = t/2; b(i) = t; t = a(i)`: no other path counts
+//! its reads. The search never follows a statement into itself. The result below a statement depends on the path to it.
 //!
 //! A completely searched statement is not searched again at the same distance. If the search below a statement was
 //! pruned because of an ancestor on the path, it is repeated once that ancestor has left the path. A cycle is
@@ -42,10 +43,11 @@ use rustc_hash::FxHashMap;
 use super::called::{SubroutineCall, passed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::assignment_references;
-use super::subscript::ArrayReference;
+use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
+use crate::indices::Index;
 use distances::{DistanceId, Distances};
-use levels::{Pruning, insert};
+use levels::Pruning;
 use node::{FlowNode, FlowNodeId, Nodes};
 use reaching::{FlowEdge, Inflow, reaching_definitions};
 use state::{DISTANCES, SearchState};
@@ -140,8 +142,18 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Returns the reads that flow into the value that a variable has when the procedure returns at `position`.
     pub(super) fn reads_on_return(&mut self, position: FlowPosition, variable: VariableId) -> Root {
-        let node = self.nodes.add_returned_value(position, variable);
-        self.statement_reads.push(None);
+        self.search_from(FlowNode::ReturnedValue(position, variable), None)
+    }
+
+    /// Returns the reads that flow into the operands of the statement at a position, which has the reads `own_reads`.
+    pub(super) fn operand_reads(&mut self, position: FlowPosition, own_reads: Vec<ArrayReference>) -> Root {
+        let own_reads = StatementReads { reads: into_shared(own_reads), ..StatementReads::default() };
+        Root { is_assignment: false, ..self.search_from(FlowNode::Operands(position), Some(Rc::new(own_reads))) }
+    }
+
+    fn search_from(&mut self, node: FlowNode, own_reads: Option<Rc<StatementReads>>) -> Root {
+        let node = self.nodes.add(node);
+        self.statement_reads.push(own_reads);
         self.reaching.push(None);
         self.is_plain_cache.push(None);
         self.state.add_node();
@@ -181,7 +193,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         root.written = self.statement_reads(node).written.clone();
         let mut visited = Vec::new();
         self.state.record_visit(node, 0);
-        self.enter(&mut root, node, variable, 0);
+        self.enter(&mut root, node, variable, 0, false);
         while let Some(step) = self.state.path.last_mut() {
             let Some(next) = step.pending.checked_sub(1) else {
                 self.state.leave();
@@ -194,7 +206,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 self.gather_plain(&mut root, &mut visited, edge.node, distance);
             } else {
                 visited.push(edge.node);
-                self.enter(&mut root, edge.node, Some(edge.variable), distance);
+                self.enter(&mut root, edge.node, Some(edge.variable), distance, edge.is_earlier);
             }
         }
         self.mark_passed_to_unknown(&mut root);
@@ -247,25 +259,25 @@ impl<'a, 't> FlowSearch<'a, 't> {
         visited.into_iter().filter(|node| !excluded_nodes.contains(node)).collect()
     }
 
-    /// Returns the scalar that an assignment defines.
+    /// Returns the scalar that an assignment defines, in whole or in part.
     fn target(&self, position: FlowPosition) -> Option<VariableId> {
-        let unit = self.unit;
-        let (target, _) = unit.values.assignment(position)?;
-        let statement = unit.values.flow.statements[position];
-        let (symbol, components) = scalar_variable(unit.values.tree, unit.values.resolved, statement, target)?;
-        unit.values.flow.effects.variables.get(symbol, components)
+        let values = &self.unit.values;
+        let (target, _) = values.assignment(position)?;
+        let (symbol, components) =
+            scalar_variable(values.tree, values.resolved, values.flow.statements[position], target)?;
+        values.flow.effects.variables.get(symbol, components)
     }
 
     /// Returns the iteration distance from the root to the assignment that a data-flow edge leads to, or `None` if that
     /// assignment need not be searched.
     fn follow(&mut self, root: &mut Root, edge: FlowEdge, distance: DistanceId) -> Option<DistanceId> {
         self.examined_count += 1;
-        let distance = self.distances.sum(distance, edge.distance);
+        let (is_carried, distance) = (distance != 0, self.distances.sum(distance, edge.distance));
         if self.state.can_skip(edge.node, distance) {
             return None;
         }
-        if let Some(level) = self.state.pruning_level(edge) {
-            self.state.record_pruning(|pruning| insert(&mut pruning.earlier_values, level));
+        if self.state.prune_history(edge, self.nodes.get(edge.node).position()) {
+            root.has_carried_history |= is_carried;
             return None;
         }
         self.state.record_visit(edge.node, distance);
@@ -300,7 +312,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 continue;
             };
             match self.is_plain_cache[edge.node] {
-                _ if edge.is_earlier => drop(path.pop()),
+                _ if edge.is_earlier || edge.distance != 0 => drop(path.pop()),
                 Some(true) => *next += 1,
                 Some(false) => drop(path.pop()),
                 None => {
@@ -339,9 +351,18 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     /// Pushes an assignment on the search path, records its reads, and finds the definitions that reach it.
-    fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
+    fn enter(
+        &mut self,
+        root: &mut Root,
+        node: FlowNodeId,
+        variable: Option<VariableId>,
+        distance: DistanceId,
+        is_earlier: bool,
+    ) {
         let inflow = self.record_reads(root, node, distance);
-        self.state.enter(node, variable, distance, inflow);
+        // The paper's model has no earlier iterations, so every earlier value of the variable is history there.
+        let is_current = !is_earlier && !self.unit.values.paper_mode;
+        self.state.enter((node, self.nodes.get(node).position()), variable, distance, is_current, inflow);
     }
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
@@ -368,6 +389,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             Rc::default()
         });
         root.unparsed.extend(&inflow.unparsed);
+        root.has_missing_include |= inflow.has_missing_include;
         root.entry_variables.extend(&inflow.entry_variables);
         inflow
     }
@@ -395,7 +417,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 let (reads, input_scalars) = (into_shared(call_reads.reads), Some(call_reads.input_scalars));
                 StatementReads { reads, input_scalars, ..StatementReads::default() }
             }
-            FlowNode::ReturnedValue(..) => StatementReads::default(),
+            FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => StatementReads::default(),
         };
         Rc::clone(self.statement_reads[node].insert(Rc::new(own_reads)))
     }
@@ -461,5 +483,13 @@ fn contribution_key(contribution: &Contribution) -> (FlowPosition, Span, u32, &A
 fn belongs_to_root(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
     let loops = &unit.values.flow.loops;
     let is_near = unit.values.is_summarising || loops.innermost(root) == loops.innermost(position);
-    is_near || unit.is_relative(root, position, read)
+    let is_set_in_loop = |value: &Index| {
+        let common_loops = loops.self_and_ancestors(unit.values.common_loop(root, position));
+        common_loops
+            .last()
+            .is_some_and(|id| unit.uses_origins && unit.values.begins_in(id, value.inside.assigned_version))
+    };
+    is_near
+        || unit.is_relative(root, position, read)
+        || read.subscripts.iter().flat_map(Subscript::values).any(is_set_in_loop)
 }

@@ -22,26 +22,29 @@ pub(super) enum FlowNode {
     CallResult(FlowPosition, VariableId),
     /// The value of a dummy argument when a subroutine returns.
     ReturnedValue(FlowPosition, VariableId),
+    /// The condition, mask, bounds or arguments of a statement.
+    Operands(FlowPosition),
 }
 
 impl FlowNode {
     pub(super) fn position(self) -> FlowPosition {
         match self {
             FlowNode::Statement(position)
+            | FlowNode::Operands(position)
             | FlowNode::CallResult(position, _)
             | FlowNode::ReturnedValue(position, _) => position,
         }
     }
 }
 
-/// The data-flow nodes of a program unit. The nodes for statements are numbered first, then the nodes for call results
-/// and returned values.
+/// The data-flow nodes of a program unit. The nodes for statements are numbered first, then the nodes for call results,
+/// and then the others.
 pub(super) struct Nodes {
     statement_count: usize,
     /// The variables that calls may define, each with the position of the call, sorted by position.
     call_results: Vec<(FlowPosition, VariableId)>,
-    /// The variables whose values are needed on return from the unit, each with the position of the return.
-    returned_values: Vec<(FlowPosition, VariableId)>,
+    /// The nodes from which a search starts, but to which no edge leads.
+    added: Vec<FlowNode>,
 }
 
 impl Nodes {
@@ -64,11 +67,11 @@ impl Nodes {
         }
         call_results.sort_unstable();
         call_results.dedup();
-        Nodes { statement_count, call_results, returned_values: Vec::new() }
+        Nodes { statement_count, call_results, added: Vec::new() }
     }
 
     pub(super) fn count(&self) -> usize {
-        self.statement_count + self.call_results.len() + self.returned_values.len()
+        self.statement_count + self.call_results.len() + self.added.len()
     }
 
     pub(super) fn get(&self, id: FlowNodeId) -> FlowNode {
@@ -78,8 +81,7 @@ impl Nodes {
         if let Some(&(position, variable)) = self.call_results.get(index) {
             return FlowNode::CallResult(position, variable);
         }
-        let (position, variable) = self.returned_values[index - self.call_results.len()];
-        FlowNode::ReturnedValue(position, variable)
+        self.added[index - self.call_results.len()]
     }
 
     pub(super) fn statement(&self, position: FlowPosition) -> FlowNodeId {
@@ -97,11 +99,10 @@ impl Nodes {
         Some(FlowNodeId::new(self.statement_count + index))
     }
 
-    /// Adds a node for the value of a variable at a return.
-    pub(super) fn add_returned_value(&mut self, position: FlowPosition, variable: VariableId) -> FlowNodeId {
-        let id = FlowNodeId::new(self.count());
-        self.returned_values.push((position, variable));
-        id
+    /// Adds a node from which a search can start.
+    pub(super) fn add(&mut self, node: FlowNode) -> FlowNodeId {
+        self.added.push(node);
+        FlowNodeId::new(self.count() - 1)
     }
 }
 

@@ -1,15 +1,20 @@
 //! The definitions that reach one node.
 
-use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use camfort_semantics::flow::{Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId};
+use camfort_semantics::flow::{
+    Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId, canonical_symbol, scalar_variable, selector_of,
+};
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{Argument, Expression, ExpressionKind, StatementId, Tree};
 use fixedbitset::FixedBitSet;
 
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
 use crate::computations::called::SubroutineCall;
+use crate::computations::operands::operands;
 use crate::computations::unit::UnitContext;
+use crate::indices::ValueContext;
 
 /// The definitions that reach the inputs of one node. The inputs are the right side of an assignment, or the arguments
 /// of a call.
@@ -19,6 +24,8 @@ pub(super) struct Inflow {
     pub(super) edges: Vec<FlowEdge>,
     /// The positions of unparsed statements that may define an input of the node.
     pub(super) unparsed: Vec<FlowPosition>,
+    /// Whether a missing include file may define an input of the node.
+    pub(super) has_missing_include: bool,
     /// When a procedure is summarised, the variables whose values on entry may reach the node.
     pub(super) entry_variables: Vec<VariableId>,
 }
@@ -51,10 +58,8 @@ pub(super) fn reaching_definitions(
         if unit.values.is_summarising && unit.values.flow.may_read_entry_value(index) {
             inflow.entry_variables.push(variable);
         }
-        let definitions = unit.values.reaching_definitions(index);
-        inflow.edges.reserve(definitions.len());
-        let overwriting_loops = LazyCell::new(|| unit.values.overwriting_loops(node.position(), &definitions));
-        for &reaching in &definitions {
+        inflow.has_missing_include |= unit.values.may_be_set_by_missing_include(index);
+        for reaching in unit.values.flow.reaching_definitions(index) {
             let definition = effects.definitions[reaching.definition];
             if !may_belong(unit, enclosing_loop, definition.position) || is_own_result(unit, node, definition) {
                 continue;
@@ -62,14 +67,15 @@ pub(super) fn reaching_definitions(
             if definition.kind == DefinitionKind::Unparsed {
                 inflow.unparsed.push(definition.position);
             }
-            if let Some(node) = node_of(unit, nodes, definition) {
-                let distance = unit.values.distance(index, reaching);
-                if distance.iter().any(|(id, _)| overwriting_loops.contains(id)) {
-                    continue;
-                }
-                let distance = distances.intern(&distance);
-                let is_earlier = distance != 0 || !unit.values.is_summarising && reaching.scope != enclosing_loop;
-                inflow.edges.push(FlowEdge { node, variable, distance, is_earlier });
+            if let Some(node) = node_of(unit, nodes, definition)
+                && let Some(distance) = unit.values.age_of_reads(index, reaching)
+            {
+                // A value of unknown age may come from this iteration too.
+                let is_current =
+                    reaching.scope == unit.values.common_loop(effects.uses[index].position, definition.position);
+                let is_carried = !distance.is_empty() && !is_current;
+                let is_earlier = is_carried || !unit.values.is_summarising && reaching.scope != enclosing_loop;
+                inflow.edges.push(FlowEdge { node, variable, distance: distances.intern(&distance), is_earlier });
             }
         }
     }
@@ -104,36 +110,101 @@ pub(super) fn collect_unvisited_inputs(
 
 /// Returns the variable uses whose values flow into a node. For a call, `input_scalars` is the set of scalars on which
 /// the result depends, if known; only their uses are returned.
-fn input_uses(
-    unit: &UnitContext<'_>,
-    node: FlowNode,
-    input_scalars: Option<&BTreeSet<VariableId>>,
-) -> impl Iterator<Item = usize> {
-    let flow = unit.values.flow;
-    let enclosing_loop = flow.loops.innermost(node.position());
+fn input_uses(unit: &UnitContext<'_>, node: FlowNode, input_scalars: Option<&BTreeSet<VariableId>>) -> Vec<usize> {
+    let (flow, position) = (unit.values.flow, node.position());
     // A function also receives arguments inside a condition.
-    let is_function = matches!(node, FlowNode::CallResult(..)) && !SubroutineCall::is_at(unit, node.position());
-    flow.uses_at(node.position()).filter(move |&index| {
+    let is_function = matches!(node, FlowNode::CallResult(..)) && !SubroutineCall::is_at(unit, position);
+    let is_wanted = |&index: &usize| {
         let Use { variable, is_data_flow, .. } = flow.effects.uses[index];
-        let is_wanted = match node {
-            FlowNode::Statement(_) => true,
-            FlowNode::CallResult(..) => input_scalars.is_none_or(|scalars| scalars.contains(&variable)),
-            FlowNode::ReturnedValue(_, returned_variable) => variable == returned_variable,
+        match node {
+            FlowNode::Statement(_) => is_data_flow,
+            FlowNode::CallResult(..) => {
+                (is_data_flow || is_function) && input_scalars.is_none_or(|scalars| scalars.contains(&variable))
+            }
+            FlowNode::ReturnedValue(_, returned_variable) => is_data_flow && variable == returned_variable,
+            FlowNode::Operands(_) => false,
+        }
+    };
+    let mut uses: Vec<usize> = flow.uses_at(position).filter(is_wanted).collect();
+    let tree = unit.values.tree;
+    let kind = &tree.statements[flow.statements[position]].kind;
+    if matches!(node, FlowNode::Operands(_)) {
+        operands(tree, kind, false).into_iter().for_each(|operand| add_uses(unit, position, operand, true, &mut uses));
+    } else if !unit.values.paper_mode && is_in_association(tree, flow.statements[position]) {
+        let expressions = match unit.values.assignment(position) {
+            Some((target, value)) if !is_function => target
+                .parts
+                .iter()
+                .flat_map(|part| &part.lists)
+                .flat_map(|list| &list.items)
+                .filter_map(Argument::expression)
+                .chain([value])
+                .collect(),
+            _ => operands(tree, kind, false),
         };
-        // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
-        let symbol = flow.effects.variables.symbol(variable);
-        let is_counter = || flow.induction_variables(enclosing_loop).any(|(_, counter)| counter.symbol == symbol);
-        (is_data_flow || is_function) && is_wanted && !is_counter()
+        expressions.into_iter().for_each(|expression| add_uses(unit, position, expression, false, &mut uses));
+    }
+    // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
+    uses.retain(|&index| {
+        let Use { position, variable, .. } = flow.effects.uses[index];
+        !unit.values.is_loop_counter(position, flow.effects.variables.symbol(variable))
+    });
+    uses
+}
+
+fn is_in_association(tree: &Tree, statement: StatementId) -> bool {
+    let mut enclosing = std::iter::successors(tree.construct_of[statement], |&id| tree.constructs[id].parent);
+    enclosing.any(|id| {
+        tree.constructs[id]
+            .headers
+            .first()
+            .is_some_and(|&header| tree.statements[header].kind.selectors().next().is_some())
     })
 }
 
-/// Returns whether a definition comes from a function in an earlier execution of the same assignment, such as `status`
-/// in `b(i) = f(a(i), status)`. Such a definition adds no read.
+/// Adds the uses of the scalars in the selectors of the associate names in an expression, and the uses of its own
+/// scalars too if `includes_own` is set.
+fn add_uses(
+    unit: &UnitContext<'_>,
+    position: FlowPosition,
+    expression: &Expression,
+    includes_own: bool,
+    uses: &mut Vec<usize>,
+) {
+    let ValueContext { tree, resolved, flow, .. } = unit.values;
+    let mut pending = vec![(position, expression, includes_own)];
+    let mut visited = BTreeSet::new();
+    while let Some((position, expression, includes_own)) = pending.pop() {
+        let statement = flow.statements[position];
+        walk_subexpressions(expression, &mut |subexpression| {
+            let ExpressionKind::Reference(reference) = &subexpression.kind else { return };
+            let scalar = includes_own.then(|| scalar_variable(tree, resolved, statement, reference)).flatten();
+            let variable = scalar.and_then(|(symbol, components)| flow.effects.variables.get(symbol, components));
+            uses.extend(variable.and_then(|variable| unit.values.use_index(position, variable)));
+            if let Some(symbol) = resolved.symbol_at(statement, reference.parts[0].name.name)
+                && let Some((association, selector)) = selector_of(tree, resolved, canonical_symbol(resolved, symbol))
+                && visited.insert(symbol)
+            {
+                pending.extend(flow.position(association).map(|association| (association, selector, true)));
+            }
+        });
+    }
+    uses.sort_unstable();
+    uses.dedup();
+}
+
+/// Returns whether a definition is a result that adds no read: `status` from an earlier execution of
+/// `b(i) = f(a(i), status)`, or the result of an earlier call in a variable that the statement's own call may define.
 fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
-    let statement = || &unit.values.tree.statements[unit.values.flow.statements[definition.position]];
+    let ValueContext { tree, flow, .. } = unit.values;
+    if let FlowNode::Operands(position) = node {
+        let is_call = |definition: &Definition| definition.kind != DefinitionKind::Assignment;
+        let mut own_definitions = flow.effects.definitions_at(position).iter();
+        return is_call(&definition) && own_definitions.any(|own| own.variable == definition.variable && is_call(own));
+    }
     definition.kind == DefinitionKind::FunctionArgument
         && definition.position == node.position()
-        && statement().kind.action().is_none()
+        && tree.statements[flow.statements[definition.position]].kind.action().is_none()
 }
 
 /// Returns the node for a definition, or `None` if the search does not follow that definition.

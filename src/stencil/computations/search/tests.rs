@@ -18,7 +18,7 @@ use proptest::test_runner::TestRunner;
 use crate::computations::called::{CallReads, SubroutineCall};
 use crate::computations::search::distances::add;
 use crate::computations::search::*;
-use crate::computations::{NoLibrary, for_each_unit};
+use crate::computations::{Model, NoLibrary, for_each_unit};
 use crate::indices::Distance;
 
 /// The maximum number of statements that the oracle visits for one root.
@@ -233,8 +233,9 @@ struct AllPaths<'a, 't> {
     /// The cached definitions that reach each node.
     reaching: BTreeMap<FlowNodeId, Rc<Inflow>>,
     nodes: Nodes,
-    /// The nodes from the root to the current one, each with the variable that it defines.
-    path: Vec<(FlowNodeId, Option<VariableId>)>,
+    /// The nodes from the root to the current one, each with the variable that it defines and whether its value comes
+    /// from an earlier iteration.
+    path: Vec<(FlowNodeId, Option<VariableId>, bool)>,
     flowing: FlowingNodes,
     /// The nodes that flow into unknown calls.
     passed_to_unknown: BTreeSet<FlowNodeId>,
@@ -259,7 +260,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<FlowingNodes> {
         (self.path, self.flowing, self.passed_to_unknown, self.steps) =
             (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
-        self.follow(self.nodes.statement(root), variable, &Distance::new())?;
+        self.follow(self.nodes.statement(root), variable, false, &Distance::new())?;
         Some(std::mem::take(&mut self.flowing))
     }
 
@@ -307,7 +308,7 @@ impl<'a, 't> AllPaths<'a, 't> {
                 passed_reads(self.unit, position, SubroutineCall::at_position(self.unit, position, variable).as_ref())
             }
             FlowNode::CallResult(..) => self.known_call_reads(node).unwrap_or_default().reads,
-            FlowNode::Statement(_) | FlowNode::ReturnedValue(..) => {
+            FlowNode::Statement(_) | FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => {
                 let assignment = self.unit.values.assignment(position);
                 assignment
                     .map_or(Vec::new(), |(target, value)| assignment_references(self.unit, position, target, value).1)
@@ -334,8 +335,23 @@ impl<'a, 't> AllPaths<'a, 't> {
         }
     }
 
+    /// Returns whether an earlier definition of a variable at `position` is history of the current path.
+    fn is_history(&self, variable: VariableId, position: FlowPosition) -> bool {
+        let definers = || self.path.iter().enumerate().filter(|(_, step)| step.1 == Some(variable));
+        let Some((first_level, _)) = definers().next() else { return false };
+        let is_current = !self.unit.values.paper_mode && definers().all(|(_, step)| !step.2);
+        let consumer = first_level.checked_sub(1).filter(|_| is_current);
+        consumer.is_none_or(|level| position <= self.nodes.get(self.path[level].0).position())
+    }
+
     /// Puts a node on the path, and follows every definition that reaches it.
-    fn follow(&mut self, node: FlowNodeId, variable: Option<VariableId>, distance: &Distance) -> Option<()> {
+    fn follow(
+        &mut self,
+        node: FlowNodeId,
+        variable: Option<VariableId>,
+        is_earlier: bool,
+        distance: &Distance,
+    ) -> Option<()> {
         self.steps += 1;
         if self.steps > MAX_STEPS {
             return None;
@@ -345,13 +361,12 @@ impl<'a, 't> AllPaths<'a, 't> {
             return Some(());
         }
         self.flowing.insert((node, distance.clone()));
-        self.path.push((node, variable));
+        self.path.push((node, variable, is_earlier));
         for hop in &self.reaching(node).edges {
             let hop_distance = self.distances.get(hop.distance);
-            let is_defined = self.path.iter().any(|&(_, variable)| variable == Some(hop.variable));
-            let is_on_path = self.path.iter().any(|&(node, _)| node == hop.node);
-            if !is_on_path && (!hop.is_earlier || !is_defined) {
-                self.follow(hop.node, Some(hop.variable), &add(distance, &hop_distance))?;
+            let is_history = hop.is_earlier && self.is_history(hop.variable, self.nodes.get(hop.node).position());
+            if !is_history && !self.path.iter().any(|&(node, ..)| node == hop.node) {
+                self.follow(hop.node, Some(hop.variable), hop.is_earlier, &add(distance, &hop_distance))?;
             }
         }
         self.path.pop();
@@ -377,7 +392,7 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
     for_each_unit(
         &tree,
         &resolved,
-        paper_mode,
+        if paper_mode { Model::Paper } else { Model::Loops },
         &NoLibrary,
         |_| true,
         |unit| {

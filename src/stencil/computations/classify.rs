@@ -1,0 +1,416 @@
+//! Classifies the subscripts of a computation as coordinates.
+//!
+//! This step queries the unit's flow for the induction variables, the variables that change in a loop, and the
+//! iteration in which a value was computed. A reference whose subscripts have several values yields several reads.
+//! A boundary value is omitted if it only replaces a neighbour that would lie beyond the end of the loop.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_semantics::flow::{BlockId, FlowPosition, LoopId};
+use camfort_semantics::names::{ExpressionContext, SymbolId};
+use camfort_source::{Span, limits};
+use camfort_syntax::{Reference, Tree};
+use smallvec::{SmallVec, smallvec};
+
+use super::contribution::{Contribution, Root};
+use super::coordinate::{
+    AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenReference, WrittenSubscript, encode_fixed_index,
+};
+use super::subscript::{ArrayReference, Subscript, SubscriptKind};
+use super::unit::UnitContext;
+use super::{BaseKind, BasedIndex, Reason};
+use crate::indices::{Index, IndexAtom, IndexSum, OpaqueKey, are_paired, substitute};
+use crate::spec::ComputationKind;
+
+/// The maximum number of reads that one array reference may expand into when its subscripts have several values.
+const READS: usize = 4096;
+
+/// The smallest distance from an interior value at which a boundary value counts as wrapped around.
+const MIN_WRAP_DISTANCE: u64 = 4;
+
+/// One value of a subscript, with its base if it is not a neighbourhood index.
+type Value = (Coordinate, Option<BasedIndex>);
+
+/// One possible value of a subscript (`None` for a boundary value), and the basic block that assigns the value.
+type PossibleValue = (Option<Value>, Option<BlockId>);
+
+/// The possible values of a subscript.
+struct SubscriptValues {
+    values: SmallVec<[PossibleValue; 1]>,
+    /// Whether each value occurs with each value of any other subscript, as the indices of a short section do.
+    is_independent: bool,
+}
+
+impl SubscriptValues {
+    fn single(value: Value) -> Self {
+        SubscriptValues { values: smallvec![(Some(value), None)], is_independent: true }
+    }
+
+    fn interior(&self) -> impl Iterator<Item = &Value> {
+        self.values.iter().filter_map(|(value, _)| value.as_ref())
+    }
+}
+
+/// Classifies the subscripts of one reference, for the root that it flows to.
+pub(super) struct Classifier<'a, 't> {
+    pub unit: &'a UnitContext<'t>,
+    pub root: FlowPosition,
+    /// The left side of the root, unless the reference is that left side.
+    pub left: Option<&'a LeftSide>,
+    /// The position of the reference.
+    pub position: FlowPosition,
+    /// For each loop, the number of iterations by which the reference precedes the root.
+    pub distance: &'a [(LoopId, Option<i64>)],
+}
+
+/// Classifies the reads of one array that flow to a root.
+pub(super) fn classify(
+    unit: &UnitContext<'_>,
+    root: FlowPosition,
+    left: &LeftSide,
+    contributions: &[&Contribution],
+) -> Vec<ClassifiedRead> {
+    let (mut reads, mut priming_reads) = (Vec::with_capacity(contributions.len()), Vec::new());
+    let root_loop = unit.values.flow.loops.innermost(root).filter(|_| unit.uses_origins);
+    for &contribution in contributions {
+        let Contribution { position, ref distance, .. } = *contribution;
+        let primed_loop = root_loop
+            .filter(|&id| !unit.values.begins_in(id, Some(position)) && unit.values.is_overwritten_in(id, position));
+        let classifier = Classifier { unit, root, left: Some(left), position, distance };
+        match primed_loop {
+            Some(id) => priming_reads.extend(classifier.reads(&contribution.read).map(|read| (id, distance, read))),
+            None => reads.extend(classifier.reads(&contribution.read)),
+        }
+    }
+    // A scalar that carries a neighbour is primed before the loop with the element that the pattern calls for.
+    priming_reads.retain(|(id, distance, read)| {
+        !reads.iter().any(|other| primes(unit, *id, distance, read, other) == Some(true))
+    });
+    reads.splice(..0, priming_reads.into_iter().map(|(.., read)| read));
+    reads
+}
+
+/// Returns whether a read before a loop is of the element that `other` denotes in the iteration that uses its value.
+fn primes(
+    unit: &UnitContext<'_>,
+    id: LoopId,
+    distance: &[(LoopId, Option<i64>)],
+    read: &ClassifiedRead,
+    other: &ClassifiedRead,
+) -> Option<bool> {
+    let counter = unit.values.flow.loops.loops[id].variables.first()?;
+    let advance = counter.change_over(iterations_of(distance, id)?)?;
+    let counter_value = unit.values.first_value(id, counter.symbol)?.checked_add_constant(advance)?;
+    let element =
+        other.coordinates.iter().map(|coordinate| substitute(&coordinate.value()?, counter.symbol, &counter_value));
+    let own_element: Option<Vec<IndexSum>> = read.coordinates.iter().map(Coordinate::value).collect();
+    Some(element.collect::<Option<Vec<_>>>()? == own_element?)
+}
+
+/// Returns the number of iterations of one loop in an iteration distance, or `None` if that number varies.
+pub(super) fn iterations_of(distance: &[(LoopId, Option<i64>)], id: LoopId) -> Option<i64> {
+    distance.iter().find(|(loop_id, _)| *loop_id == id).map_or(Some(0), |&(_, iterations)| iterations)
+}
+
+impl Classifier<'_, '_> {
+    /// Returns the reads of a reference: one for each combination of its subscripts' values.
+    pub(super) fn reads(&self, read: &ArrayReference) -> impl Iterator<Item = ClassifiedRead> + use<> {
+        let mut combinations: SmallVec<[SmallVec<[PossibleValue; 3]>; 1]> = smallvec![SmallVec::new()];
+        let mut earlier_subscripts: SmallVec<[SubscriptValues; 3]> = SmallVec::new();
+        let mut boundary_subscript = None;
+        for subscript in &read.subscripts {
+            let mut candidates = self.subscript_values(subscript, read.ordinal == 0);
+            if candidates.values.len() > 1 {
+                match combine(&combinations, &earlier_subscripts, &candidates) {
+                    Some(extended) => combinations = extended,
+                    None => candidates = SubscriptValues::single(unclassified(subscript, Reason::LoopVaryingIndex)),
+                }
+            }
+            if let [value] = candidates.values.as_slice() {
+                combinations.iter_mut().for_each(|combination| combination.push(value.clone()));
+            }
+            let has_boundary_value = candidates.values.iter().any(|(value, _)| value.is_none());
+            boundary_subscript = boundary_subscript.or(has_boundary_value.then_some(subscript.span));
+            earlier_subscripts.push(candidates);
+        }
+        let is_direct = |subscript: &Subscript| matches!(&subscript.kind, SubscriptKind::Index(values) if values.len() == 1 && !values[0].derivation.is_computed);
+        let mut reads: SmallVec<[ClassifiedRead; 1]> = SmallVec::new();
+        for combination in combinations {
+            let values: Option<SmallVec<[Value; 3]>> = combination.into_iter().map(|(value, _)| value).collect();
+            let Some(values) = values else { continue };
+            let written = |((coordinate, based), subscript)| {
+                (coordinate, WrittenSubscript { based, ..WrittenSubscript::new(subscript) })
+            };
+            let (coordinates, subscripts) = values.into_iter().zip(&read.subscripts).map(written).unzip();
+            if reads.iter().all(|other| other.coordinates != coordinates) {
+                reads.push(ClassifiedRead {
+                    coordinates,
+                    subscripts,
+                    span: read.span,
+                    ordinal: read.ordinal,
+                    statement: read.statement,
+                    is_direct: read.ordinal == 0 && read.subscripts.iter().all(is_direct),
+                    is_carried: !self.distance.is_empty(),
+                    is_factor: read.is_factor,
+                    boundary_subscript,
+                });
+            }
+        }
+        reads.into_iter()
+    }
+
+    /// Returns the coordinates that a subscript has away from the boundary. There is at least one.
+    pub(super) fn coordinates(&self, subscript: &Subscript) -> Vec<Coordinate> {
+        self.subscript_values(subscript, false).interior().map(|(coordinate, _)| coordinate.clone()).collect()
+    }
+
+    /// Classifies one subscript. `is_written` is whether its names belong to the statement at this position.
+    fn subscript_values(&self, subscript: &Subscript, is_written: bool) -> SubscriptValues {
+        let value = |index: &Index| self.value(index, subscript, is_written);
+        SubscriptValues::single(match &subscript.kind {
+            SubscriptKind::Index(values) if values.len() == 1 => value(&values[0]),
+            SubscriptKind::Index(values) => {
+                match subscript.exact.as_deref().map(value).filter(|exact| self.is_on_left(exact)) {
+                    Some(exact) => exact,
+                    None => return self.alternatives(values, subscript),
+                }
+            }
+            SubscriptKind::Window(values) => {
+                let values = values.iter().map(|index| (Some(value(index)), None)).collect();
+                return SubscriptValues { values, is_independent: true };
+            }
+            SubscriptKind::Aligned { axis, offset: Ok(offset), .. } => {
+                (Coordinate::Relative(Axis::Section(*axis), *offset), None)
+            }
+            SubscriptKind::Aligned { offset: Err(reason), value: Some(index), .. } => {
+                let based =
+                    self.unit.uses_origins.then(|| self.based_index(BaseKind::Section, index, subscript, false));
+                (Coordinate::Other(index.form.clone(), *reason), based)
+            }
+            SubscriptKind::Aligned { offset: Err(reason), .. }
+            | SubscriptKind::Other(reason)
+            | SubscriptKind::Unaligned(reason) => unclassified(subscript, *reason),
+        })
+    }
+
+    /// Returns whether a value is at a constant distance from a subscript of the left side.
+    fn is_on_left(&self, (_, based): &Value) -> bool {
+        let mut origins = self.left.into_iter().flat_map(LeftSide::bases);
+        based.as_ref().is_some_and(|index| origins.any(|(_, origin)| origin.form.has_same_terms(&index.form)))
+    }
+
+    /// Classifies a subscript that has one of several values.
+    fn alternatives(&self, indices: &[Index], subscript: &Subscript) -> SubscriptValues {
+        let interior = || indices.iter().filter(|index| index.derivation.boundary_width.is_none());
+        let reach = interior().map(|index| self.offset_from_left(index).unsigned_abs().max(1)).max();
+        let alternative = |index: &Index| {
+            let is_near = |other: &Index| {
+                index
+                    .form
+                    .distance_from(&other.form)
+                    .is_some_and(|distance| distance.unsigned_abs() < MIN_WRAP_DISTANCE)
+            };
+            let is_boundary =
+                index.derivation.boundary_width.is_some_and(|width| Some(width) <= reach) && !interior().any(is_near);
+            ((!is_boundary).then(|| self.value(index, subscript, false)), index.derivation.origin)
+        };
+        let is_independent = indices.iter().all(|index| index.derivation.is_clamped);
+        SubscriptValues { values: indices.iter().map(alternative).collect(), is_independent }
+    }
+
+    /// Returns the distance of an index from the left side, or else from its source.
+    fn offset_from_left(&self, index: &Index) -> i64 {
+        let axes = self.left.into_iter().flat_map(|left| &left.axes);
+        let axes = axes.filter_map(|(axis, offset)| Coordinate::Relative(*axis, *offset).value());
+        let bases = self.left.into_iter().flat_map(LeftSide::bases).map(|(_, origin)| origin.form.clone());
+        let mut origins = axes.chain(bases).filter(|origin| origin.as_constant().is_none());
+        let age = self.distance.iter().filter_map(|(_, iterations)| *iterations).sum::<i64>();
+        let offset = origins.find_map(|origin| index.form.distance_from(&origin)).unwrap_or(index.offset());
+        offset.saturating_abs().saturating_add(age)
+    }
+
+    /// Classifies one value of a subscript.
+    fn value(&self, index: &Index, subscript: &Subscript, is_written: bool) -> Value {
+        let values = &self.unit.values;
+        let counter = self.counter(index);
+        let is_of_unknown_age = |version| values.is_in_jump_loop(version, self.position, self.root);
+        let shifted = (!self.distance.is_empty()).then(|| values.shifted_by(index.clone(), self.distance));
+        let current = shifted.as_ref().map_or(Some(index), Option::as_ref);
+        let Some(index) =
+            current.filter(|_| self.position == self.root || !index.inside.version.is_some_and(is_of_unknown_age))
+        else {
+            let has_known_age =
+                !self.distance.is_empty() && self.distance.iter().all(|(_, iterations)| iterations.is_some());
+            let reason = if has_known_age { Reason::LoopVaryingIndex } else { Reason::UnknownAge };
+            return unclassified(subscript, counter.err().unwrap_or(reason));
+        };
+        let coordinate = match counter {
+            Ok(Some(symbol)) => {
+                return (Coordinate::Relative(Axis::Variable(symbol), index.form.constant_term()), None);
+            }
+            Ok(None) => {
+                let name = subscript.constant_name.as_deref();
+                let encoded = (!index.inside.runs_over).then(|| encode_fixed_index(&index.form, name));
+                Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), encoded })
+            }
+            Err(reason) => Coordinate::Other(index.form.clone(), reason),
+        };
+        (
+            coordinate,
+            self.unit.uses_origins.then(|| self.based_index(self.base_kind(index), index, subscript, is_written)),
+        )
+    }
+
+    /// Returns the induction variable of a neighbourhood index, `None` for an absolute index, or else the reason why the
+    /// index is neither. Only the loops around both the reference and the root count.
+    fn counter(&self, index: &Index) -> Result<Option<SymbolId>, Reason> {
+        let values = &self.unit.values;
+        let mut counters = self.used_counters(index);
+        let Some(symbol) = counters.next() else {
+            let changes = |version| self.outermost_loop().is_some_and(|id| values.begins_in(id, version));
+            // In the paper's model, scalars are not replaced, and only those of an indirect index may not change.
+            let is_changing = |symbol| changes(values.version(self.position, symbol, None));
+            return match index.inside {
+                ref inside if inside.calls && (values.paper_mode || changes(inside.version)) => {
+                    Err(Reason::IndirectIndex)
+                }
+                ref inside if values.paper_mode && !inside.indirect => Ok(None),
+                _ if values.paper_mode && index.variables().any(is_changing) => Err(Reason::LoopVaryingIndex),
+                ref inside if changes(inside.version) => Err(Reason::LoopVaryingIndex),
+                _ => Ok(None),
+            };
+        };
+        if index.inside.indirect {
+            Err(Reason::IndirectIndex)
+        } else if counters.next().is_some() || index.form.coefficient(&IndexAtom::Variable(symbol)) != 1 {
+            Err(Reason::NonNeighbourIndex)
+        } else if index.form.single_term().is_some() {
+            Ok(Some(symbol))
+        } else if index.inside.variables.contains(&symbol) {
+            Err(Reason::NonNeighbourIndex)
+        } else {
+            Err(Reason::SymbolicOffset)
+        }
+    }
+
+    /// Returns the induction variables that occur in an index, innermost first.
+    pub(super) fn used_counters(&self, index: &Index) -> impl Iterator<Item = SymbolId> {
+        let counters =
+            self.unit.values.flow.induction_variables(self.unit.values.common_loop(self.root, self.position));
+        counters.map(|(_, counter)| counter.symbol).filter(|counter| index.variables().any(|symbol| symbol == *counter))
+    }
+
+    pub(super) fn outermost_loop(&self) -> Option<LoopId> {
+        self.unit.values.flow.loops.self_and_ancestors(self.unit.values.common_loop(self.root, self.position)).last()
+    }
+}
+
+/// Returns the value of a subscript that equals no other and has no origin.
+fn unclassified(subscript: &Subscript, reason: Reason) -> Value {
+    let atom = IndexAtom::Opaque(OpaqueKey::Unclassified(subscript.span).into());
+    (Coordinate::Other(IndexSum::atom(atom), reason), None)
+}
+
+/// Extends the combinations of subscript values by one dimension. Values that are assigned in the same basic block stay
+/// paired. Returns `None` if several dimensions have several values and their pairing is unknown.
+fn combine(
+    combinations: &[SmallVec<[PossibleValue; 3]>],
+    earlier_subscripts: &[SubscriptValues],
+    candidates: &SubscriptValues,
+) -> Option<SmallVec<[SmallVec<[PossibleValue; 3]>; 1]>> {
+    let origins = |subscript: &SubscriptValues| subscript.values.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
+    let mut is_paired = Vec::with_capacity(earlier_subscripts.len());
+    for earlier_subscript in earlier_subscripts {
+        is_paired.push(match are_paired(&origins(earlier_subscript), &origins(candidates)) {
+            _ if earlier_subscript.is_independent || candidates.is_independent => false,
+            Some(is_paired) => is_paired,
+            // One of them has a single interior value, which occurs with each value of the other.
+            None if earlier_subscript.interior().count() <= 1 || candidates.interior().count() <= 1 => false,
+            None => return None,
+        });
+    }
+    let mut extended = SmallVec::new();
+    for combination in combinations {
+        for candidate @ (_, origin) in &candidates.values {
+            let mut pairs = is_paired.iter().zip(combination);
+            if pairs.all(|(&is_paired, (_, earlier_origin))| !is_paired || earlier_origin == origin) {
+                extended.push(combination.iter().chain([candidate]).cloned().collect());
+            }
+        }
+    }
+    let has_read = |combination: &SmallVec<[PossibleValue; 3]>| combination.iter().all(|(value, _)| value.is_some());
+    (!limits::exceeds!(extended.len(), READS) && extended.iter().any(has_read)).then_some(extended)
+}
+
+/// Classifies the subscripts on the left side of a root assignment.
+pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
+    let Root { position, written: ref references, .. } = *root;
+    let mut left = LeftSide {
+        kind: ComputationKind::Access,
+        axes: BTreeMap::new(),
+        subscripts: Vec::new(),
+        array: None,
+        written: None,
+        may_be_array: false,
+        problem: None,
+        common_parts: BTreeSet::new(),
+        is_in_loop: unit.values.flow.loops.innermost(position).is_some(),
+    };
+    let Some((target, _)) = unit.values.assignment(position).filter(|_| root.is_assignment) else { return left };
+    let ExpressionContext { tree, resolved, statement } = unit.values.expression_context(position);
+    let classifier = Classifier { unit, root: position, left: None, position, distance: &[] };
+    // An implicitly typed name is assumed to be a scalar, which it nearly always is.
+    let is_implicit = || target.parts.len() == 1 && resolved.type_of(tree, statement, target).is_some();
+    left.may_be_array = !unit.values.paper_mode
+        && references.is_empty()
+        && resolved.unknown_reason(tree, statement, target).is_some()
+        && !is_implicit();
+    if let [reference] = references.as_slice() {
+        let written = |subscript: &Subscript| {
+            let exact = subscript.exact.as_deref().or(subscript.values().first());
+            let based = exact.and_then(|index| classifier.value(index, subscript, reference.ordinal == 0).1);
+            WrittenSubscript { based, ..WrittenSubscript::new(subscript) }
+        };
+        let span = written_span(tree, tree.statements[statement].span, reference, target);
+        left.array = Some(reference.array.clone());
+        left.written = Some(WrittenReference { span, subscripts: reference.subscripts.iter().map(written).collect() });
+    }
+    for subscript in references.iter().flat_map(|reference| &reference.subscripts) {
+        let mut coordinates = match subscript.kind {
+            // The sections of the left side define the axes.
+            SubscriptKind::Aligned { axis, .. } => vec![Coordinate::Relative(Axis::Section(axis), 0)],
+            SubscriptKind::Index(_)
+            | SubscriptKind::Window(_)
+            | SubscriptKind::Other(_)
+            | SubscriptKind::Unaligned(_) => classifier.coordinates(subscript),
+        };
+        if coordinates.iter().any(|coordinate| coordinate.reason().is_some()) {
+            coordinates.clear();
+        }
+        left.subscripts.push(coordinates.first().and_then(Coordinate::axis));
+        for coordinate in &coordinates {
+            let Coordinate::Relative(axis, offset) = *coordinate else { continue };
+            left.kind = ComputationKind::Stencil;
+            let first_offset = *left.axes.entry(axis).or_insert(offset);
+            if first_offset != offset && left.problem.is_none() {
+                left.problem = Some((Reason::SeveralOffsetsOnLeft, subscript.span));
+            }
+        }
+        if coordinates.is_empty() && unit.values.paper_mode {
+            if subscript.values().iter().any(|index| classifier.used_counters(index).next().is_some()) {
+                left.kind = ComputationKind::Stencil;
+            }
+            left.problem = Some((Reason::LeftSideNotNeighbour, subscript.span));
+        }
+    }
+    left
+}
+
+/// Returns the span of the array reference on the left side, from its name to the parenthesis after its last subscript.
+fn written_span(tree: &Tree, statement: Span, reference: &ArrayReference, target: &Reference) -> Span {
+    let start = target.parts.first().map_or(statement.start, |part| part.name.span.start);
+    let last = reference.subscripts.last().map_or(start, |subscript| subscript.span.end.max(start));
+    let tail = tree.source.texts.bytes(Span::new(last, statement.end));
+    let tail_length = memchr::memchr(b')', tail).map_or(0, |index| index as u32 + 1);
+    Span::new(start, last + tail_length)
+}

@@ -1,0 +1,246 @@
+//! Describes the reads that flow to a root, array by array.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, UnitFlow};
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_source::Span;
+use camfort_syntax::Tree;
+use rustc_hash::FxHashMap;
+
+use super::classify::{classify, left_side};
+use super::contribution::{Contribution, Root};
+use super::origins::{GridDimensions, common_parts};
+use super::relative::{relate, relate_as_in_paper};
+use super::subscript::{ArrayReference, Subscript, SubscriptKind};
+use super::unit::UnitContext;
+use super::{
+    ArrayAccess, BaseKind, ClassifiedRead, Computation, Description, Interpretation, LeftSide, Reason, RelativeRead,
+    UndescribedArray,
+};
+use crate::indices::Index;
+
+/// The reads of one array that flow to a root. There is at least one.
+type ArrayReads<'r> = Vec<&'r Contribution>;
+
+/// Groups the reads that flow to a root by array. The arrays are in the order of their first reads.
+pub(super) fn group_by_array<'r>(unit: &UnitContext<'_>, root: &'r Root) -> Vec<ArrayReads<'r>> {
+    // The subscripts of an associate name cannot be compared with a left side whose own name was replaced.
+    let keeps_aliases = unit.uses_origins && root.written.iter().all(|target| target.ordinal == 0);
+    let (mut groups, mut group_indices): (Vec<ArrayReads<'r>>, _) = (Vec::new(), FxHashMap::default());
+    for contribution in root.contributions.iter().filter(|contribution| keeps_aliases || !contribution.read.is_alias) {
+        let index = *group_indices.entry(&contribution.read.array).or_insert(groups.len());
+        groups.resize_with(groups.len().max(index + 1), Vec::new);
+        groups[index].push(contribution);
+    }
+    groups.iter_mut().filter(|_| unit.uses_origins).for_each(|group| remove_searches(unit, root, group));
+    groups
+}
+
+/// Removes the reads that search an array for the index at which it is then read, as `c = count(node <= x)` does for
+/// `node(c+1)`. They belong to the origin, and would leave nothing to specify.
+fn remove_searches(unit: &UnitContext<'_>, root: &Root, reads: &mut ArrayReads<'_>) {
+    let is_unbounded = |contribution: &Contribution| {
+        let covers_dimension = |subscript: &Subscript| {
+            matches!(subscript.kind, SubscriptKind::Other(_))
+                || subscript.values().iter().any(|value| value.inside.runs_over)
+        };
+        contribution.position != root.position
+            && (contribution.is_passed_to_unknown || contribution.read.subscripts.iter().any(covers_dimension))
+    };
+    let bounded_reads = reads.iter().filter(|contribution| !is_unbounded(contribution));
+    let indices: Vec<&Index> = bounded_reads.flat_map(|contribution| values_of(&contribution.read)).collect();
+    reads.retain(|contribution| {
+        let finds = |symbol: SymbolId, index: &Index| {
+            index.derivation.source.is_some_and(|(source, _)| source == symbol)
+                || unit.values.is_integer(symbol) && index.inside.arrays.contains(&contribution.read.array.symbol)
+        };
+        !is_unbounded(contribution)
+            || !defined_scalars(unit, contribution.position)
+                .any(|symbol| indices.iter().any(|index| finds(symbol, index)))
+    });
+}
+
+fn values_of(reference: &ArrayReference) -> impl Iterator<Item = &Index> {
+    reference.subscripts.iter().flat_map(Subscript::values)
+}
+
+fn defined_scalars(unit: &UnitContext<'_>, position: FlowPosition) -> impl Iterator<Item = SymbolId> {
+    let effects = &unit.values.flow.effects;
+    effects.definitions_at(position).iter().map(|definition| effects.variables.symbol(definition.variable))
+}
+
+/// Describes the reads of each array relative to the left side of the root. `grids` is needed if the unit uses origins.
+pub(super) fn describe(
+    unit: &UnitContext<'_>,
+    grids: Option<&GridDimensions<'_>>,
+    root: &Root,
+    by_array: &[ArrayReads<'_>],
+) -> Computation {
+    let mut left = left_side(unit, root);
+    let reads: Vec<_> = by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions)).collect();
+    left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
+    let statement = unit.values.flow.statements[root.position];
+    // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.
+    let counts = |read: &RelativeRead| {
+        (root.is_assignment || read.statement == statement) && !(read.is_carried && root.has_carried_history)
+    };
+    let arrays_with_reads = || {
+        by_array.iter().zip(&reads).filter_map(|(group, reads)| Some((&group[0].read.array, reads.as_deref().ok()?)))
+    };
+    let rows = grids.map(|grids| grids.rows(&left, arrays_with_reads())).unwrap_or_default();
+    let mut reads_neighbour = false;
+    let mut arrays: Vec<Description> = Vec::with_capacity(reads.len());
+    for (contributions, reads) in by_array.iter().zip(&reads) {
+        let first = &contributions[0].read;
+        let (interpretation, is_boundary_rule) = match (grids, reads) {
+            (Some(grids), Ok(reads)) => grids.interpretation(&left, &rows, &first.array, reads),
+            _ => Default::default(),
+        };
+        let description = describe_array(unit, &left, first, reads, &interpretation);
+        let is_named =
+            root.is_assignment || contributions.iter().any(|contribution| contribution.position == root.position);
+        let has_neighbour = |access: &ArrayAccess| {
+            is_boundary_rule && is_named || access.reads.iter().any(|read| read.is_neighbour && counts(read))
+        };
+        reads_neighbour |= !first.is_alias && description.as_ref().is_ok_and(has_neighbour);
+        arrays.push(description);
+    }
+    for ((description, contributions), reads) in arrays.iter_mut().zip(by_array).zip(reads) {
+        let is_plain = |reads: &[ClassifiedRead]| {
+            reads.iter().flat_map(|read| &read.subscripts).all(|subscript| subscript.based.is_none())
+        };
+        if let Some(interpretation) = reads
+            .as_deref()
+            .ok()
+            .filter(|reads| !reads_neighbour && !is_plain(reads))
+            .map(|reads| Interpretation::pointwise(&left, reads))
+        {
+            *description = describe_array(unit, &left, &contributions[0].read, &reads, &interpretation);
+        }
+        let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
+        *classified = reads.unwrap_or_default();
+    }
+    let has_origins = unit.uses_origins
+        && (reads_neighbour || left.bases().any(|(_, index)| index.kind == BaseKind::Moving && index.name.is_some()));
+    let implied_arrays = (0..arrays.len()).filter(|&index| {
+        let is_pointwise = !arrays[index].as_ref().is_ok_and(ArrayAccess::reads_neighbour);
+        let is_elsewhere = by_array[index].iter().all(|contribution| contribution.position != root.position);
+        by_array[index][0].read.is_alias
+            || is_elsewhere
+                && (!root.is_assignment
+                    || has_origins && is_pointwise && supplies_origins(unit, root, &by_array[index]))
+    });
+    Computation {
+        statement,
+        is_assignment: root.is_assignment,
+        unit: unit.values.flow.unit,
+        left,
+        is_root: root.is_root,
+        is_origin_root: false,
+        reads_neighbour,
+        loops: Vec::new(),
+        implied_arrays: implied_arrays.collect(),
+        arrays,
+        shared_arrays: BTreeMap::new(),
+    }
+}
+
+/// Returns whether all reads of an array are in statements that set the scalars from which a root's subscripts count.
+fn supplies_origins(unit: &UnitContext<'_>, root: &Root, contributions: &[&Contribution]) -> bool {
+    let references = root.contributions.iter().map(|contribution| &contribution.read).chain(&root.written);
+    let indices = references.flat_map(|reference| values_of(reference));
+    let origins: BTreeSet<SymbolId> = indices.filter_map(|index| Some(index.derivation.source?.0)).collect();
+    contributions.iter().all(|contribution| {
+        contribution.read.ordinal == 0
+            && defined_scalars(unit, contribution.position).any(|symbol| origins.contains(&symbol))
+    })
+}
+
+/// Classifies the reads of one array, or returns the reason why some of them may be unknown.
+fn classify_array(
+    unit: &UnitContext<'_>,
+    root: &Root,
+    left: &LeftSide,
+    contributions: &[&Contribution],
+) -> Result<Vec<ClassifiedRead>, (Reason, Span)> {
+    let first = &contributions[0].read;
+    let passed_read = contributions.iter().find(|contribution| contribution.is_passed_to_unknown);
+    let problems = [
+        unparsed_mention(unit, root, first.array.symbol).map(|span| (Reason::UnparsedStatementInFlow, span)),
+        root.is_incomplete.then_some((Reason::SearchLimit, first.span)),
+        (!first.is_known_array).then_some((Reason::UndeclaredArray, first.span)),
+        root.has_missing_include.then_some((Reason::MissingInclude, first.span)),
+        passed_read.map(|contribution| (Reason::ProcedureInFlow, contribution.read.span)),
+    ];
+    if let Some(problem) = problems.into_iter().flatten().next() {
+        return Err(problem);
+    }
+    let reads = classify(unit, root.position, left, contributions);
+    let other_rank =
+        reads.iter().find(|read| unit.uses_origins && read.coordinates.len() != reads[0].coordinates.len());
+    let other_rank = other_rank.map(|read| (Reason::InconsistentInductionVariables, read.span));
+    let mut obstacles = reads.iter().filter_map(ClassifiedRead::first_obstacle);
+    let has_procedure = |read: &&ClassifiedRead| {
+        read.coordinates.iter().any(|coordinate| coordinate.reason() == Some(Reason::ProcedureInFlow))
+    };
+    let in_procedure = reads.iter().find(has_procedure).map(|read| (Reason::ProcedureInFlow, read.span));
+    let obstacle = if unit.uses_origins { in_procedure.or(other_rank) } else { obstacles.next() };
+    obstacle.map_or(Ok(reads), Err)
+}
+
+/// Describes the classified reads of the array that `first` names. The result has no classified reads.
+fn describe_array(
+    unit: &UnitContext<'_>,
+    left: &LeftSide,
+    first: &ArrayReference,
+    reads: &Result<Vec<ClassifiedRead>, (Reason, Span)>,
+    interpretation: &Interpretation,
+) -> Description {
+    let ArrayReference { array, spelling, .. } = first;
+    let undescribed = |(reason, span)| UndescribedArray {
+        array: array.clone(),
+        spelling: spelling.clone(),
+        reason,
+        span,
+        classified: Vec::new(),
+    };
+    let reads = reads.as_deref().map_err(|problem| undescribed(*problem))?;
+    if unit.values.paper_mode {
+        return relate_as_in_paper(array, spelling, left, reads);
+    }
+    let access = relate(array, spelling, &[(left, reads)], interpretation)?;
+    match access.open_subscripts.first() {
+        Some(open) if !unit.uses_origins => Err(undescribed((open.reason, open.span))),
+        _ => Ok(access),
+    }
+}
+
+/// Maps the position of each unparsed statement to the symbols of the names in its text.
+pub(super) fn names_in_unparsed(
+    tree: &Tree,
+    resolved: &Resolved,
+    flow: &UnitFlow,
+) -> BTreeMap<FlowPosition, Vec<SymbolId>> {
+    let mut symbols_by_position = BTreeMap::new();
+    let unparsed_definitions =
+        flow.effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Unparsed);
+    for definition in unparsed_definitions {
+        symbols_by_position.entry(definition.position).or_insert_with(|| {
+            let id = flow.statements[definition.position];
+            let names = camfort_semantics::flow::names_in_text(tree, &tree.statements[id]);
+            names.filter_map(|name| resolved.symbol_at(id, name)).collect()
+        });
+    }
+    symbols_by_position
+}
+
+/// Returns the span of the first unparsed statement that mentions `symbol` and may define a scalar that flows to the
+/// root.
+fn unparsed_mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span> {
+    let mentions =
+        |position: &FlowPosition| unit.names_in_unparsed.get(position).is_some_and(|symbols| symbols.contains(&symbol));
+    let position = root.unparsed.iter().copied().find(mentions)?;
+    let id = unit.values.flow.statements[position];
+    Some(unit.values.tree.statements[id].span)
+}

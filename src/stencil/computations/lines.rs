@@ -1,0 +1,72 @@
+//! Lines with several computations. A comment above such a line covers the reads of all of them together.
+
+use std::ops::Range;
+
+use camfort_syntax::{StatementId, Tree};
+
+use super::{Computation, Interpretation, Reason, UndescribedArray, parts_of};
+use crate::spec::ComputationKind;
+
+/// Returns the statements that share the source line of a statement.
+pub fn statements_on_line(tree: &Tree, statement: StatementId) -> Range<StatementId> {
+    let statements = &tree.source.statements;
+    let first = statement.raw().saturating_sub(statements[statement.index()].position_on_line);
+    let later_count = statements[statement.index() + 1..].iter().take_while(|next| next.position_on_line > 0).count();
+    StatementId::from_raw(first)..statement + later_count + 1
+}
+
+/// Moves the reads of each array on a line to the first computation that reads it in the same way. The computations must
+/// be in source order.
+pub(super) fn join_lines(tree: &Tree, computations: &mut [Computation]) {
+    let first_on_line = |computation: &Computation| statements_on_line(tree, computation.statement).start;
+    for line in computations.chunk_by_mut(|previous, next| first_on_line(previous) == first_on_line(next)) {
+        for number in (0..line.len()).filter(|_| line.len() > 1).collect::<Vec<_>>() {
+            (0..line[number].arrays.len()).for_each(|index| join_array(tree, line, number, index));
+        }
+    }
+}
+
+/// Makes the computation with the given number cover an array for the rest of its line, unless another one does.
+fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize) {
+    let (array, spelling, _) = parts_of(&line[number].arrays[index]);
+    let (kind, is_assignment) = (line[number].kind_of(index), line[number].is_assignment);
+    let reader = |(other_number, other): (usize, &Computation)| {
+        let other_index = other.arrays.iter().position(|description| parts_of(description).0 == array)?;
+        (other_number != number && other.kind_of(other_index) == kind).then_some((other_number, other_index))
+    };
+    let (members, rivals): (Vec<_>, Vec<_>) =
+        line.iter().enumerate().filter_map(reader).partition(|&(other, _)| line[other].is_assignment == is_assignment);
+    if !is_assignment && kind == ComputationKind::Access && !rivals.is_empty() {
+        // An `access` of this array describes the assignment.
+        let (reason, span) = (Reason::SeveralStatementsOnLine, tree.statements[line[number].statement].span);
+        let (array, spelling) = (array.clone(), spelling.to_owned());
+        line[number].arrays[index] = Err(UndescribedArray { array, spelling, reason, span, classified: Vec::new() });
+        return;
+    }
+    if members.first().is_none_or(|&(first, _)| first < number) {
+        return;
+    }
+    let mut interpretation = Interpretation::default();
+    let mut is_mentioned = false;
+    for &(other, other_index) in [(number, index)].iter().chain(&members) {
+        line[other].arrays[other_index].iter().for_each(|access| interpretation.join(&access.interpretation));
+        let is_own = line[other].is_root && !line[other].implied_arrays.contains(&other_index);
+        line[number].reads_neighbour |= is_own && line[other].reads_neighbour;
+        line[other].implied_arrays.push(other_index);
+        is_mentioned |= is_own;
+    }
+    let shared =
+        members.iter().map(|&(other, index)| (line[other].left.clone(), line[other].arrays[index].clone())).collect();
+    let first = &mut line[number];
+    first.shared_arrays.insert(index, shared);
+    first.arrays[index] = first.describe(index, &interpretation);
+    if is_mentioned {
+        if !first.is_root {
+            first
+                .implied_arrays
+                .extend((0..first.arrays.len()).filter(|other| !first.shared_arrays.contains_key(other)));
+            (first.is_root, first.is_origin_root) = (true, true);
+        }
+        first.implied_arrays.retain(|&implied| implied != index);
+    }
+}

@@ -1,0 +1,115 @@
+//! The reads that a statement makes outside an assignment: in a condition, a mask, the bounds of a loop, or the
+//! arguments of a CALL.
+
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
+use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementKind, Tree, declarative};
+
+use super::alignment::{Alignment, Alignments};
+use super::dimension::SectionRange;
+use super::reader::ReadCollector;
+use super::reads::number_macro_reads;
+use super::subscript::ArrayReference;
+use super::unit::UnitContext;
+
+/// Returns whether a specification can describe the operands of a statement: it selects, repeats or calls.
+pub fn has_specifiable_operands(kind: &StatementKind) -> bool {
+    use StatementKind::*;
+    has_mask(kind)
+        || matches!(kind, If { .. } | IfThen(_) | ElseIf(..) | ArithmeticIf(..) | SelectCase(_) | Call { .. })
+        || matches!(kind, Do { .. } | Forall { .. } | ForallConstruct(_))
+}
+
+fn has_mask(kind: &StatementKind) -> bool {
+    matches!(kind, StatementKind::Where { .. } | StatementKind::WhereConstruct(_) | StatementKind::ElseWhere(..))
+}
+
+/// Returns the outermost expressions of a statement that are not part of an assignment or a selector. Those of its
+/// action are included if that is a CALL, or if `includes_any_action` is set.
+pub(super) fn operands<'t>(tree: &'t Tree, kind: &'t StatementKind, includes_any_action: bool) -> Vec<&'t Expression> {
+    let mut collector = OperandCollector { names: &tree.names, operands: Vec::new(), includes_any_action };
+    collector.statement(kind);
+    collector.operands
+}
+
+struct OperandCollector<'t> {
+    names: &'t NameTable,
+    operands: Vec<&'t Expression>,
+    includes_any_action: bool,
+}
+
+impl<'t> OperandCollector<'t> {
+    fn statement(&mut self, kind: &'t StatementKind) {
+        if !matches!(kind, declarative!() | StatementKind::Assignment { .. } | StatementKind::Associate(_)) {
+            walk_statement(self, kind);
+        }
+    }
+}
+
+impl<'t> Visitor<'t> for OperandCollector<'t> {
+    fn name(&mut self, _: Identifier, _: Access) {}
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        walk_reference(self, reference, access);
+    }
+
+    fn expression(&mut self, expression: &'t Expression, _: Access) {
+        self.operands.push(expression);
+    }
+}
+
+impl<'t> StatementVisitor<'t> for OperandCollector<'t> {
+    fn names(&self) -> &'t NameTable {
+        self.names
+    }
+
+    fn action(&mut self, action: &'t Statement) {
+        if self.includes_any_action || has_specifiable_operands(&action.kind) {
+            self.statement(&action.kind);
+        }
+    }
+
+    fn unparsed_statement(&mut self) {}
+}
+
+/// Returns the array reads in the operands of the statement at a position.
+pub(super) fn operand_references(
+    unit: &UnitContext<'_>,
+    position: FlowPosition,
+    includes_any_action: bool,
+) -> Vec<ArrayReference> {
+    let mut collector = ReadCollector::new(unit, position);
+    let context = collector.context();
+    let kind = &context.tree.statements[context.statement].kind;
+    for operand in operands(context.tree, kind, includes_any_action) {
+        let rank = has_mask(kind).then(|| context.resolved.rank(context.tree, context.statement, operand)).flatten();
+        if let Some(rank) = rank {
+            collector.axes = mask_axes(unit, position, rank.into());
+            collector.limits = vec![None; rank.into()];
+        }
+        let alignments = rank.map_or(Alignments::Uniform(Alignment::Reduced), |rank| Alignments::aligned(rank.into()));
+        collector.collect_expression(operand, &alignments);
+    }
+    if let StatementKind::Call { procedure } = kind.executed_statement() {
+        let callee = procedure.parts.first().filter(|_| procedure.parts.len() == 1);
+        let callee: Option<SymbolId> =
+            callee.and_then(|part| context.resolved.symbol_at(context.statement, part.name.name));
+        callee.into_iter().for_each(|callee| collector.mark_sequence_association(callee, procedure));
+    }
+    if context.is_from_macro() {
+        number_macro_reads(&mut collector.reads);
+    }
+    collector.reads
+}
+
+/// Returns the sections that a mask is aligned with: those of the first assignment that it controls.
+fn mask_axes(unit: &UnitContext<'_>, position: FlowPosition, rank: usize) -> Vec<SectionRange> {
+    let controlled = [position, position + 1].into_iter().find_map(|position| {
+        let (target, _) = unit.values.assignment(position)?;
+        let mut collector = ReadCollector::new(unit, position);
+        collector.collect_target(target);
+        Some(collector.axes)
+    });
+    controlled.filter(|axes| axes.len() == rank).unwrap_or_else(|| vec![SectionRange::default(); rank])
+}

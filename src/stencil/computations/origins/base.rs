@@ -1,0 +1,104 @@
+//! Splits a subscript that is not a neighbourhood index into a base and a constant.
+
+use camfort_semantics::flow::canonical_symbol;
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_source::Span;
+use camfort_syntax::forms::ShiftedExpression;
+use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::{ArgumentValue, DoControl, Expression, Name, StatementKind};
+use rustc_hash::FxHashSet;
+
+use super::{BaseKind, BasedIndex};
+use crate::computations::classify::Classifier;
+use crate::computations::subscript::Subscript;
+use crate::indices::{Index, ValueContext};
+use crate::spec::shifted_name;
+
+impl Classifier<'_, '_> {
+    pub(in crate::computations) fn base_kind(&self, index: &Index) -> BaseKind {
+        let is_assigned =
+            self.outermost_loop().is_some_and(|id| self.unit.values.begins_in(id, index.inside.assigned_version));
+        if index.inside.runs_over {
+            BaseKind::Reduced
+        } else if is_assigned || self.used_counters(index).next().is_some() {
+            BaseKind::Moving
+        } else if index.derivation.source.is_some_and(|(source, _)| self.is_point(source)) {
+            BaseKind::Point
+        } else {
+            BaseKind::Fixed
+        }
+    }
+
+    /// Returns one value of a subscript as a base plus a constant. `is_written` is whether the names in the subscript
+    /// belong to the statement at this position.
+    pub(in crate::computations) fn based_index(
+        &self,
+        kind: BaseKind,
+        index: &Index,
+        subscript: &Subscript,
+        is_written: bool,
+    ) -> BasedIndex {
+        let ValueContext { resolved, flow, .. } = self.unit.values;
+        let written = subscript.name_with_offset.filter(|_| is_written).and_then(|(name, offset)| {
+            Some((canonical_symbol(resolved, resolved.symbol_at(flow.statements[self.position], name)?), offset))
+        });
+        let is_constant =
+            |&(symbol, _): &(SymbolId, i64)| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
+        let source = index.derivation.source.filter(|_| index.form.as_constant().is_none());
+        let base = written.filter(is_constant).or(source.map(|(symbol, _)| (symbol, index.offset())));
+        let text = |(symbol, offset)| shifted_name(&self.spelling(symbol, subscript.span), offset).into();
+        BasedIndex {
+            kind,
+            name: base.map(|(symbol, _)| self.spelling(symbol, subscript.span).into()),
+            written: written.filter(|_| written != base).map(text),
+            form: index.form.clone(),
+            offset: base.map_or(index.form.constant_term(), |(_, offset)| offset),
+        }
+    }
+
+    /// Returns the name of a symbol, in the letter case that it has in a subscript.
+    fn spelling(&self, symbol: SymbolId, subscript: Span) -> String {
+        let ValueContext { tree, resolved, .. } = self.unit.values;
+        let name = tree.names.text(resolved.symbol(symbol).name).as_bytes();
+        let mut words = camfort_source::words(tree.source.texts.bytes(subscript));
+        String::from_utf8_lossy(words.find(|word| word.eq_ignore_ascii_case(name)).unwrap_or(name)).into()
+    }
+
+    fn is_point(&self, symbol: SymbolId) -> bool {
+        let (values, variable) = (&self.unit.values, self.unit.values.resolved.symbol(symbol));
+        variable.is_dummy
+            && self.unit.functions.procedures.is_local(values.flow.unit, variable)
+            && values.assigned_version(self.position, symbol).is_none()
+            && !self.unit.names_in_bounds.get_or_init(|| names_in_bounds(values)).contains(&variable.name)
+    }
+}
+
+/// Returns the names in the bounds of a unit's arrays, loops and sections. A window such as `i-1:i+1` does not count.
+fn names_in_bounds(values: &ValueContext<'_>) -> FxHashSet<Name> {
+    use StatementKind::{Allocate, AttributeStatement, Do, ForallConstruct, TypeDeclaration};
+    let (tree, mut names) = (values.tree, FxHashSet::default());
+    for kind in values.flow.statements.iter().map(|&id| tree.statements[id].kind.executed_statement()) {
+        let is_concurrent = matches!(kind, ForallConstruct(_) | Do { control: DoControl::Concurrent(_), .. });
+        if is_concurrent || matches!(kind, TypeDeclaration(_) | AttributeStatement { .. } | Allocate { .. }) {
+            walk_expressions(&tree.names, kind, &mut |expression| {
+                names.extend(ShiftedExpression::new(expression).name)
+            });
+            continue;
+        }
+        let mut add_range = |ends: [Option<&Expression>; 2]| {
+            let [lower, upper] = ends.map(|end| end.and_then(|end| ShiftedExpression::new(end).name));
+            names.extend(lower.into_iter().chain(upper).filter(|_| lower != upper));
+        };
+        if let Do { control: DoControl::Counted { lower, upper, .. }, .. } = kind {
+            add_range([Some(&**lower), Some(&**upper)]);
+        }
+        walk_references(&tree.names, kind, &mut |reference, _| {
+            for argument in reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
+                if let ArgumentValue::Section(section) = &argument.value {
+                    add_range([section.lower.as_deref(), section.upper.as_deref()]);
+                }
+            }
+        });
+    }
+    names
+}

@@ -1,0 +1,146 @@
+//! Measures the subscripts in one dimension of an array from their origins. This step is pure arithmetic, so it can be
+//! repeated for a candidate repair.
+
+use std::collections::BTreeSet;
+
+use camfort_math::region::DecodedIndex;
+
+use super::{BaseKind, BasedIndex, DimensionUse};
+use crate::computations::coordinate::encode_fixed_index;
+use crate::computations::{Axis, ClassifiedRead, Coordinate, LeftSide, Reason};
+use crate::indices::MAX_BOUNDARY_WIDTH;
+
+/// The description of one subscript of a read.
+#[derive(Clone, Debug)]
+pub(crate) enum Measure {
+    /// An offset from a moving subscript of the left side, with the dimension of that subscript (from 0).
+    Left(usize, i64),
+    /// An offset from a fixed subscript of the left side, such as a boundary row.
+    Row(usize, i64),
+    /// An offset from an origin that is not on the left side.
+    Free(i64),
+    /// An encoded fixed index, with its name if it has one.
+    Fixed(i64, Option<Box<str>>),
+    /// Any index. There is no reason if the read really covers the dimension, as in a sum.
+    Open(Option<Reason>),
+}
+
+/// Returns the measure of each read in one dimension (from 0).
+pub(crate) fn measure(
+    left: &LeftSide,
+    reads: &[ClassifiedRead],
+    dimension: usize,
+    usage: &DimensionUse,
+) -> Vec<Measure> {
+    // Beside a subscript that moves, an invariant one is a fixed index.
+    let any_moves = reads.iter().any(|read| read.moves_in(dimension));
+    let may_be_offset = |read: &&ClassifiedRead| usage.uses_offsets && read.moves_in(dimension) == any_moves;
+    let from_left = |read: &ClassifiedRead| {
+        if let Coordinate::Relative(axis, offset) = read.coordinates[dimension] {
+            let left_dimension = left.subscripts.iter().position(|candidate| *candidate == Some(axis))?;
+            return Some(Measure::Left(left_dimension, offset.saturating_sub(left.origin(axis))));
+        }
+        let (left_dimension, offset) =
+            origin_on_left(left, Some(read).filter(may_be_offset)?, dimension, !usage.uses_fixed)?;
+        Some(if any_moves { Measure::Left(left_dimension, offset) } else { Measure::Row(left_dimension, offset) })
+    };
+    let measures: Vec<Option<Measure>> = reads.iter().map(from_left).collect();
+    let others = || reads.iter().zip(&measures).filter_map(|(read, measure)| measure.is_none().then_some(read));
+    let free_axes: BTreeSet<Axis> = others().filter_map(|read| read.coordinates[dimension].axis()).collect();
+    let indices: Vec<&BasedIndex> =
+        others().filter(may_be_offset).filter_map(|read| read.based_index(dimension)).collect();
+    let has_one_origin = match any_moves {
+        true => free_axes.is_empty() && indices.windows(2).all(|pair| pair[0].form.has_same_terms(&pair[1].form)),
+        false => measures.iter().all(Option::is_none),
+    };
+    let origin = indices.iter().find(|index| has_one_origin && is_origin(left, index, &indices));
+    let is_from_origin = |index: &&BasedIndex| origin.is_some_and(|origin| origin.form.has_same_terms(&index.form));
+    // Offsets count from a scalar only if all reads get their common part through it.
+    let zero_of = |index: &BasedIndex| index.form.constant_term().saturating_sub(index.offset);
+    let zeros: BTreeSet<i64> = indices.iter().copied().filter(is_from_origin).map(zero_of).collect();
+    let zero = zeros.first().filter(|_| zeros.len() == 1).copied().unwrap_or(0);
+    let other_measure = |read: &ClassifiedRead| match (&read.coordinates[dimension], read.based_index(dimension)) {
+        (Coordinate::Relative(..), _) if free_axes.len() > 1 => {
+            Measure::Open(Some(Reason::InconsistentInductionVariables))
+        }
+        (Coordinate::Relative(axis, offset), _) => Measure::Free(offset.saturating_sub(left.origin(*axis))),
+        (_, Some(index)) if may_be_offset(&read) && is_from_origin(&index) => {
+            Measure::Free(index.form.constant_term().saturating_sub(zero))
+        }
+        _ => fixed_index(read, dimension, usage),
+    };
+    reads.iter().zip(&measures).map(|(read, measure)| measure.clone().unwrap_or_else(|| other_measure(read))).collect()
+}
+
+/// Returns whether the base of an index is an origin, although it is not on the left side. `indices` are the subscripts
+/// of all reads in the dimension. One read of `a(2*i)` or `a(n)` has no origin, because it may be a slip for `a(i)`.
+fn is_origin(left: &LeftSide, index: &BasedIndex, indices: &[&BasedIndex]) -> bool {
+    let is_scalar = index.name.is_some() && index.form.as_constant().is_none();
+    let is_own_origin = match index.kind {
+        BaseKind::Section => true,
+        BaseKind::Moving => is_scalar || indices.len() > 1,
+        BaseKind::Point => is_scalar,
+        BaseKind::Fixed => is_scalar && !left.is_in_loop,
+        BaseKind::Reduced => false,
+    };
+    is_own_origin || left.common_parts.contains(&index.base())
+}
+
+/// Returns the measure of a subscript that is not an offset.
+fn fixed_index(read: &ClassifiedRead, dimension: usize, usage: &DimensionUse) -> Measure {
+    let coordinate = &read.coordinates[dimension];
+    // An index that a call may change is fixed only in the sense that it is the value of its name.
+    let index = read
+        .based_index(dimension)
+        .filter(|index| index.is_invariant() && (usage.uses_names || coordinate.reason().is_some()));
+    if let Some(index) = index {
+        let is_constant = index.form.as_constant().is_some();
+        let own_name = index
+            .name
+            .as_ref()
+            .and(index.text())
+            .map(|name| (encode_fixed_index(&index.form, Some(&name)), name.into()));
+        let written_name = index.written.clone().and_then(|name| Some((DecodedIndex::named(&name).encode()?, name)));
+        let is_listed = |(code, _): &&(i64, Box<str>)| usage.listed_indices.contains(code);
+        let mut names = own_name.iter().chain(&written_name);
+        if let Some((code, name)) =
+            names.clone().find(is_listed).or_else(|| names.next().filter(|_| own_name.is_some() || !is_constant))
+        {
+            return Measure::Fixed(*code, Some(name.clone()));
+        }
+    }
+    match coordinate {
+        Coordinate::Absolute(index) => index
+            .encoded
+            .map_or(Measure::Open(None), |code| Measure::Fixed(code, read.subscripts[dimension].constant_name.clone())),
+        Coordinate::Relative(..) | Coordinate::Other(..) => Measure::Open(coordinate.reason()),
+    }
+}
+
+/// Returns the dimension of the left side (from 0) from whose subscript a read's differs by a constant, and that
+/// constant. Of several such dimensions, the nearest one is chosen.
+///
+/// Two constants must be close. The value of a named constant may differ between builds, so they must also have the same
+/// name, or none, unless `ignores_names` is set.
+pub(super) fn origin_on_left(
+    left: &LeftSide,
+    read: &ClassifiedRead,
+    dimension: usize,
+    ignores_names: bool,
+) -> Option<(usize, i64)> {
+    let index = read.based_index(dimension)?;
+    let offset_from = |(left_dimension, origin): (usize, &BasedIndex)| {
+        let offset = index.form.distance_from(&origin.form)?;
+        let is_close = offset.unsigned_abs() <= MAX_BOUNDARY_WIDTH;
+        let has_same_base = match (&index.name, &origin.name) {
+            _ if index.form.as_constant().is_none() => true,
+            // In `d(j,1) = f(j,2,3)`, the row belongs to the 2 alone.
+            _ if left_dimension != dimension && read.based_index(left_dimension).is_some() => false,
+            (Some(name), Some(origin_name)) if name.eq_ignore_ascii_case(origin_name) => true,
+            (None, None) => is_close,
+            _ => is_close && ignores_names,
+        };
+        has_same_base.then_some((left_dimension, offset))
+    };
+    left.bases().filter_map(offset_from).min_by_key(|&(left_dimension, _)| left_dimension.abs_diff(dimension))
+}

@@ -1,0 +1,234 @@
+//! The paths that control can take in some iterations of a loop.
+//!
+//! The control-flow graph has paths that no execution takes. Away from the ends of a loop, `if (i == n)` is false, and
+//! two tests of the same unchanged value agree. Excluding such paths shows that an index wraps around only at an end,
+//! and that a scalar does not keep its value from an earlier iteration.
+
+use std::cmp::Ordering;
+
+use camfort_semantics::flow::{BlockId, BranchChoice, FlowPosition, InductionVariable, LoopId, VariableId};
+use camfort_semantics::names::SymbolId;
+use camfort_source::limits;
+use camfort_syntax::{CaseRange, Expression};
+use fixedbitset::FixedBitSet;
+use smallvec::SmallVec;
+
+use super::condition::{Condition, Fact, Outcome};
+use super::context::ValueContext;
+use super::evaluator::Evaluator;
+use super::index::{IndexAtom, IndexSum};
+use super::range::{End, Range};
+
+/// The maximum number of basic blocks that are visited in one unit. Beyond this limit, every path counts as possible.
+const MAX_VISITED_BLOCKS: usize = 1 << 22;
+
+/// A set of iterations of one loop, described by what is known in all of them.
+pub(super) struct Iterations<'a, 't> {
+    values: &'a ValueContext<'t>,
+    id: LoopId,
+    /// The induction variable that selects the iterations, and its range in them.
+    counter: Option<(SymbolId, Range)>,
+    facts: &'a [Fact],
+}
+
+impl<'a, 't> Iterations<'a, 't> {
+    /// Returns all iterations in which the given facts hold.
+    pub(super) fn all(values: &'a ValueContext<'t>, id: LoopId, facts: &'a [Fact]) -> Self {
+        Iterations { values, id, counter: None, facts }
+    }
+
+    /// Keeps the iterations in which `counter` is at least `width` away from both ends of its range.
+    pub(super) fn interior(self, counter: InductionVariable, width: i64) -> Self {
+        Iterations {
+            counter: Some((counter.symbol, self.values.range(self.id, counter).narrowed(width, width))),
+            ..self
+        }
+    }
+
+    /// Keeps the iterations after the first, and omits the last one too if `omits_last` is set.
+    pub(super) fn after_first(self, omits_last: bool) -> Self {
+        let counter = self.values.flow.loops.loops[self.id].variables.first().and_then(|&counter| {
+            let (step, last) = (counter.step?, i64::from(omits_last));
+            let (lower, upper) = if step > 0 { (step, last) } else { (last, step.checked_neg()?) };
+            Some((counter.symbol, self.values.range(self.id, counter).narrowed(lower, upper)))
+        });
+        Iterations { counter, ..self }
+    }
+
+    /// Keeps the first iteration.
+    pub(super) fn first(self) -> Self {
+        let counter = self.values.flow.loops.loops[self.id].variables.first().and_then(|counter| {
+            let first = vec![self.values.first_value(self.id, counter.symbol)?];
+            Some((counter.symbol, Range { lower: first.clone(), upper: first }))
+        });
+        Iterations { counter, ..self }
+    }
+
+    pub(super) fn header(&self) -> FlowPosition {
+        self.values.flow.loops.loops[self.id].first_position
+    }
+
+    /// Returns the value that a condition at a position has in all these iterations, if it is known.
+    pub(super) fn truth(&self, position: FlowPosition, condition: &Condition) -> Option<bool> {
+        match condition {
+            Condition::Not(operand) => self.truth(position, operand).map(|truth| !truth),
+            Condition::Junction(deciding_value, operands) => {
+                let truths: SmallVec<[_; 4]> = operands.iter().map(|operand| self.truth(position, operand)).collect();
+                let is_decided = truths.contains(&Some(*deciding_value));
+                (is_decided || !truths.contains(&None)).then_some(is_decided == *deciding_value)
+            }
+            Condition::Test(value, comparison) => {
+                let mut facts = self.facts.iter().filter(|fact| fact.value.form == value.form);
+                let truth =
+                    facts.find_map(|fact| if let Outcome::Logical(truth) = fact.outcome { Some(truth) } else { None });
+                truth.or_else(|| {
+                    let (difference, accepts) = comparison.as_ref()?;
+                    let mut truths = self.signs(position, difference).map(accepts);
+                    truths.next().filter(|&first| truths.all(|truth| truth == first))
+                })
+            }
+        }
+    }
+
+    /// Returns the signs that a sum may have in these iterations.
+    fn signs(&self, position: FlowPosition, sum: &IndexSum) -> impl Iterator<Item = Ordering> + use<> {
+        let counter = self.counter.as_ref().filter(|(symbol, _)| sum.coefficient(&IndexAtom::Variable(*symbol)) != 0);
+        let sign = |end| {
+            let (symbol, range) = counter?;
+            Some(self.values.constant_bound(position, sum, end, Some((*symbol, range)))?.cmp(&0))
+        };
+        let (lowest, highest) =
+            (sign(End::Lower).unwrap_or(Ordering::Less), sign(End::Upper).unwrap_or(Ordering::Greater));
+        // In a very short loop the bounds may cross, which proves nothing.
+        let is_possible = move |sign: &Ordering| lowest > highest || (lowest..=highest).contains(sign);
+        [Ordering::Less, Ordering::Equal, Ordering::Greater].into_iter().filter(is_possible)
+    }
+
+    /// Returns whether the action of a one-line IF at a position is executed, if that is known. Any other statement is.
+    pub(super) fn is_executed(&self, position: FlowPosition) -> Option<bool> {
+        self.values.condition_at(position).map_or(Some(true), |condition| self.truth(position, &condition))
+    }
+
+    /// Returns the positions in the loop that certainly overwrite a variable in these iterations, in order. A partial
+    /// definition counts only at `repeated`, because it overwrites the value that it gave before.
+    pub(super) fn overwrites(&self, variable: VariableId, repeated: Option<FlowPosition>) -> Vec<FlowPosition> {
+        let (flow, positions) = (self.values.flow, self.values.flow.positions_of(self.id));
+        let definitions = flow.values.definitions.items(variable).iter().map(|&id| flow.effects.definitions[id]);
+        let mut overwrites = Vec::new();
+        for definition in definitions.filter(|definition| positions.contains(&definition.position)) {
+            let assigns_whole = || self.values.assigned_scalar(definition.position) == Some(variable);
+            let overwrites_if_executed = || repeated == Some(definition.position) || assigns_whole();
+            if definition.kills || overwrites_if_executed() && self.is_executed(definition.position) == Some(true) {
+                overwrites.push(definition.position);
+            }
+        }
+        overwrites
+    }
+
+    /// Returns whether the value that a variable gets at `definition` can reach `target` in one of these iterations. The
+    /// definition is in the same iteration, or before the loop, in which case the first iteration does not count.
+    pub(super) fn passes_value(&self, variable: VariableId, definition: FlowPosition, target: FlowPosition) -> bool {
+        let (header, overwrites) = (self.header(), self.overwrites(variable, None));
+        if definition < header {
+            return self.connects(header, target, &overwrites) && !self.values.is_overwritten_in(self.id, definition);
+        }
+        self.is_executed(definition) != Some(false)
+            && self.connects(header, definition, &[])
+            && self.connects(definition, target, &overwrites)
+    }
+
+    /// Returns whether a path within one of these iterations leads from `from` to `to` and avoids all `barriers`, which
+    /// are sorted. If `to` is the loop's header, it stands for the start of the next iteration.
+    pub(super) fn connects(&self, from: FlowPosition, to: FlowPosition, barriers: &[FlowPosition]) -> bool {
+        let (control, positions) = (&self.values.flow.control, self.values.flow.positions_of(self.id));
+        let is_free = |start: FlowPosition, end: FlowPosition| {
+            barriers.get(barriers.partition_point(|&barrier| barrier < start)).is_none_or(|&barrier| barrier >= end)
+        };
+        let (first, last, header) = (control.block_of[from], control.block_of[to], control.block_of[self.header()]);
+        if first == last && from < to {
+            return is_free(from + 1, to);
+        }
+        let visited_count = &self.values.memo.visited_block_count;
+        let mut visited = FixedBitSet::with_capacity(control.blocks.len());
+        let mut pending = Vec::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
+        while let Some(block) = pending.pop() {
+            visited_count.set(visited_count.get() + 1);
+            if limits::exceeds!(visited_count.get(), MAX_VISITED_BLOCKS) {
+                return true;
+            }
+            for next in self.successors(block) {
+                let statements = control.blocks[next];
+                if next == last && is_free(statements.first, to) {
+                    return true;
+                }
+                let is_inside = next != header && positions.contains(&statements.first);
+                if is_inside && is_free(statements.first, statements.last + 1) && !visited.put(next.index()) {
+                    pending.push(next);
+                }
+            }
+        }
+        false
+    }
+
+    /// Returns the blocks to which control can pass from a block in these iterations.
+    fn successors(&self, block: BlockId) -> SmallVec<[BlockId; 2]> {
+        let (values, control) = (self.values, &self.values.flow.control);
+        let successors: SmallVec<[BlockId; 2]> = control.successors(block).collect();
+        let position = control.blocks[block].last;
+        let is_open = successors.len() < 2 || self.counter.is_none() && self.facts.is_empty();
+        let choice = if is_open { None } else { values.flow.branch(values.tree, position, &successors) };
+        let is_possible: SmallVec<[bool; 2]> = match choice {
+            None => return successors,
+            Some(BranchChoice::Test { outcomes, .. }) => {
+                let truth = values.condition_at(position).and_then(|condition| self.truth(position, &condition));
+                outcomes.iter().map(|&outcome| truth.is_none_or(|truth| truth == outcome)).collect()
+            }
+            Some(BranchChoice::Comparison { value, outcomes }) => {
+                let value = Evaluator::new(values, position).exact(value).form;
+                let may_hold = |&(sign, bound): &(Ordering, i64)| {
+                    self.may_differ(position, &value, &IndexSum::constant(bound), &|actual| actual == sign)
+                };
+                outcomes.iter().map(|comparisons| comparisons.iter().any(may_hold)).collect()
+            }
+            Some(BranchChoice::Case { selector, cases }) => {
+                let chosen = self.facts.iter().find_map(|fact| match fact.outcome {
+                    Outcome::Case(select, case) if select == position => Some(control.block_of[case]),
+                    Outcome::Case(..) | Outcome::Logical(_) => None,
+                });
+                let may_match = |next: &BlockId| {
+                    let ranges = cases.iter().find(|(case, _)| case == next).map(|(_, ranges)| ranges);
+                    ranges.is_none_or(|ranges| ranges.iter().any(|range| self.may_match(position, selector, range)))
+                };
+                successors.iter().map(|next| chosen.is_none_or(|case| case == *next) && may_match(next)).collect()
+            }
+        };
+        successors.into_iter().zip(is_possible).filter_map(|(next, is_possible)| is_possible.then_some(next)).collect()
+    }
+
+    fn may_match(&self, position: FlowPosition, selector: &Expression, range: &CaseRange) -> bool {
+        let evaluator = Evaluator::new(self.values, position);
+        let value = evaluator.exact(selector).form;
+        let may_hold = |bound: &Expression, accepts: fn(Ordering) -> bool| {
+            self.may_differ(position, &value, &evaluator.exact(bound).form, &accepts)
+        };
+        match range {
+            CaseRange::Value(bound) => may_hold(bound, Ordering::is_eq),
+            CaseRange::Range(lower, upper) => {
+                lower.iter().all(|bound| may_hold(bound, Ordering::is_ge))
+                    && upper.iter().all(|bound| may_hold(bound, Ordering::is_le))
+            }
+        }
+    }
+
+    /// Returns whether `left - right` may have a sign that `accepts` accepts.
+    fn may_differ(
+        &self,
+        position: FlowPosition,
+        left: &IndexSum,
+        right: &IndexSum,
+        accepts: &dyn Fn(Ordering) -> bool,
+    ) -> bool {
+        let difference = left.clone().checked_add_multiple(right, -1);
+        difference.is_none_or(|difference| self.signs(position, &difference).any(accepts))
+    }
+}

@@ -1,0 +1,142 @@
+//! The ranges of induction variables, and the constant bounds that follow from them.
+
+use std::rc::Rc;
+
+use camfort_semantics::flow::{FlowPosition, InductionVariable, LoopId};
+use camfort_semantics::names::SymbolId;
+use camfort_source::limits;
+use camfort_syntax::forms::{as_name, as_reference};
+use camfort_syntax::intrinsics::Evaluation;
+use camfort_syntax::{Argument, DoControl, Expression, StatementKind};
+
+use super::context::ValueContext;
+use super::evaluator::Evaluator;
+use super::index::{IndexAtom, IndexSum};
+
+/// The maximum number of bounds that are tried for one end of a range, and of loops whose bounds are substituted.
+const MAX_BOUNDS: usize = 4;
+
+/// An end of a range.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum End {
+    Lower,
+    Upper,
+}
+
+impl End {
+    pub(super) fn opposite(self) -> End {
+        if self == End::Lower { End::Upper } else { End::Lower }
+    }
+}
+
+/// The known bounds of an induction variable. All of them hold: `do i = 1, min(m, n)` has two upper bounds.
+#[derive(Clone, Default)]
+pub(super) struct Range {
+    pub(super) lower: Vec<IndexSum>,
+    pub(super) upper: Vec<IndexSum>,
+}
+
+impl Range {
+    /// Returns the range without this many values at its lower and its upper end.
+    pub(super) fn narrowed(&self, lower: i64, upper: i64) -> Range {
+        let shifted = |bounds: &[IndexSum], shift| {
+            bounds.iter().filter_map(|bound| bound.clone().checked_add_constant(shift)).collect()
+        };
+        Range { lower: shifted(&self.lower, lower), upper: shifted(&self.upper, upper.saturating_neg()) }
+    }
+}
+
+impl ValueContext<'_> {
+    /// Returns the range of a loop's variable. It has no bounds if the step is unknown.
+    pub(super) fn range(&self, id: LoopId, counter: InductionVariable) -> Rc<Range> {
+        let compute = || {
+            let ((first, last), step) = self.loop_control(id, counter.symbol).zip(counter.step)?;
+            let (lower, upper) = if step > 0 { (first, last) } else { (last, first) };
+            let header = self.flow.loops.loops[id].first_position;
+            Some(Range { lower: self.bounds(header, lower, End::Lower), upper: self.bounds(header, upper, End::Upper) })
+        };
+        self.memo.ranges.get_or_compute((id, counter.symbol), || Rc::new(compute().unwrap_or_default()))
+    }
+
+    /// Returns the value of a loop's variable in the first iteration.
+    pub fn first_value(&self, id: LoopId, symbol: SymbolId) -> Option<IndexSum> {
+        let (first, _) = self.loop_control(id, symbol)?;
+        Some(Evaluator::new(self, self.flow.loops.loops[id].first_position).exact(first).form)
+    }
+
+    /// Returns the expressions for the first value and the limit of a loop's variable.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other loop has no bounds")]
+    fn loop_control(&self, id: LoopId, symbol: SymbolId) -> Option<(&Expression, &Expression)> {
+        let flow_loop = &self.flow.loops.loops[id];
+        match &self.tree.statements[flow_loop.header].kind {
+            StatementKind::Do { control: DoControl::Counted { lower, upper, .. }, .. } => Some((lower, upper)),
+            StatementKind::Do { control: DoControl::Concurrent(header), .. }
+            | StatementKind::ForallConstruct(header)
+            | StatementKind::Forall { header, .. } => {
+                let index = flow_loop.variables.iter().position(|variable| variable.symbol == symbol)?;
+                header.controls.get(index).map(|control| (&control.lower, &control.upper))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the bounds that a limit sets on one end: its value, and the arguments of MIN or MAX as in a tiled loop.
+    fn bounds(&self, position: FlowPosition, limit: &Expression, end: End) -> Vec<IndexSum> {
+        let evaluator = Evaluator::new(self, position);
+        let definition = as_name(limit).and_then(|name| {
+            self.only_assignment(position, self.resolved.symbol_at(self.flow.statements[position], name)?)
+        });
+        let (inner, value) = definition.map_or((evaluator, limit), |(at, value)| (Evaluator::new(self, at), value));
+        let extremum = if end == End::Upper { Evaluation::Minimum } else { Evaluation::Maximum };
+        let call = as_reference(value).and_then(|reference| inner.context.intrinsic(reference));
+        let call = call.filter(|(function, _)| function.evaluation == Some(extremum));
+        let arguments = call.iter().flat_map(|(_, list)| &list.items).filter_map(Argument::expression);
+        let values = arguments.map(|argument| inner.exact(argument));
+        let values = values.filter(|value| self.is_current(position, inner.position, value));
+        [evaluator.exact(limit)].into_iter().chain(values).take(MAX_BOUNDS).map(|value| value.form).collect()
+    }
+
+    /// Returns the tightest constant bound of a sum over the iterations of the loops around a position. `assumed`
+    /// replaces the range of one induction variable.
+    pub(super) fn constant_bound(
+        &self,
+        position: FlowPosition,
+        sum: &IndexSum,
+        end: End,
+        assumed: Option<(SymbolId, &Range)>,
+    ) -> Option<i64> {
+        let (mut sums, mut substitution_count) = (vec![sum.clone()], 0);
+        for (id, counter) in self.counters(position) {
+            let atom = IndexAtom::Variable(counter.symbol);
+            if sums.iter().all(|sum| sum.coefficient(&atom) == 0) {
+                continue;
+            }
+            substitution_count += 1;
+            if limits::exceeds!(substitution_count, MAX_BOUNDS) {
+                break;
+            }
+            let declared = self.range(id, counter);
+            let range = assumed.filter(|(symbol, _)| *symbol == counter.symbol).map_or(&*declared, |(_, range)| range);
+            for sum in std::mem::take(&mut sums) {
+                let coefficient = sum.coefficient(&atom);
+                let counter_end = if coefficient > 0 { end } else { end.opposite() };
+                let bounds = if counter_end == End::Lower { &range.lower } else { &range.upper };
+                if coefficient == 0 {
+                    sums.push(sum);
+                } else {
+                    sums.extend(bounds.iter().filter_map(|bound| substitute(&sum, counter.symbol, bound)));
+                }
+            }
+        }
+        let constants = sums.iter().filter_map(IndexSum::as_constant);
+        if end == End::Upper { constants.min() } else { constants.max() }
+    }
+}
+
+/// Replaces a variable in a sum with another sum. Returns `None` on overflow.
+pub fn substitute(sum: &IndexSum, symbol: SymbolId, value: &IndexSum) -> Option<IndexSum> {
+    let atom = IndexAtom::Variable(symbol);
+    let coefficient = sum.coefficient(&atom);
+    let rest = sum.clone().checked_add_multiple(&IndexSum::atom(atom), coefficient.checked_neg()?)?;
+    rest.checked_add_multiple(value, coefficient)
+}

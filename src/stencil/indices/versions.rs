@@ -1,0 +1,204 @@
+//! The versions of a variable: the stretches of code in which it does not change.
+//!
+//! A version is named by the position at which it begins: the last change before it, or the start of a loop that
+//! contains a change. Two statements that see the same version in the same iteration see the same value. This is
+//! coarser than SSA form, but it also covers arrays, components, aliases and the effects of calls.
+
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, SsaValue, VariableId, selector_of};
+use camfort_semantics::names::{Symbol, SymbolId};
+use camfort_syntax::StatementKind::{Assignment, End, MacroStatement, Unparsed};
+use camfort_syntax::{Intent, declarative};
+use rustc_hash::FxHashMap;
+
+use super::context::ValueContext;
+use super::index::Index;
+
+/// A function that returns the last change up to and including a position.
+type LastChange<'f> = &'f dyn Fn(FlowPosition) -> Option<FlowPosition>;
+
+impl ValueContext<'_> {
+    /// Returns the version of a variable at a position, or `None` if the variable never changes in the unit. If `scalar`
+    /// is a component of the variable, changes to its other components do not count.
+    pub fn version(
+        &self,
+        position: FlowPosition,
+        symbol: SymbolId,
+        scalar: Option<VariableId>,
+    ) -> Option<FlowPosition> {
+        let effects = &self.flow.effects;
+        let last_change = |limit: FlowPosition| match scalar {
+            Some(scalar) => self.last_definition(scalar, limit, false),
+            None => {
+                let changes = &effects.changes[..effects.changes.partition_point(|&change| change <= (symbol, limit))];
+                changes.last().filter(|(changed_symbol, _)| *changed_symbol == symbol).map(|&(_, change)| change)
+            }
+        };
+        let selector = selector_of(self.tree, self.resolved, symbol);
+        let association = selector.and_then(|(statement, _)| self.flow.position(statement));
+        self.version_from(position, &last_change).max(self.hidden_version(position, symbol)).max(association)
+    }
+
+    /// Like [`Self::version`], but only the statements that certainly assign a scalar count.
+    pub fn assigned_version(&self, position: FlowPosition, symbol: SymbolId) -> Option<FlowPosition> {
+        let scalar = self.flow.effects.variables.get(symbol, Vec::new())?;
+        self.version_from(position, &|limit| self.last_definition(scalar, limit, true))
+    }
+
+    /// Like [`Self::version`], but only the changes that do not name the variable count.
+    pub(super) fn hidden_version(&self, position: FlowPosition, symbol: SymbolId) -> Option<FlowPosition> {
+        let variable = self.resolved.symbol(symbol);
+        if variable.is_volatile {
+            return Some(position);
+        }
+        // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
+        let is_shared = variable.in_common || variable.use_associated || variable.is_doubtful;
+        let is_input = variable.intent == Some(Intent::In);
+        let calls = (is_shared || self.changed_by_internal.contains(&symbol)) && !is_input;
+        let calls = if calls { self.flow.effects.calls.as_slice() } else { &[] };
+        let includes = if is_input { &[] } else { self.missing_includes() };
+        let aliases = if has_aliases(variable) { self.alias_changes() } else { &[] };
+        self.version_from(position, &|limit| {
+            let mut alias_changes = aliases[..aliases.partition_point(|&(change, _)| change <= limit)].iter();
+            let alias_change = alias_changes.rfind(|(_, alias)| *alias != symbol || self.paper_mode);
+            last_up_to(calls, limit).max(last_up_to(includes, limit)).max(alias_change.map(|&(change, _)| change))
+        })
+    }
+
+    fn version_from(&self, position: FlowPosition, last_change: LastChange<'_>) -> Option<FlowPosition> {
+        let last_in_unit = last_change(self.flow.statements.last_idx())?;
+        let previous = position.raw().checked_sub(1).and_then(|previous| last_change(FlowPosition::from_raw(previous)));
+        let loops = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position));
+        let changing_loop = loops.map(|id| self.flow.positions_of(id)).find_map(|positions| {
+            last_change(*positions.end()).filter(|change| change >= positions.start()).map(|_| *positions.start())
+        });
+        let jumps = self.backward_jumps();
+        let jumps = &jumps[..jumps.partition_point(|&(target, _)| target <= position.min(last_in_unit))];
+        let changing_jump =
+            jumps.iter().rfind(|&&(target, source)| source >= position && last_change(source) >= Some(target));
+        Some(previous.max(changing_loop).max(changing_jump.map(|&(target, _)| target)).unwrap_or_default())
+    }
+
+    fn last_definition(&self, scalar: VariableId, limit: FlowPosition, must_assign: bool) -> Option<FlowPosition> {
+        let (ids, definitions) = (self.flow.values.definitions.items(scalar), &self.flow.effects.definitions);
+        let earlier = ids[..ids.partition_point(|&id| definitions[id].position <= limit)].iter();
+        let last = earlier
+            .map(|&id| definitions[id])
+            .rfind(|definition| !must_assign || definition.kills || definition.kind == DefinitionKind::Assignment);
+        last.map(|definition| definition.position)
+    }
+
+    /// Returns whether a variable or array may change anywhere in the unit.
+    pub fn changes_in_unit(&self, symbol: SymbolId) -> bool {
+        self.version(FlowPosition::default(), symbol, None).is_some()
+    }
+
+    /// Returns whether the unit is being summarised for its callers and the variable is a dummy argument that the unit
+    /// never changes.
+    pub fn is_fixed_dummy(&self, symbol: SymbolId) -> bool {
+        self.is_summarising && self.resolved.symbol(symbol).is_dummy && !self.changes_in_unit(symbol)
+    }
+
+    /// Returns whether a version begins inside a loop, so that each iteration may see another value.
+    pub fn begins_in(&self, id: LoopId, version: Option<FlowPosition>) -> bool {
+        version.is_some_and(|version| self.flow.positions_of(id).contains(&version))
+    }
+
+    /// Returns whether a value is the same in all iterations of a loop.
+    pub fn is_invariant_in(&self, id: LoopId, value: &Index) -> bool {
+        let is_counter = |symbol| self.flow.loops.loops[id].variables.iter().any(|counter| counter.symbol == symbol);
+        !self.begins_in(id, value.inside.version) && !value.variables().any(is_counter)
+    }
+
+    /// Returns whether a value is the same in all iterations of all loops around a position.
+    pub fn is_invariant(&self, position: FlowPosition, value: &Index) -> bool {
+        self.flow
+            .loops
+            .self_and_ancestors(self.flow.loops.innermost(position))
+            .all(|id| self.is_invariant_in(id, value))
+    }
+
+    /// Returns whether a loop that is made of jumps contains a version and two positions. The number of its iterations
+    /// between the positions is then unknown.
+    pub fn is_in_jump_loop(&self, version: FlowPosition, left: FlowPosition, right: FlowPosition) -> bool {
+        let (first, last) = (version.min(left).min(right), version.max(left).max(right));
+        let is_straight = left <= right && self.flow.control.block_of[left] == self.flow.control.block_of[right];
+        let is_outside = self.common_loop(left, right).is_some_and(|id| !self.begins_in(id, Some(version)));
+        !is_straight
+            && !is_outside
+            && self.backward_jumps().iter().any(|&(target, source)| target <= first && last <= source)
+    }
+
+    /// Returns whether a missing include file may assign the value that a use reads.
+    pub fn may_be_set_by_missing_include(&self, use_index: usize) -> bool {
+        let (usage, includes) = (self.flow.effects.uses[use_index], self.missing_includes());
+        let Some(version) = self.version_from(usage.position, &|limit| last_up_to(includes, limit)) else {
+            return false;
+        };
+        let definition = match self.flow.values.value_by_use[use_index].map(|value| self.flow.values.all[value]) {
+            Some(SsaValue::Defined(definition)) => Some(self.flow.effects.definitions[definition].position),
+            Some(SsaValue::MaybeDefined(..) | SsaValue::Phi(..)) | None => None,
+        };
+        // Like any other statement, a file outside the loops around the use contributes no reads.
+        let outermost = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(usage.position)).last();
+        let is_near = outermost.map_or(includes[0] < usage.position, |id| self.begins_in(id, Some(version)));
+        let is_input =
+            self.resolved.symbol(self.flow.effects.variables.symbol(usage.variable)).intent == Some(Intent::In);
+        is_near && !is_input && definition <= Some(version)
+    }
+
+    fn alias_changes(&self) -> &[(FlowPosition, SymbolId)] {
+        self.memo.alias_changes.get_or_init(|| {
+            let changes =
+                self.flow.effects.changes.iter().filter(|(symbol, _)| has_aliases(self.resolved.symbol(*symbol)));
+            let mut changes: Vec<_> = changes.map(|&(symbol, position)| (position, symbol)).collect();
+            changes.sort_unstable();
+            changes
+        })
+    }
+
+    fn backward_jumps(&self) -> &[(FlowPosition, FlowPosition)] {
+        self.memo.backward_jumps.get_or_init(|| {
+            let jumps = self.flow.control.jumps.all().iter().filter(|jump| jump.to <= jump.from && !self.paper_mode);
+            let mut jumps: Vec<_> =
+                jumps.filter_map(|jump| self.flow.position(jump.to).zip(self.flow.position(jump.from))).collect();
+            jumps.sort_unstable();
+            jumps
+        })
+    }
+
+    fn missing_includes(&self) -> &[FlowPosition] {
+        self.memo.missing_includes.get_or_init(|| {
+            let source = &self.tree.source;
+            let mut positions = Vec::new();
+            if source.missing_includes.is_empty() || self.paper_mode {
+                return positions;
+            }
+            // For each source text, the end of its last statement so far.
+            let mut ends: FxHashMap<u32, u32> = FxHashMap::default();
+            let mut is_executing = false;
+            for (position, &id) in self.flow.statements.iter_enumerated() {
+                let (kind, span) = (&self.tree.statements[id].kind, self.tree.statements[id].span);
+                let base = source.texts.text_at(span.start).base;
+                let gap = ends.insert(base, span.end).unwrap_or(base)..span.start;
+                if is_executing && source.missing_includes.iter().any(|(line, _)| gap.contains(&line.start)) {
+                    positions.push(position - 1);
+                }
+                // An assignment may define a statement function, and an END statement may close a declaration.
+                is_executing |= self.assignment(position).is_some()
+                    || !matches!(
+                        kind,
+                        declarative!() | Assignment { .. } | End { .. } | Unparsed(_) | MacroStatement(_)
+                    );
+            }
+            positions
+        })
+    }
+}
+
+fn has_aliases(variable: &Symbol) -> bool {
+    variable.is_equivalenced || variable.is_pointer || variable.is_target
+}
+
+fn last_up_to(positions: &[FlowPosition], limit: FlowPosition) -> Option<FlowPosition> {
+    positions[..positions.partition_point(|&position| position <= limit)].last().copied()
+}
