@@ -10,7 +10,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::constant::Constant;
 use super::declared::{
-    Declared, DeclaredDerivedType, DeclaredKind, DeclaredShape, DeclaredType, ModuleSummary, Properties,
+    Declared, DeclaredDerivedType, DeclaredInterface, DeclaredKind, DeclaredShape, DeclaredType, ModuleSummary,
+    Properties,
 };
 use super::summary::renumber_types;
 
@@ -161,8 +162,15 @@ fn keep_common_part(merged: &mut Declared<String>, variant: &Declared<String>) -
     match (&mut merged.kind, &variant.kind) {
         (merged_kind, variant_kind) if *merged_kind == *variant_kind => {}
         (DeclaredKind::Parameter(value), DeclaredKind::Parameter(_)) => *value = Constant::Unknown,
-        (DeclaredKind::Function(interface), DeclaredKind::Function(_))
-        | (DeclaredKind::Subroutine(interface), DeclaredKind::Subroutine(_)) => *interface = None,
+        (DeclaredKind::Parameter(_), DeclaredKind::Data) => merged.kind = DeclaredKind::Data,
+        (DeclaredKind::Data, DeclaredKind::Parameter(_)) => {}
+        (DeclaredKind::Function(interface), DeclaredKind::Function(variant_interface))
+        | (DeclaredKind::Subroutine(interface), DeclaredKind::Subroutine(variant_interface)) => {
+            let pair = interface.as_mut().zip(variant_interface.as_ref());
+            if !pair.is_some_and(|(interface, variant_interface)| keep_common_interface(interface, variant_interface)) {
+                *interface = None;
+            }
+        }
         (
             DeclaredKind::Generic(specifics, merged_interface),
             DeclaredKind::Generic(variant_specifics, variant_interface),
@@ -172,10 +180,39 @@ fn keep_common_part(merged: &mut Declared<String>, variant: &Declared<String>) -
         }
         _ => return false,
     }
-    merged.attributes.protected |= variant.attributes.protected;
-    merged.attributes == Properties { protected: merged.attributes.protected, ..variant.attributes }
+    // An object whose storage differs between the branches may have any of these attributes.
+    let with_storage_of = |own: Properties, other: Properties| Properties {
+        protected: own.protected || other.protected,
+        allocatable: own.allocatable || other.allocatable,
+        pointer: own.pointer || other.pointer,
+        target: own.target || other.target,
+        saved: own.saved || other.saved,
+        ..own
+    };
+    merged.attributes = with_storage_of(merged.attributes, variant.attributes);
+    merged.attributes == with_storage_of(variant.attributes, merged.attributes)
         && keep_common_type(merged.type_.as_mut(), variant.type_.as_ref())
         && keep_common_shape(merged.shape.as_mut(), variant.shape.as_ref())
+}
+
+/// Like [`keep_common_part`], for an interface. Only the bounds, kinds and lengths of its arguments may differ.
+fn keep_common_interface(merged: &mut DeclaredInterface<String>, variant: &DeclaredInterface<String>) -> bool {
+    let keep_common =
+        |merged: &mut Option<Declared<String>>, variant: &Option<Declared<String>>| match (merged, variant) {
+            (Some(merged), Some(variant)) => {
+                merged.name == variant.name
+                    && merged.attributes == variant.attributes
+                    && keep_common_part(merged, variant)
+            }
+            (merged, variant) => merged.is_none() && variant.is_none(),
+        };
+    let prefixes = |interface: &DeclaredInterface<String>| {
+        (interface.is_elemental, interface.is_pure, interface.is_external, interface.is_bind_c)
+    };
+    prefixes(merged) == prefixes(variant)
+        && merged.dummies.len() == variant.dummies.len()
+        && merged.dummies.iter_mut().zip(&variant.dummies).all(|(merged, variant)| keep_common(merged, variant))
+        && keep_common(&mut merged.result, &variant.result)
 }
 
 fn keep_common_type(merged: Option<&mut DeclaredType<String>>, variant: Option<&DeclaredType<String>>) -> bool {
