@@ -4,11 +4,15 @@ use std::borrow::Cow;
 
 use memchr::memmem;
 
+use super::identifier::is_word_byte;
 use crate::classes::first_nonblank;
 use crate::cook::LexicalContext;
 use crate::prescan::{Prescanner, ScanFrame};
 use crate::prescanned::SourceForm;
 use crate::span::Span;
+
+/// The byte that replaces a C comment between two words. The words are separate macro names, but one Fortran name.
+pub(super) const JOINT: u8 = 0x02;
 
 impl Prescanner<'_> {
     /// Blanks out the end of a C comment that began on an earlier line. Returns `None` if the line contains nothing
@@ -58,7 +62,10 @@ impl Prescanner<'_> {
                     let Some(end) = comment_end.or_else(|| frame.begin_c_comment(bytes).then_some(line.len())) else {
                         break;
                     };
-                    line.to_mut()[position..end].fill(b' ');
+                    let joins_words = self.form == SourceForm::Free
+                        && line[..position].last().is_some_and(|&byte| is_word_byte(byte) || byte == JOINT)
+                        && line.get(end).is_some_and(|&byte| is_word_byte(byte) || byte == b'/');
+                    line.to_mut()[position..end].fill(if joins_words { JOINT } else { b' ' });
                     position = end;
                     continue;
                 }

@@ -7,6 +7,7 @@
 
 use std::rc::Rc;
 
+use super::c_syntax::JOINT;
 use super::identifier::is_word_byte;
 use super::macros::{BodyPiece, Macro, MacroTable, trim};
 use crate::classes::first_nonblank;
@@ -183,7 +184,7 @@ impl MacroTable {
 }
 
 fn without_markers(mut text: Vec<u8>) -> Vec<u8> {
-    text.retain(|&byte| byte != NO_EXPAND_MARKER);
+    text.retain(|&byte| byte != NO_EXPAND_MARKER && byte != JOINT);
     text
 }
 

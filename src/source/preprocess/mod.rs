@@ -112,9 +112,9 @@ impl Preprocessor {
         self.conditionals.last().is_some_and(|conditional| !conditional.is_active())
     }
 
-    /// Returns whether a piece of text may use a macro.
+    /// Returns whether a piece of text may use a macro, or has words to join.
     pub(super) fn uses_macro(&self, text: &[u8]) -> bool {
-        self.macros.is_used_in(text)
+        self.macros.is_used_in(text) || self.is_preprocessed && text.contains(&c_syntax::JOINT)
     }
 
     /// Returns `text` with its macros expanded, or `None` if it uses no macros or they cannot be expanded.

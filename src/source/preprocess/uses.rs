@@ -1,5 +1,6 @@
 //! Finds macro uses in statement text, including across continuation lines, and cooks their expansions.
 
+use super::c_syntax::JOINT;
 use super::expand::{ArgumentScan, ExpansionError, ListEnd, TokenKind, token_at};
 use crate::classes::{first_nonblank, trim_end};
 use crate::cook::{CookingEnd, LexicalContext, TextOrigin};
@@ -111,6 +112,10 @@ impl Prescanner<'_> {
         let mut cooked_to = 0;
         while position < code.len() {
             let (kind, end) = token_at(code, position);
+            if code[position] == JOINT {
+                self.cooker.cook(&code[cooked_to..position], origin.starting_at(cooked_to));
+                cooked_to = end;
+            }
             let definition =
                 if kind == TokenKind::Name { self.preprocessor.macros.get(&code[position..end]) } else { None };
             let Some(definition) = definition else {

@@ -165,6 +165,7 @@ fn pasting_and_quoting() {
     assert_cooked(Free, "#define P(a, b) a##b + a ## _x + pre/**/b\nx = P(u, 2)\n", &["x=u2+u_x+pre2"]);
     assert_cooked(Free, "#define Q(a) #a // \"a\"\nx = Q(say \"no\")\n", &["x=\"say \"\"no\"\"\"//\"a\""]);
     assert_cooked(Free, "#define ONE 1\n#define P(a) a##ONE a\nx = P(ONE)\n", &["x=oneone 1"]);
+    assert_cooked(Free, "#define N 2d\ncall f_/**/N/**/_/* kind *//**/sp /**/(a)\n", &["call f_2d_sp(a)"]);
 }
 
 #[test]
