@@ -118,7 +118,7 @@ impl FindingCommand for CheckOptions {
     }
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
-        let CheckOutcome { findings, verdicts } = session.analyse(view);
+        let CheckOutcome { findings, verdicts, .. } = session.analyse(view);
         (findings, verdicts.into())
     }
 

@@ -199,7 +199,7 @@ impl Lint {
 
     /// Runs the stencil checker and the families that need only one file, and reports their findings with the others.
     fn report(&self, file: &FileContext<'_>, checked_families: &[CheckedFamily]) -> LintOutcome {
-        let CheckOutcome { findings, verdicts } = self.check.analyse(file.view);
+        let CheckOutcome { findings, verdicts, .. } = self.check.analyse(file.view);
         let families = checked_families.iter().map(|family| family as &dyn Family).chain(FILE_FAMILIES.iter().copied());
         let findings = self.reporter().findings(file, Some(&self.program), &Vec::from_iter(families), findings);
         LintOutcome { findings, verdicts }

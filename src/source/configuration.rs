@@ -37,6 +37,8 @@ pub struct Configuration {
     pub overrides: Vec<MacroOverride>,
     /// Whether lines after the sentinel `!$` are code, and `_OPENMP` is defined.
     pub has_openmp: bool,
+    /// The macros that `#define` defines only for conditions, so that Fortran text keeps their names.
+    pub unexpanded: Vec<String>,
 }
 
 impl Configuration {

@@ -38,8 +38,8 @@ pub use configuration::{Configuration, MacroOverride, MacroSetting};
 pub use dump::dump;
 pub use lookback::hollerith_length;
 pub use preprocess::{
-    BranchModel, BranchScope, LineRole, NamedCombinations, UNKNOWN_STATEMENT, include_candidates, is_preprocessed,
-    line_role,
+    BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, UNKNOWN_STATEMENT, VaryingMacro,
+    VaryingMacros, include_candidates, is_preprocessed, line_role,
 };
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{

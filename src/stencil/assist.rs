@@ -19,9 +19,9 @@ use super::attach::{
 };
 use super::check::{CheckInput, CheckOptions, Require, offsets_text};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
-use super::infer::{Inference, InferredComputation, insertions};
+use super::infer::{CommentStyle, Inference, InferredComputation, insertions};
 use super::spec::{Region, SpecificationText};
-use super::{AnalysisDepth, StencilOptions, Stencils, attach, summarise};
+use super::{AnalysisDepth, StencilOptions, Stencils, attach};
 
 /// The options of `Assist`, the stencil analysis for editors.
 #[derive(Clone, Debug)]
@@ -183,7 +183,7 @@ impl Analysis for Assist {
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
-        summarise(view, summaries)
+        self.stencils.summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {
@@ -194,8 +194,9 @@ impl Analysis for Assist {
         let mut findings = checked_file.findings;
         self.stencils.options.levels.apply(&mut findings);
         let tree = view.tree();
+        let style = CommentStyle::new(tree, self.marker, input.paper);
         let lines = |inference: &Inference| {
-            wrap_insertions(insertions(tree, inference, &checked_file.covered, self.marker), self.line_length)
+            wrap_insertions(insertions(tree, inference, &checked_file.covered, style), self.line_length)
         };
         let specifications = input.specifications.attached.iter();
         AssistOutcome {

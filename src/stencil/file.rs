@@ -5,10 +5,11 @@ use std::path::Path;
 
 use camfort_diagnostics::{Levels, Registry};
 use camfort_project::analysis::Context;
-use camfort_project::workspace::{FileView, SummaryLookup};
+use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
+use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, describe_as_specified};
 use super::computations::{self, Computation, FileReadSummaries, SummaryLibrary};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
@@ -68,6 +69,8 @@ pub struct Stencils {
     solver_cache: AnswerCache,
     drafts: DraftCache,
     regions: RegionsByFile,
+    /// For each included file, the lines of the comments that some includer compiles.
+    compiled_comments: PerFile<BTreeSet<u32>>,
 }
 
 /// Supplies the read summaries of the procedures in other files.
@@ -84,8 +87,17 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 
 impl Stencils {
     pub fn new(options: StencilOptions) -> Self {
-        let (solver_cache, drafts, regions) = Default::default();
-        Stencils { options, solver_cache, drafts, regions }
+        let (solver_cache, drafts, regions, compiled_comments) = Default::default();
+        Stencils { options, solver_cache, drafts, regions, compiled_comments }
+    }
+
+    /// Returns the read summaries of a file's procedures that a specification in another file can rely on.
+    pub(crate) fn summarise(
+        &self,
+        view: &FileView<'_>,
+        summaries: &SummaryLookup<'_, FileReadSummaries>,
+    ) -> FileReadSummaries {
+        if self.options.paper { summarise(view, summaries) } else { builds::summarise_for_any_build(view, summaries) }
     }
 
     /// Returns a solver that uses the run's cache.
@@ -100,22 +112,46 @@ impl Stencils {
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
     ) -> StencilFile<'v> {
-        let (tree, names) = (view.tree(), view.names());
         let mut file = self.read_comments(view, context);
+        let Specifications { attached, invalid_count, .. } = &file.specifications;
+        if depth == AnalysisDepth::Specified && attached.is_empty() && *invalid_count == 0 {
+            return file;
+        }
+        let paper_mode = self.options.paper;
+        if !paper_mode {
+            file.view = view.in_any_build();
+            file.specifications = attach::find_specifications(file.view.tree(), file.view.names(), file.modules);
+        }
         let specified_statements: BTreeSet<_> =
             file.specifications.attached.iter().map(|attachment| attachment.statement).collect();
-        let (paper_mode, library) = (self.options.paper, &context.summaries);
-        if depth == AnalysisDepth::Specified {
-            file.computations =
-                computations::specified_computations(tree, names, paper_mode, &specified_statements, library);
-        } else {
-            file.computations = computations::computations(tree, names, paper_mode, &specified_statements, library);
-            file.inference = infer::infer(tree, &file.computations, self.options.inference_options(), &self.drafts);
+        let any_build = context.summaries.in_any_build();
+        let library = if paper_mode { &context.summaries } else { &any_build };
+        let analyse = |view: &FileView<'_>, specified_statements: &BTreeSet<_>| {
+            let find = match depth {
+                AnalysisDepth::Specified => computations::specified_computations,
+                AnalysisDepth::Inference => computations::computations,
+            };
+            find(view.tree(), view.names(), paper_mode, specified_statements, library)
+        };
+        file.computations = analyse(&file.view, &specified_statements);
+        let analysed_view = file.view.clone();
+        let builds = (!paper_mode && !file.computations.is_empty())
+            .then(|| (Variations::new(&analysed_view), OpenMpBuild::new(view, &specified_statements, analyse)));
+        let withdraw_build_dependent = |computation: &mut Computation| {
+            let Some((variations, openmp_build)) = &builds else { return };
+            variations.withdraw_dependent(computation);
+            openmp_build.iter().for_each(|build| build.withdraw_changed(computation));
+        };
+        file.computations.iter_mut().for_each(withdraw_build_dependent);
+        if depth == AnalysisDepth::Inference {
+            let options = self.options.inference_options();
+            file.inference = infer::infer(file.view.tree(), &file.computations, options, &self.drafts);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()));
         for ((id, array), description) in descriptions {
             let index = file.computations.partition_point(|computation| computation.id() < id);
             file.computations[index].arrays[array] = description;
+            withdraw_build_dependent(&mut file.computations[index]);
         }
         file
     }
@@ -129,7 +165,22 @@ impl Stencils {
         let modules = ModuleRegions::new(context.project, &self.regions);
         let specifications = attach::find_specifications(view.tree(), view.names(), modules);
         let (computations, inference) = (Vec::new(), Inference::default());
-        StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
+        let paper = self.options.paper;
+        StencilFile {
+            configured_view: view,
+            view: view.clone(),
+            modules,
+            specifications,
+            computations,
+            inference,
+            paper,
+        }
+    }
+
+    /// Returns whether a file that includes `path` compiles the comment in a line of it, in any configuration.
+    fn is_compiled_by_includer(&self, project: &Project, path: &Path, line: u32) -> bool {
+        let find = |path: &Path| Some(attach::comment_lines_in_includers(project, path));
+        self.compiled_comments.get_or_compute(path, find).is_some_and(|lines| lines.contains(&line))
     }
 
     /// Checks the specifications of a file. If a filter is given, only the claims that it selects are reported.
@@ -145,15 +196,26 @@ impl Stencils {
             registry: self.options.rules,
             levels: &self.options.levels,
             is_input_file: &|path| context.project.contains_file(path),
+            is_compiled_elsewhere: &|path, line| {
+                file.view.is_active(path, line) || self.is_compiled_by_includer(context.project, path, line)
+            },
             filter,
         };
-        check::check(file.check_input(&file.scopes()), &mut self.solver(), request, file.view.front_end_findings())
+        check::check(
+            file.check_input(&file.scopes()),
+            &mut self.solver(),
+            request,
+            file.configured_view.front_end_findings(),
+        )
     }
 }
 
 /// A file's specifications and computations. The computations include every statement that has a specification.
 pub struct StencilFile<'v> {
-    view: &'v FileView<'v>,
+    /// The file as its configuration compiles it.
+    configured_view: &'v FileView<'v>,
+    /// The reading of the file to which the specifications and computations refer.
+    view: FileView<'v>,
     modules: ModuleRegions<'v>,
     specifications: Specifications,
     computations: Vec<Computation>,

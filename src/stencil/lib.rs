@@ -26,6 +26,7 @@
 
 pub mod assist;
 pub mod attach;
+mod builds;
 pub mod check;
 pub mod computations;
 mod counts;

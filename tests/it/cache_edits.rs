@@ -225,11 +225,18 @@ fn the_signature_and_the_body_of_a_callee_are_dependencies() {
 
 #[test]
 fn the_macros_that_a_callee_tests_are_a_dependency() {
+    let callee = "module m\ncontains\nsubroutine fill(x)\nreal :: x(8)\nx = 0\n#ifdef X\nx = 1\n#endif\nend\nend\n";
+    let caller = "program p\nuse m\nreal :: a(4)\n#ifdef X\ncall fill(a)\nprint *, a\n#endif\nend\n";
+    assert_noticed(&project_of(&[("f.F90", callee), ("p.F90", caller)]), ("f.F90", "ifdef X", "ifdef Y"));
+}
+
+#[test]
+fn the_inactive_branches_of_a_callee_are_a_dependency_of_a_specification() {
     let callee = "module m\ncontains\npure real function d(a, i)\nreal, intent(in) :: a(:)\n\
         integer, intent(in) :: i\nd = a(i+1) + a(i-1)\n#ifdef X\nd = 2*d\n#endif\nend function\nend module\n";
     let caller = "subroutine u(a, b, n)\nuse m\nreal :: a(n), b(n)\n#ifdef X\ndo i = 2, n-1\n\
         != stencil readOnce, forward(depth=1, dim=1) :: a\nb(i) = d(a, i)\nend do\n#endif\nend\n";
-    assert_noticed(&project_of(&[("f.F90", callee), ("u.F90", caller)]), ("f.F90", "ifdef X", "ifdef Y"));
+    assert_noticed(&project_of(&[("f.F90", callee), ("u.F90", caller)]), ("f.F90", "2*d", "a(i)"));
 }
 
 #[test]

@@ -279,12 +279,13 @@ fn an_inactive_branch_of_an_included_file_is_reported_once() {
         let outcome = folder.run(&[&["check", "--primary-only", "--format", "concise", "-q"], arguments].concat());
         outcome.output.lines().map(|line| line.split(" error").next().unwrap().to_owned()).collect()
     };
-    // A finding in an include-only file is reported through the file that includes it.
-    assert_eq!(locations(&["."]), ["step.inc:6:8: S009", "./step.F90:6:8: S009"]);
-    assert_eq!(locations(&["main.F90"]), ["step.F90:6:8: S009", "step.inc:6:8: S009"]);
-    // The main file counts its active specification and the one in the inactive include. step.F90 counts its own.
+    // A finding in an include-only file is reported through the file that includes it. The branch of step.F90 is
+    // checked in its first inclusion.
+    assert_eq!(locations(&["."]), ["step.inc:6:8: S009"]);
+    assert_eq!(locations(&["main.F90"]), ["step.inc:6:8: S009"]);
+    // The main file counts its active specification and the one in the inactive include.
     let notes = folder.run(&["check", "--primary-only", "."]).notes;
-    assert!(notes.ends_with(": 3 specifications, 1 hold; 2 errors\n"), "{notes}");
+    assert!(notes.ends_with(": 2 specifications, 1 hold; 1 error\n"), "{notes}");
 }
 
 #[test]

@@ -101,3 +101,27 @@ fn a_named_file_must_agree_with_its_includers() {
     assert_eq!(folder.run(&["check", "."]).output, "");
     assert!(folder.run(&["infer", "--all", "."]).notes.contains("nothing to insert"));
 }
+
+/// Each inclusion, in one file or in several, compiles only one of the branches.
+#[test]
+fn a_branch_that_another_inclusion_compiles_is_checked() {
+    let body = format!("#if CASE == 1\n{BODY}#else\n{BODY}#endif\n");
+    let case = |number: u32| {
+        let text = includer(&format!("s{number}"), 1, "real :: a(n)");
+        format!("#undef CASE\n#define CASE {number}\n{}", text.replace("    include", "#include").replace('\'', "\""))
+    };
+    for (first, second) in [(case(1) + &case(2), String::new()), (case(1), case(2))] {
+        let folder = Folder::with(&[("one.F90", &first), ("two.F90", &second), ("body.inc", &body)]);
+        folder.run(&["infer"]);
+        assert_eq!(folder.text("body.inc"), body.replace(BODY, ANNOTATED));
+        assert_eq!(folder.run(&["check"]).output, "");
+    }
+}
+
+#[test]
+fn the_comment_sign_is_not_a_disagreement() {
+    let source = "c     Fixed form.\n      real a(9), b(9)\n      b(2:9) = a(1:8)\n      end\n";
+    let folder = Folder::with(&[("inner/step.f", source), ("wrapper.F", "#include \"inner/step.f\"\n")]);
+    folder.run(&["infer"]);
+    assert!(folder.text("inner/step.f").contains("\nc= stencil"));
+}

@@ -55,6 +55,7 @@ mod project;
 mod reasons;
 mod requires_fixtures;
 mod robust;
+mod round_trip;
 mod server;
 mod sessions;
 mod shapes_command;

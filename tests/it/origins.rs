@@ -47,7 +47,7 @@ fn each_slip_is_caught_and_each_harmless_edit_is_accepted() {
             let index = lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
             let edited = [lines[..index].join("\n"), lines[index].replacen(old, new, 1), lines[index + 1..].join("\n")];
             let checked = run(&edited.join("\n"), &["check"]);
-            assert_eq!(checked.status, (mark == "!slip").into(), "{line}\n{text}\n{}", checked.output);
+            assert_eq!(checked.status, i32::from(mark == "!slip"), "{line}\n{text}\n{}", checked.output);
             slip_count += usize::from(mark == "!slip");
             hint_count += usize::from(checked.output.contains(&format!("changed to '{old}'")));
         }

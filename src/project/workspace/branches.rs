@@ -236,7 +236,8 @@ fn keeps_severity(finding: &Finding) -> bool {
     finding.rule.code.starts_with(['S', 'G'])
 }
 
-fn with_condition(findings: &[Finding], configuration: &Configuration) -> Vec<Finding> {
+/// Returns copies of findings that state the configuration in which they occur.
+pub fn with_condition(findings: &[Finding], configuration: &Configuration) -> Vec<Finding> {
     let mut findings = findings.to_vec();
     for finding in &mut findings {
         let reason = ReadingReason::OtherConfiguration { macros: configuration.description() };

@@ -11,6 +11,7 @@
 //! - *program*: a set of files with the names under which they are compared with another version, in a directory or a
 //!   git revision ([`program`]).
 
+mod any_build;
 mod branches;
 mod build_description;
 mod cache;
@@ -45,7 +46,7 @@ mod syntax_faults;
 mod view;
 mod view_data;
 
-pub use branches::{analyse_branches, findings_in_all_branches};
+pub use branches::{analyse_branches, findings_in_all_branches, with_condition};
 pub use build_description::BuildDescription;
 pub use cache::{Cache, InputLog, InputRecord, Probed, ResultCache};
 pub use coverage::Coverage;

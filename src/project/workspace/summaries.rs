@@ -217,6 +217,12 @@ impl<'s, S> SummaryLookup<'s, S> {
         SummaryLookup { configuration: Some(configuration), ..self.nested_lookup(self.position.clone(), self.pass) }
     }
 
+    /// Returns the lookup for summaries that hold in every configuration of their files.
+    #[must_use]
+    pub fn in_any_build(&self) -> Self {
+        self.nested_lookup(self.position.clone(), self.pass)
+    }
+
     fn nested_lookup(&self, position: Option<Arc<GraphPosition>>, pass: Pass) -> Self {
         SummaryLookup {
             configuration: None,

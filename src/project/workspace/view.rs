@@ -24,7 +24,7 @@ use super::{front_end, reading};
 #[derive(Clone, Debug)]
 pub struct FileView<'p> {
     project: &'p Project,
-    data: Arc<ViewData>,
+    pub(super) data: Arc<ViewData>,
 }
 
 impl Project {
@@ -79,8 +79,12 @@ impl<'p> FileView<'p> {
 
     /// Returns the file's syntax tree, in the source form and line length that parse best.
     pub fn tree(&self) -> &Tree {
+        self.shared_tree()
+    }
+
+    pub(super) fn shared_tree(&self) -> &Arc<Tree> {
         let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
-        self.data.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
+        self.data.tree.get_or_init(|| Arc::new(tracing::debug_span!("parse").in_scope(parse)))
     }
 
     /// Returns the view of the file as compiled with OpenMP. Returns `None` unless the file has directives and also
@@ -172,7 +176,7 @@ impl<'p> FileView<'p> {
     }
 
     /// Returns the conditions of the file's preprocessor branches.
-    pub(super) fn branch_model(&self) -> &BranchModel {
+    pub fn branch_model(&self) -> &BranchModel {
         let (form, options) = (self.tree().source.form, self.project.options());
         self.data.branch_model.get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, options))
     }
@@ -218,7 +222,7 @@ impl<'p> FileView<'p> {
     }
 
     /// Returns the view of the same text in the primary configuration.
-    fn primary(&self) -> FileView<'p> {
+    pub(super) fn primary(&self) -> FileView<'p> {
         let existing_view = self.data.primary.upgrade().map(|data| FileView { project: self.project, data });
         existing_view.unwrap_or_else(|| self.in_configuration(Configuration::default()))
     }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 use camfort_semantics::names::Resolved;
 use camfort_source::dependencies::TracedCell;
-use camfort_source::{BranchModel, Configuration, SourceTexts};
+use camfort_source::{BranchModel, Configuration, SourceTexts, VaryingMacros};
 use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
@@ -28,9 +28,10 @@ pub(super) struct ViewData {
     /// The same text in the primary configuration, if this is another configuration and that view still exists.
     pub primary: Weak<ViewData>,
     pub text_digest: OnceLock<u128>,
-    pub tree: TracedCell<Tree>,
+    pub tree: TracedCell<Arc<Tree>>,
     pub names: TracedCell<Resolved>,
     pub branch_model: TracedCell<BranchModel>,
+    pub varying_macros: TracedCell<Arc<VaryingMacros>>,
     pub further_configurations: TracedCell<Vec<Arc<ViewData>>>,
     pub all_texts: TracedCell<SourceTexts>,
     pub procedure_texts: TracedCell<ProcedureTexts>,

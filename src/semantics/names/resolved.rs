@@ -91,6 +91,23 @@ impl Resolved {
         Some(copy)
     }
 
+    /// Treats names without a declaration as arrays of the given ranks.
+    pub fn declare_arrays(&mut self, tree: &Tree, arrays: &[(&str, usize)]) {
+        let interned = |&(name, rank): &(&str, usize)| Some((tree.names.get(&name.to_ascii_lowercase())?, rank));
+        let ranks: FxHashMap<Name, usize> = arrays.iter().filter_map(interned).collect();
+        for symbol in &mut self.symbols {
+            let is_undeclared = symbol.declaration_span.is_none()
+                && match symbol.kind {
+                    SymbolKind::Function { interface: None } => !symbol.use_associated,
+                    _ => matches!(symbol.kind, SymbolKind::Unknown),
+                };
+            if is_undeclared && let Some(&rank) = ranks.get(&symbol.name) {
+                (symbol.kind, symbol.shape) = (SymbolKind::Variable, Some(Shape::with_rank(rank)));
+                symbol.is_doubtful = false;
+            }
+        }
+    }
+
     /// Returns whether an imported integer constant lacks its value in another index of the same modules.
     pub fn has_varying_import(&self, tree: &Tree, other_index: &ModuleIndex) -> bool {
         let other_index = other_index.for_file(&tree.source.texts.root().path, Vec::new());

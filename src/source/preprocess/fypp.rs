@@ -2,7 +2,7 @@
 //!
 //! Their files are read once, unexpanded. Directives are skipped, so every branch and every macro body is read. An
 //! inline expression `${…}$` is replaced by a name of the same length, formed from its letters. The real text is
-//! unknown, so the affected statements are marked ([`is_fypp_generated`]) and get no inferred specifications.
+//! unknown, so the affected statements are marked ([`is_fypp_generated`]).
 //!
 //! [`is_fypp_generated`]: crate::LogicalStatement::is_fypp_generated
 

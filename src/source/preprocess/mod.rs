@@ -18,7 +18,10 @@ mod kinds;
 mod macros;
 mod uses;
 
-pub use super::preprocess::branches::{BranchModel, BranchScope, LineRole, NamedCombinations, line_role};
+pub use super::preprocess::branches::{
+    BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, VaryingMacro, VaryingMacros,
+    line_role,
+};
 pub use super::preprocess::includes::include_candidates;
 pub use super::preprocess::kinds::{UNKNOWN_STATEMENT, is_preprocessed};
 
@@ -171,11 +174,15 @@ impl Prescanner<'_> {
         if self.process_conditional(name, rest, span, next_line) || self.preprocessor.is_skipping() {
             return;
         }
+        let unexpanded = &self.options.configuration.unexpanded;
         match name {
             b"define" | b"undef" if self.is_overridden_option(offset - frame.base, frame) => {}
             // GNU cpp allows `$` in names. Such a macro rewrites directives, which are read as written.
             b"define" if rest.trim_ascii_start().starts_with(b"$") => {}
             b"define" => match Macro::parse(rest) {
+                Ok(definition) if unexpanded.iter().any(|name| name.as_bytes() == definition.name) => {
+                    self.preprocessor.macros.define_example(&definition.name, 1);
+                }
                 Ok(definition) => {
                     if self.is_default_definition(&definition) {
                         self.preprocessor.defaulted_macros.push(definition.name.clone());

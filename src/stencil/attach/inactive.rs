@@ -1,5 +1,9 @@
 //! Finds specifications in inactive preprocessor branches.
 
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use camfort_project::workspace::Project;
 use camfort_source::{SourceForm, Span, line_end};
 use camfort_syntax::Tree;
 
@@ -21,6 +25,21 @@ pub fn inactive_specifications(tree: &Tree) -> Vec<Span> {
         }
     }
     spans
+}
+
+/// Returns the lines of the comments in an included file that some includer compiles in some configuration.
+pub fn comment_lines_in_includers(project: &Project, included_path: &Path) -> BTreeSet<u32> {
+    let real_path = included_path.canonicalize().ok();
+    let includers = project.includers(included_path).iter().filter_map(|includer| project.read(includer).ok());
+    let mut lines = BTreeSet::new();
+    for view in includers.flat_map(|includer| includer.configurations()) {
+        let texts = view.texts();
+        let is_wanted: Vec<bool> = texts.all().iter().map(|text| text.path.canonicalize().ok() == real_path).collect();
+        let comments = view.tree().source.comments.iter();
+        let comments = comments.filter(|comment| is_wanted[texts.index_at(comment.span.start)]);
+        lines.extend(comments.map(|comment| texts.locate(comment.span).1.line));
+    }
+    lines
 }
 
 /// Returns the offset of the specification text in a line, if the line is a specification comment.

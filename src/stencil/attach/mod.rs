@@ -12,7 +12,7 @@ mod regions;
 #[cfg(test)]
 mod tests;
 
-pub use inactive::inactive_specifications;
+pub use inactive::{comment_lines_in_includers, inactive_specifications};
 pub use lines::CommentLines;
 pub use position::{denote_finding, finding, name_span, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};
@@ -85,6 +85,13 @@ pub fn find_specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegi
         Some(finding(tree, &rules::MISSPELT_SPECIFICATION, span, message))
     }));
     result
+}
+
+/// Returns the spans of the statements that have a specification comment above them.
+pub(crate) fn specified_spans(tree: &Tree) -> Vec<Span> {
+    let comments = comment_texts(tree);
+    let statement = |text: &SpecificationText| tree.statements.get(statement_below(&comments, text));
+    specification_texts(&comments).iter().filter_map(statement).map(|statement| statement.span).collect()
 }
 
 /// Parses one specification comment above the statement `next`, and adds the result or the error to `result`.

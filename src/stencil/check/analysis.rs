@@ -1,14 +1,18 @@
 //! The analysis `check`: verifies every specification of a file against its code.
 
-use camfort_diagnostics::{Finding, Rule};
+use std::collections::BTreeSet;
+
+use camfort_diagnostics::{Finding, Rule, sort_findings};
 use camfort_project::analysis::{Analysis, Context};
-use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
+use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with_condition};
 use camfort_solve::Solver;
 
 use super::input::{CheckInput, CheckedFile, ClaimFilter, Require};
 use super::verdict::SpecificationVerdicts;
+use crate::attach::specified_spans;
+use crate::builds::Combinations;
 use crate::computations::FileReadSummaries;
-use crate::{AnalysisDepth, StencilOptions, Stencils, summarise};
+use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
 
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]
@@ -24,6 +28,38 @@ pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     pub verdicts: SpecificationVerdicts,
+    /// Whether the file was checked as in the paper.
+    is_paper: bool,
+}
+
+impl CheckOutcome {
+    /// Adds the wrong reads that occur only where a statement meets other `#if` branches. Other findings are not added,
+    /// because such a combination may lack declarations and never be built.
+    fn add_combinations(&mut self, view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) {
+        if self.verdicts.attached.is_empty() {
+            return;
+        }
+        let mut statements = BTreeSet::new();
+        for configured_view in view.configurations() {
+            let translate = view.all_texts().span_converter(configured_view.texts());
+            statements.extend(specified_spans(configured_view.tree()).into_iter().map(translate));
+        }
+        let read_rules =
+            [&rules::REGION_DIFFERS, &rules::REPEATED_READ, &rules::OTHER_LOOP_VARIABLE, &rules::FIXED_INDEX_DIFFERS];
+        for combination in Combinations::new(view, &statements).views {
+            let CheckOutcome { mut findings, verdicts, .. } = analyse(&combination);
+            findings.retain(|new| {
+                let is_same = |old: &Finding| old.rule == new.rule && old.location == new.location;
+                read_rules.contains(&new.rule) && !self.findings.iter().any(is_same)
+            });
+            if !findings.is_empty() {
+                self.verdicts.add_configuration(view, verdicts);
+                findings.iter_mut().for_each(|finding| finding.fix = None);
+                self.findings.extend(with_condition(&findings, combination.configuration()));
+            }
+        }
+        sort_findings(&mut self.findings);
+    }
 }
 
 /// The analysis `check`, which verifies stencil specifications against the code.
@@ -46,7 +82,7 @@ impl Analysis for Check {
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
-        summarise(view, summaries)
+        self.stencils.summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> CheckOutcome {
@@ -58,6 +94,9 @@ impl Analysis for Check {
         other_outcomes
             .into_iter()
             .for_each(|outcome| merged_outcome.verdicts.add_configuration(view, outcome.verdicts));
+        if !merged_outcome.is_paper {
+            merged_outcome.add_combinations(view, analyse);
+        }
         merged_outcome
     }
 }
@@ -77,7 +116,7 @@ impl Check {
         };
         let file = self.stencils.analyse_file(view, context, depth);
         let CheckedFile { findings, verdicts, .. } = self.stencils.check(&file, context, self.require, filter);
-        CheckOutcome { findings, verdicts }
+        CheckOutcome { findings, verdicts, is_paper: self.stencils.options.paper }
     }
 
     /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can

@@ -57,8 +57,9 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
     let is_checked_with_file = |span: &Span| {
-        let path = &texts.text_at(span.start).path;
-        *path == texts.root().path || !(request.is_input_file)(path)
+        let (path, start, _) = texts.locate(*span);
+        (path == texts.root().path || !(request.is_input_file)(path))
+            && !(request.is_compiled_elsewhere)(path, start.line)
     };
     let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
     let specification_count = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();

@@ -294,7 +294,8 @@ pub(super) fn not_checked_finding(input: CheckInput<'_>, claim: &Claim<'_>, expl
 
 /// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
 pub(super) fn not_specifiable_finding(input: CheckInput<'_>, claim: Claim<'_>, reason: Reason, span: Span) -> Finding {
-    let is_unknown = matches!(reason, Reason::UnknownAge | Reason::MissingInclude | Reason::SectionLength);
+    use Reason::{ConfigurationsDiffer, InsideMacro, MissingInclude, SectionLength, UnknownAge};
+    let is_unknown = matches!(reason, UnknownAge | MissingInclude | SectionLength | ConfigurationsDiffer | InsideMacro);
     let explanation = is_unknown.then(|| reason.explanation().to_owned());
     if let Some(explanation) =
         explanation.or_else(|| doubt::doubt_about_undescribed(input, claim.computation, reason, span))

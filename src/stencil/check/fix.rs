@@ -16,7 +16,7 @@ use super::claim::Claim;
 use super::input::CheckInput;
 use super::rewrite::{RewrittenGroups, comment_replacement, rewrite_groups, with_current_keywords};
 use crate::attach::DeclaredRegion;
-use crate::infer::{InferredComputation, insertion_point, is_included_or_expanded};
+use crate::infer::{CommentStyle, InferredComputation, insertion_point, is_included_or_expanded};
 use crate::rules;
 
 /// Returns the edits that remove the array of each given claim from the claim's comment.
@@ -86,7 +86,8 @@ pub(super) fn declaration_fix(tree: &Tree, declaration: &DeclaredRegion) -> Opti
 /// Returns the S020 fix that inserts the missing specifications directly above the statement. This fix is used when the
 /// new specifications cannot be merged into the existing comments.
 pub(super) fn insertion_fix(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
-    let point = insertion_point(input.scopes.tree, computation, '=');
+    let tree = input.scopes.tree;
+    let point = insertion_point(tree, computation, CommentStyle::new(tree, '=', input.paper));
     let lines = texts.iter().map(|text| [point.prefix.as_slice(), text.as_bytes()].concat()).collect();
     let change = LineChange { first_line: point.line, line_count: 0, lines };
     Some(safe_fix(rules::MISSING_SPECIFICATION.fix?, change))

@@ -39,6 +39,8 @@ pub struct CheckRequest<'d> {
     /// Returns whether an included file is also checked as an input file. If so, the specifications in its inactive
     /// preprocessor branches are not reported again for each file that includes it.
     pub is_input_file: &'d dyn Fn(&Path) -> bool,
+    /// Returns whether a line that is inactive in one inclusion of a file is compiled in another.
+    pub is_compiled_elsewhere: &'d dyn Fn(&Path, u32) -> bool,
     /// If present, only the claims that this filter selects are reported.
     pub filter: Option<&'d ClaimFilter<'d>>,
 }

@@ -52,6 +52,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
         registry: Registry::new(&[]),
         levels: &Levels::default(),
         is_input_file: &|_| false,
+        is_compiled_elsewhere: &|_, _| false,
         filter: None,
     };
     check(input, &mut ConstantSolver(answer), request, Vec::new())

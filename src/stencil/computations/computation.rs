@@ -157,12 +157,14 @@ impl Computation {
         self.arrays[index].as_ref().map_or(self.left.kind, |access| access.kind)
     }
 
-    /// Replaces the description of every array with a reason.
-    pub(super) fn withdraw(&mut self, reason: Reason, span: Span) {
+    /// Removes the description of each array for which `obstacle` returns a reason and its location.
+    pub(crate) fn withdraw(&mut self, obstacle: impl Fn(&ArrayAccess) -> Option<(Reason, Span)>) {
         for description in &mut self.arrays {
-            let (array, spelling, _) = parts_of(description);
-            let (array, spelling) = (array.clone(), spelling.to_owned());
-            *description = Err(UndescribedArray { array, spelling, reason, span, classified: Vec::new() });
+            if let Some((reason, span)) = description.as_ref().ok().and_then(&obstacle) {
+                let (array, spelling, _) = parts_of(description);
+                let (array, spelling) = (array.clone(), spelling.to_owned());
+                *description = Err(UndescribedArray { array, spelling, reason, span, classified: Vec::new() });
+            }
         }
     }
 

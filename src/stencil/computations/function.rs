@@ -23,7 +23,7 @@ use super::Reason;
 use crate::indices::{IndexSum, LowerBounds};
 
 /// The array reads on which one result of a procedure depends.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct FunctionReads {
     /// The procedure's dummy arguments, in order.
     pub dummies: Vec<FunctionDummy>,
@@ -49,7 +49,7 @@ impl FunctionReads {
 }
 
 /// The summary of a subroutine: for each scalar argument that it assigns, the array reads on which the value depends.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct SubroutineReads {
     /// The procedure's dummy arguments, in order.
     pub dummies: Vec<FunctionDummy>,
@@ -58,7 +58,7 @@ pub struct SubroutineReads {
 }
 
 /// The value that a subroutine returns in a dummy argument.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub enum OutputArgument {
     /// The argument is a scalar that is not changed.
     Unchanged,
@@ -69,7 +69,7 @@ pub enum OutputArgument {
 }
 
 /// A dummy argument.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct FunctionDummy {
     /// The lower-case name.
     pub name: String,
@@ -85,7 +85,7 @@ pub struct FunctionDummy {
 }
 
 /// One read of an array by a function.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct FunctionRead {
     /// The variable that contains the array.
     pub base: FunctionArray,
@@ -96,7 +96,7 @@ pub struct FunctionRead {
 }
 
 /// The array that a function reads.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub enum FunctionArray {
     /// A dummy argument, by its position.
     Dummy(usize),
@@ -106,7 +106,7 @@ pub enum FunctionArray {
 }
 
 /// A subscript of a function's read.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub enum FunctionSubscript {
     /// A subscript with a list of possible values. The function reads either one of them or all of them.
     Values {

@@ -37,7 +37,7 @@ pub enum Reason {
     NotAComputation,
     /// The statement shares its line with others, so no comment can apply to it alone.
     SeveralStatementsOnLine,
-    /// The statement begins in a macro expansion.
+    /// A macro or fypp generates the statement or the reads, and the comment could not describe every expansion.
     InsideMacro,
     /// The statement is in an included file that cannot be annotated: the file is not an input, or the files that
     /// include it infer different specifications.
@@ -123,7 +123,7 @@ impl Reason {
             Reason::SectionLength => "an array section does not seem to have the same length as the others",
             Reason::NotAComputation => "the statement is not an assignment, a condition, a loop or a CALL",
             Reason::SeveralStatementsOnLine => "the statement shares its line with another one",
-            Reason::InsideMacro => "the statement begins in a macro",
+            Reason::InsideMacro => "a macro or fypp may generate other reads",
             Reason::InsideInclude => {
                 "the statement is in an included file that is not an input, or whose includers read it differently"
             }

@@ -146,7 +146,7 @@ impl UnitContext<'_> {
             let mut computation =
                 Computation { is_origin_root: true, ..describe(&search.operand_reads(position, reads)) };
             if !is_specifiable {
-                computation.withdraw(Reason::NotAComputation, tree.statements[statement].span);
+                computation.withdraw(|_| Some((Reason::NotAComputation, tree.statements[statement].span)));
             }
             computations.extend((has_two_elements || computation.reads_neighbour).then_some(computation));
         }

@@ -1,5 +1,6 @@
 //! The analysis `infer`: finds the specifications of a file's computations, and selects the ones to insert.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_diagnostics::edit::wrap_insertions;
@@ -10,11 +11,12 @@ use camfort_source::SourceNote;
 use camfort_syntax::Tree;
 
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
-use super::outcome::InferOutcome;
-use super::{Inference, InferenceFilter, branches, insertions};
+use super::outcome::{InferOutcome, LineLayout};
+use super::{CommentStyle, Inference, InferenceFilter, branches};
+use crate::builds::Combinations;
 use crate::check::{CheckedFile, Require};
 use crate::computations::FileReadSummaries;
-use crate::{AnalysisDepth, StencilOptions, Stencils, rules, summarise};
+use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
 
 /// The options of `infer`.
 #[derive(Clone, Debug)]
@@ -63,15 +65,17 @@ impl Analysis for Infer {
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
-        summarise(view, summaries)
+        self.stencils.summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
         let (mut inference, mut checked_file) = self.infer_and_check(view, context);
         let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
         self.filter.apply(view.texts(), &mut inference);
+        let layout =
+            LineLayout { marker: self.marker, line_length: self.line_length, paper: self.stencils.options.paper };
         let insertions = if checked_file.violated_rules.is_empty() {
-            insertions(view.tree(), &inference, &checked_file.covered, self.marker)
+            layout.insertions(view.tree(), &inference, &checked_file.covered)
         } else {
             Vec::new()
         };
@@ -81,7 +85,8 @@ impl Analysis for Infer {
         InferOutcome {
             inference,
             findings: checked_file.findings,
-            insertions: wrap_insertions(insertions, self.line_length),
+            insertions,
+            layout,
             included: included_insertions,
             covered: checked_file.covered,
             blocking_rules: checked_file.violated_rules.into_iter().map(|rule| rule.code).collect(),
@@ -90,7 +95,7 @@ impl Analysis for Infer {
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> InferOutcome) -> InferOutcome {
         let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        branches::merge_configurations(view, primary, other_outcomes)
+        branches::merge_configurations(view, primary, other_outcomes, analyse)
     }
 }
 
@@ -114,11 +119,20 @@ impl Infer {
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor
     /// configurations. Returns `None` if errors in the file prevent insertions.
     fn all_inclusions(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Option<Vec<Inclusion>> {
-        let mut inclusions = Vec::new();
-        for view in view.configurations() {
-            let summaries = context.summaries.in_configuration(view.configuration());
-            let (inference, checked_file) = self.infer_and_check(&view, &Context { summaries, ..*context });
-            inclusions.extend(self.configuration_inclusions(&view, &inference, &checked_file)?);
+        let (mut inclusions, mut statements) = (Vec::new(), BTreeSet::new());
+        let mut add = |configured_view: &FileView<'_>| {
+            let summaries = context.summaries.in_configuration(configured_view.configuration());
+            let (inference, checked_file) = self.infer_and_check(configured_view, &Context { summaries, ..*context });
+            inclusions.extend(self.configuration_inclusions(configured_view, &inference, &checked_file)?);
+            Some(inference)
+        };
+        for configured_view in view.configurations() {
+            statements.extend(branches::annotated_spans(view, &configured_view, &add(&configured_view)?));
+        }
+        if !self.stencils.options.paper {
+            let Combinations { views, untested } = Combinations::new(view, &statements);
+            views.iter().try_for_each(|combination| add(combination).map(drop))?;
+            inclusions.extend(untested.into_iter().filter_map(|span| Inclusion::objection(view.all_texts(), span)));
         }
         Some(inclusions)
     }
@@ -129,10 +143,8 @@ impl Infer {
         inference: &Inference,
         checked_file: &CheckedFile,
     ) -> Option<Vec<Inclusion>> {
-        checked_file
-            .violated_rules
-            .is_empty()
-            .then(|| inclusions(view.tree(), inference, &checked_file.covered, self.marker))
+        let style = CommentStyle::new(view.tree(), self.marker, self.stencils.options.paper);
+        checked_file.violated_rules.is_empty().then(|| inclusions(view.tree(), inference, &checked_file.covered, style))
     }
 
     /// Removes each inferred specification in an included file unless all including files infer the same one. Returns
@@ -154,7 +166,7 @@ impl Infer {
         }
         let own_inclusions = if !view.configuration().is_primary() {
             inclusions_for(view.path())
-        } else if view.configurations().len() > 1 {
+        } else if !tree.source.conditionals.is_empty() {
             self.inclusions.get_or_compute(view.path(), |_| self.all_inclusions(view, context))
         } else {
             self.inclusions

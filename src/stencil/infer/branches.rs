@@ -1,13 +1,15 @@
-//! Merges the inference results of all preprocessor configurations of a file. A statement is annotated if the
-//! configurations agree on its comments.
+//! Merges the inference results of all preprocessor configurations of a file. An array gets a specification if
+//! the configurations that compile its statement agree on it.
 
-use camfort_diagnostics::edit::LineInsertion;
+use std::collections::{BTreeMap, BTreeSet};
+
 use camfort_project::workspace::FileView;
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{InferOutcome, InferredComputation, Reason};
+use super::{InferOutcome, Inference, InferredComputation, Reason};
+use crate::builds::Combinations;
 use crate::computations::ComputationId;
 
 /// Merges the outcomes of the other preprocessor configurations into the outcome of the primary configuration.
@@ -17,16 +19,23 @@ use crate::computations::ComputationId;
 pub(super) fn merge_configurations(
     view: &FileView<'_>,
     mut merged: InferOutcome,
-    other_outcomes: Vec<InferOutcome>,
+    mut other_outcomes: Vec<InferOutcome>,
+    analyse: &dyn Fn(&FileView<'_>) -> InferOutcome,
 ) -> InferOutcome {
-    if other_outcomes.is_empty() {
+    if view.tree().source.conditionals.is_empty() {
         return merged;
     }
     let views = view.configurations();
-    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&other_outcomes).collect();
-    let (insertions, disputed_lines) = agreed_insertions(&views, &outcomes);
-    merged.insertions = insertions;
-    withdraw_disputed(view, &mut merged.inference.computations, &disputed_lines);
+    let mut outcomes: Vec<&mut InferOutcome> = [&mut merged].into_iter().chain(&mut other_outcomes).collect();
+    withdraw_disputed(&views, &mut outcomes, analyse);
+    let mut insertions = BTreeMap::new();
+    for (view, outcome) in views.iter().zip(outcomes) {
+        let lines = outcome.layout.insertions(view.tree(), &outcome.inference, &outcome.covered);
+        for group in lines.chunk_by(|previous, next| previous.before_line == next.before_line) {
+            insertions.entry(group[0].before_line).or_insert_with(|| group.to_vec());
+        }
+    }
+    merged.insertions = insertions.into_values().flatten().collect();
     let translate = view.all_texts().span_converter(view.texts());
     let mut seen_spans: FxHashSet<(Span, bool)> = merged
         .inference
@@ -36,7 +45,6 @@ pub(super) fn merge_configurations(
         .collect();
     let mut first_id = view.tree().statements.len() as u32;
     for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
-        withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed_lines);
         let translate = view.all_texts().span_converter(further_view.texts());
         let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
         let new = outcome
@@ -65,34 +73,66 @@ pub(super) fn merge_configurations(
     merged
 }
 
-/// Returns the insertions on which the preprocessor configurations agree, and the numbers of the lines on which they
-/// disagree. An insertion is agreed if every configuration that compiles its line proposes it.
-fn agreed_insertions(views: &[FileView<'_>], outcomes: &[&InferOutcome]) -> (Vec<LineInsertion>, FxHashSet<u32>) {
-    fn by_line(outcome: &InferOutcome) -> FxHashMap<u32, &[LineInsertion]> {
-        let groups = outcome.insertions.chunk_by(|previous, next| previous.before_line == next.before_line);
-        groups.map(|group| (group[0].before_line, group)).collect()
-    }
-    let proposals: Vec<_> = outcomes.iter().map(|outcome| by_line(outcome)).collect();
-    let mut lines: Vec<u32> = proposals.iter().flat_map(FxHashMap::keys).copied().collect();
-    lines.sort_unstable();
-    lines.dedup();
-    let (mut insertions, mut disputed_lines) = (Vec::new(), FxHashSet::default());
-    for line in lines {
-        let voters = views.iter().zip(&proposals).filter(|(view, _)| view.is_active(view.path(), line));
-        let mut votes = voters.map(|(_, proposal)| proposal.get(&line).copied().unwrap_or_default());
-        match votes.next() {
-            Some(first) if votes.all(|vote| vote == first) => insertions.extend_from_slice(first),
-            _ => drop(disputed_lines.insert(line)),
-        }
-    }
-    (insertions, disputed_lines)
+/// Returns the spans of the statements that get a specification in one configuration of `view`. The spans refer to
+/// [`FileView::all_texts`].
+pub(super) fn annotated_spans(view: &FileView<'_>, configured_view: &FileView<'_>, inference: &Inference) -> Vec<Span> {
+    let translate = view.all_texts().span_converter(configured_view.texts());
+    let computations = inference.computations.iter().filter(|computation| !computation.specifications.is_empty());
+    computations.map(|computation| translate(computation.span)).collect()
 }
 
-fn withdraw_disputed(view: &FileView<'_>, computations: &mut [InferredComputation], disputed_lines: &FxHashSet<u32>) {
-    for computation in computations {
-        let span = view.tree().statements[computation.insertion_statement].span;
-        if view.texts().is_in_root(span) && disputed_lines.contains(&view.texts().root().line_at(span.start)) {
-            computation.withdraw(Reason::ConfigurationsDiffer);
+/// The specifications that one configuration proposes above one line: for each lower-case array name, their texts.
+type Proposal = BTreeMap<String, Vec<String>>;
+
+/// Returns the proposals of one configuration, by line of the input file.
+fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Proposal> {
+    let mut proposals: FxHashMap<u32, Proposal> = FxHashMap::default();
+    for computation in &inference.computations {
+        let Some(line) = insertion_line(view, computation) else { continue };
+        for specification in &computation.specifications {
+            for name in &specification.variables {
+                let texts = proposals.entry(line).or_default().entry(name.to_ascii_lowercase()).or_default();
+                texts.push(specification.head().to_owned());
+            }
+        }
+    }
+    proposals
+}
+
+/// Returns the line above which a computation's comments go, or `None` if it is in an included file.
+fn insertion_line(view: &FileView<'_>, computation: &InferredComputation) -> Option<u32> {
+    let span = view.tree().statements[computation.insertion_statement].span;
+    view.texts().is_in_root(span).then(|| view.texts().root().line_at(span.start))
+}
+
+/// Withdraws each specification unless every configuration that compiles its line proposes it. `outcomes` holds the
+/// outcome of each view.
+fn withdraw_disputed(
+    views: &[FileView<'_>],
+    outcomes: &mut [&mut InferOutcome],
+    analyse: &dyn Fn(&FileView<'_>) -> InferOutcome,
+) {
+    let (primary, paper_mode) = (&views[0], outcomes[0].layout.paper);
+    let (mut votes, mut statements) = (Vec::new(), BTreeSet::new());
+    for (view, outcome) in views.iter().zip(&*outcomes) {
+        votes.push((view, proposals(view, &outcome.inference)));
+        statements.extend(annotated_spans(primary, view, &outcome.inference));
+    }
+    statements.retain(|&span| !paper_mode && primary.texts().is_in_root(span));
+    let Combinations { views: combinations, untested } = Combinations::new(primary, &statements);
+    votes.extend(combinations.iter().map(|view| (view, proposals(view, &analyse(view).inference))));
+    for (view, outcome) in views.iter().zip(outcomes) {
+        for computation in outcome.inference.computations.iter_mut().filter(|found| !found.specifications.is_empty()) {
+            let Some(line) = insertion_line(view, computation) else { continue };
+            let voters = votes.iter().filter(|(view, _)| view.is_active(view.path(), line));
+            let proposals: Vec<Option<&Proposal>> = voters.map(|(_, proposals)| proposals.get(&line)).collect();
+            let is_all_disputed = untested.contains(&computation.span)
+                || paper_mode && proposals.windows(2).any(|pair| pair[0] != pair[1]);
+            computation.withdraw(Reason::ConfigurationsDiffer, |name| {
+                let name = name.to_ascii_lowercase();
+                let texts: Vec<_> = proposals.iter().map(|proposal| (*proposal)?.get(&name)).collect();
+                is_all_disputed || texts.windows(2).any(|pair| pair[0] != pair[1])
+            });
         }
     }
 }

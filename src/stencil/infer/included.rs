@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_project::workspace::Project;
-use camfort_source::Span;
+use camfort_source::{SourceTexts, Span};
 use camfort_syntax::{StatementId, Tree};
 
-use super::insertions::{CoveredArrays, lines_above};
+use super::insertions::{CommentStyle, CoveredArrays, lines_above};
 use super::{Inference, InferredComputation, Reason};
 
 /// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
@@ -24,6 +24,15 @@ pub(super) struct Inclusion {
     lines: BTreeMap<u32, Vec<LineInsertion>>,
 }
 
+impl Inclusion {
+    /// Returns an inclusion that objects to any comment above one statement.
+    pub(super) fn objection(texts: &SourceTexts, statement: Span) -> Option<Self> {
+        let (path, start, _) = texts.locate(statement);
+        let lines = [(start.line, Vec::new())].into();
+        Some(Inclusion { path: path.to_path_buf(), real_path: path.canonicalize().ok()?, lines })
+    }
+}
+
 /// The inferred comments for a file and for each file that it includes, or `None` if errors prevent all insertions.
 pub(super) type Inclusions = Option<Arc<Vec<Inclusion>>>;
 
@@ -33,7 +42,7 @@ pub(super) fn inclusions(
     tree: &Tree,
     inference: &Inference,
     covered_arrays: &CoveredArrays,
-    marker: char,
+    style: CommentStyle,
 ) -> Vec<Inclusion> {
     let texts = &tree.source.texts;
     let text_base = |span: Span| texts.text_at(span.start).base;
@@ -48,7 +57,7 @@ pub(super) fn inclusions(
         let computations = inference.computations.iter();
         let file_computations =
             computations.filter(|computation| text_base(tree.statements[computation.insertion_statement].span) == base);
-        for line in lines_above(tree, file_computations, covered_arrays, marker) {
+        for line in lines_above(tree, file_computations, covered_arrays, style) {
             lines.entry(line.before_line).or_default().push(line);
         }
         Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines })
@@ -96,7 +105,7 @@ impl InclusionAgreement<'_> {
         for computation in computations {
             let (path, start, _) = tree.source.texts.locate(tree.statements[computation.insertion_statement].span);
             if !self.is_agreed(path, start.line) {
-                computation.withdraw(Reason::InsideInclude);
+                computation.withdraw(Reason::InsideInclude, |_| true);
             }
         }
     }
@@ -111,20 +120,27 @@ impl InclusionAgreement<'_> {
             let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real_path);
             proposals.extend(path_inclusions.filter_map(|inclusion| inclusion.lines.get(&line).cloned()));
         }
-        proposals.first().is_some_and(|first| proposals.iter().all(|lines| lines == first))
+        // The indentation and the comment sign depend on the source form of the includer.
+        fn texts(lines: &[LineInsertion]) -> impl Iterator<Item = Option<&[u8]>> {
+            lines.iter().map(|line| line.text.trim_ascii_start().get(1..))
+        }
+        proposals.first().is_some_and(|first| proposals.iter().all(|lines| texts(lines).eq(texts(first))))
     }
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
     /// files include the same file, the lines are returned only for the first of them.
     pub(super) fn insertions(&self, tree: &Tree, includer: &Path, inclusions: &[Inclusion]) -> Vec<IncludedInsertions> {
         let mut included_files: Vec<IncludedInsertions> = Vec::new();
-        for Inclusion { path, .. } in inclusions {
+        for Inclusion { path, real_path, .. } in inclusions {
             let is_first = self.project.includers(path).first().is_some_and(|first| first == includer);
             if !is_first || self.project.contains_file(path) || included_files.iter().any(|file| file.path == *path) {
                 continue;
             }
-            // Each configuration, and each inclusion, may compile other lines of the file.
-            let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.path == *path);
+            // Each includer, each configuration and each inclusion may compile other lines of the file.
+            let by_includer: Vec<_> =
+                self.project.includers(path).iter().filter_map(|file| (self.inclusions)(file)).collect();
+            let all_inclusions = by_includer.iter().flat_map(|inclusions| inclusions.iter()).chain(inclusions);
+            let path_inclusions = all_inclusions.filter(|inclusion| inclusion.real_path == *real_path);
             let lines: BTreeMap<_, _> = path_inclusions.flat_map(|inclusion| &inclusion.lines).collect();
             let agreed_lines =
                 lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.is_agreed(path, **line));

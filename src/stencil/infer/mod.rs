@@ -19,7 +19,7 @@ pub use analysis::{Infer, InferOptions};
 pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, specifications_of, subscript_scheme};
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;
-pub use insertions::{CoveredArrays, InsertionPoint, insertion_point, insertions, without_covered};
+pub use insertions::{CommentStyle, CoveredArrays, InsertionPoint, insertion_point, insertions, without_covered};
 pub use narrowing::InferenceFilter;
 pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_included_or_expanded};
@@ -88,11 +88,15 @@ impl InferredComputation {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
     }
 
-    /// Removes all specifications, and records their arrays as unspecified for the given reason.
-    fn withdraw(&mut self, reason: Reason) {
+    /// Removes the specifications of some arrays, and records these arrays as unspecified for the given reason.
+    fn withdraw(&mut self, reason: Reason, is_withdrawn: impl Fn(&str) -> bool) {
         let span = self.span;
-        let names = self.specifications.drain(..).flat_map(|specification| specification.variables);
-        self.unspecified.extend(names.map(|variable| UnspecifiedArray { variable, reason, span }));
+        self.specifications.retain_mut(|specification| {
+            let names = specification.variables.extract_if(.., |name| is_withdrawn(name));
+            self.unspecified.extend(names.map(|variable| UnspecifiedArray { variable, reason, span }));
+            specification.text = format!("{} :: {}", specification.head(), specification.variables.join(", "));
+            !specification.variables.is_empty()
+        });
     }
 }
 
@@ -135,6 +139,11 @@ pub struct InferredSpecification {
 }
 
 impl InferredSpecification {
+    /// Returns the text before the list of arrays.
+    fn head(&self) -> &str {
+        self.text.rsplit_once(" :: ").map_or(&self.text, |(head, _)| head)
+    }
+
     /// Returns the key by which the specification lines above one statement are sorted.
     pub(super) fn sort_key(&self) -> (String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());

@@ -16,6 +16,8 @@ pub struct InsertionPoints<'t> {
     tree: &'t Tree,
     /// The sorted offsets of the macros that could not be expanded.
     unexpanded_macros: Vec<u32>,
+    /// The sorted offsets at which a statement begins in a macro and cannot have a comment.
+    generated_starts: Vec<u32>,
     paper_mode: bool,
     /// In the paper's model, the root assignments that read each array, in source order. An array is listed under its
     /// lower-case name, such as `grid%t`, and under the parts of that name.
@@ -37,7 +39,8 @@ impl<'t> InsertionPoints<'t> {
                 readers.entry(name).or_default().push(computation.statement);
             }
         }
-        InsertionPoints { tree, unexpanded_macros: unexpanded_macros(tree), paper_mode, readers }
+        let generated_starts = generated_starts(tree, paper_mode);
+        InsertionPoints { tree, unexpanded_macros: unexpanded_macros(tree), generated_starts, paper_mode, readers }
     }
 
     /// Returns the statement above which the comments of a computation go.
@@ -84,7 +87,9 @@ impl<'t> InsertionPoints<'t> {
         let span = logical_statement.span;
         let next = self.unexpanded_macros.partition_point(|start| *start < span.start);
         let is_unexpanded = self.unexpanded_macros.get(next).is_some_and(|start| *start < span.end);
-        is_unexpanded || self.tree.is_fypp_generated(statement) || begins_in_macro(self.tree, logical_statement)
+        is_unexpanded
+            || self.tree.is_fypp_generated(statement)
+            || self.generated_starts.binary_search(&span.start).is_ok()
     }
 
     fn logical_statement(&self, statement: StatementId) -> &LogicalStatement {
@@ -99,6 +104,17 @@ fn unexpanded_macros(tree: &Tree) -> Vec<u32> {
     let mut starts: Vec<u32> = preprocessor_notes.map(|(span, _)| span.start).collect();
     starts.sort_unstable();
     starts
+}
+
+/// Returns the sorted offsets of the lines that a preprocessor command repeats, so that a comment would describe only
+/// the first copy. In paper mode, returns the offsets of all statements that begin in a macro.
+fn generated_starts(tree: &Tree, paper_mode: bool) -> Vec<u32> {
+    let statements = tree.source.statements.iter().filter(|statement| begins_in_macro(tree, statement));
+    let statements = statements.filter(|statement| paper_mode || statement.position_on_line == 0);
+    let mut starts: Vec<u32> = statements.map(|statement| statement.span.start).collect();
+    starts.sort_unstable();
+    let copies = starts.chunk_by(u32::eq).filter(|copies| paper_mode || copies.len() > 1);
+    copies.map(|copies| copies[0]).collect()
 }
 
 /// Returns whether a statement begins in a macro expansion or an included file, and so has no first line in the input

@@ -259,8 +259,8 @@ pub static NOT_CHECKED: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a specification that depends on something unknown: a module or include file that was not
-found, a name without a declaration, a scalar that carries an element from an unknown earlier iteration, or a section
-whose length seems to differ from that of the left side.
+found, a name without a declaration, a macro that the build chooses, a `!$` line, a scalar that carries an element from
+an unknown earlier iteration, or a section whose length seems to differ from that of the left side.
 
 **Why it matters.** The specification is neither verified nor refuted.
 

@@ -264,7 +264,7 @@ pub static INACTIVE_SPECIFICATION: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a specification in a preprocessor branch that no configuration compiles. The branch may be
-under `#if 0`, lead to an `#error`, or be beyond `max-configurations`; or the run has `--primary-only`.
+under `#if 0`, lead to an `#error`, or be far beyond `max-configurations`; or the run has `--primary-only`.
 
 **Why it matters.** The code in that branch is not analysed, so the specification is not checked.
 

@@ -6,7 +6,7 @@
 
 use std::ops::Not;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::limits;
 
@@ -77,6 +77,24 @@ impl Circuit {
 
     pub(super) fn or(&mut self, left: Gate, right: Gate) -> Gate {
         !self.and(!left, !right)
+    }
+
+    /// Returns the smallest parts of a conjunction. `Gate::TRUE` has none.
+    pub(super) fn conjuncts(&self, gate: Gate) -> FxHashSet<Gate> {
+        let (mut gates, mut pending) = (FxHashSet::default(), vec![gate]);
+        while let Some(gate) = pending.pop() {
+            if gates.insert(gate) {
+                pending.extend(self.operands(gate).into_iter().flatten());
+            }
+        }
+        gates.retain(|&gate| gate != Gate::TRUE && self.operands(gate).is_none());
+        gates
+    }
+
+    /// Returns the operands of a gate that is a conjunction.
+    fn operands(&self, gate: Gate) -> Option<[Gate; 2]> {
+        let CircuitNode::And(left, right) = self.nodes[gate.node()] else { return None };
+        (gate.0 & 1 == 0).then_some([left, right])
     }
 
     /// Returns, for each node of the circuit, whether any of `gates` depends on that node.

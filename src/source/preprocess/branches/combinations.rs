@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::circuit::{CircuitSearch, Gate};
 use super::model::{BranchModel, BranchScope, GuardedLines};
 use super::plan::MAX_SEARCH_STEPS;
-use crate::configuration::{Configuration, MacroOverride};
+use crate::configuration::Configuration;
 use crate::limits;
 
 /// Maximum number of macro combinations that are proposed as the cause of one finding.
@@ -36,9 +36,7 @@ impl BranchModel {
     /// Prepares the search for the causes of the findings in a configuration.
     pub fn named_combinations(&self, configuration: &Configuration) -> NamedCombinations<'_> {
         let (mut search, constraints) = self.start_search(&self.goals(BranchScope::Declarations));
-        let overrides: FxHashSet<&MacroOverride> = configuration.overrides.iter().collect();
-        let inputs = self.inputs.iter().filter(|(_, macro_override)| overrides.contains(macro_override));
-        let inputs: Vec<Gate> = inputs.map(|(gate, _)| *gate).collect();
+        let inputs = self.inputs_of(configuration);
         search.restart(&inputs);
         let active_lines = self.runs.iter().filter(|run| search.holds(run.is_active)).collect();
         NamedCombinations {

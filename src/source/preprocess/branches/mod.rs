@@ -5,6 +5,7 @@
 //! 3. `macro_states` and `model` run the preprocessor symbolically on that sequence. Each run of lines gets a *presence
 //!    condition*: a gate of a Boolean `circuit` whose inputs are the possible overrides of macros.
 //! 4. `plan` greedily packs the presence conditions into a few configurations.
+//! 5. `varying` finds the macros whose expansion depends on the configuration.
 //!
 //! The model only proposes configurations. The prescanner decides which lines each of them really activates.
 
@@ -16,7 +17,10 @@ mod model;
 mod outline;
 mod plan;
 mod unit;
+mod varying;
 
 pub use combinations::NamedCombinations;
 pub use model::{BranchModel, BranchScope};
 pub use outline::{LineRole, line_role};
+pub use plan::DependentLines;
+pub use varying::{MacroForm, VaryingMacro, VaryingMacros};

@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use super::circuit::{Circuit, Gate};
 use super::condition::{BranchCondition, words};
 use super::macro_states::MacroStates;
-use super::outline::OutlineItem;
+use super::outline::{MacroDirective, OutlineItem};
 use super::unit::{UnitOutline, UnitStep};
 use crate::configuration::MacroOverride;
 use crate::prescan::PrescanOptions;
@@ -33,6 +33,7 @@ pub(super) struct GuardedLines {
     pub text_index: usize,
     pub lines: RangeInclusive<u32>,
     pub code_lines: usize,
+    pub has_specification: bool,
     pub is_active: Gate,
     /// The smallest `BranchScope` that includes these lines.
     pub scope: BranchScope,
@@ -47,6 +48,9 @@ pub struct BranchModel {
     pub(super) runs: Vec<GuardedLines>,
     /// The conditions under which an `#error` is reached.
     pub(super) errors: Vec<Gate>,
+    /// Each `#define` and `#undef`, with the condition under which it is reached.
+    pub(super) directives: Vec<(MacroDirective, Gate)>,
+    pub(super) form: SourceForm,
 }
 
 /// A conditional whose `#endif` has not been reached.
@@ -63,7 +67,7 @@ impl BranchModel {
         let unit = UnitOutline::new(path, bytes, form, options);
         let mut macros = MacroStates::new(&unit, &options.defines);
         let used_names = std::cell::LazyCell::new(|| words(bytes).collect::<FxHashSet<&[u8]>>());
-        let (mut runs, mut errors) = (Vec::new(), Vec::new());
+        let (mut runs, mut errors, mut directives) = (Vec::new(), Vec::new(), Vec::new());
         let mut is_active = Gate::TRUE;
         // The open conditionals of the current text, and those of the texts that include it.
         let (mut open_conditionals, mut includers): (Vec<OpenConditional>, Vec<_>) = (Vec::new(), Vec::new());
@@ -99,19 +103,28 @@ impl BranchModel {
                 OutlineItem::Error => errors.push(is_active),
                 OutlineItem::Macro(directive) => {
                     macros.apply(directive, text > 0, is_active);
+                    directives.push((directive.clone(), is_active));
                     let is_conditional = is_active != Gate::TRUE && is_active != Gate::FALSE;
                     if is_conditional && !directive.value().is_empty() && used_names.contains(&directive.name[..]) {
                         let (lines, scope) = (directive.line..=directive.line, BranchScope::Declarations);
-                        runs.push(GuardedLines { text_index: text, lines, code_lines: 1, is_active, scope });
+                        runs.push(GuardedLines {
+                            text_index: text,
+                            lines,
+                            code_lines: 1,
+                            has_specification: false,
+                            is_active,
+                            scope,
+                        });
                     }
                 }
-                OutlineItem::Text { lines, code_lines } => {
+                OutlineItem::Text { lines, code_lines, has_specification } => {
                     let is_code = text == 0 || outline.has_procedures;
                     let scope = if is_code { BranchScope::Code } else { BranchScope::Declarations };
                     runs.push(GuardedLines {
                         text_index: text,
                         lines: lines.clone(),
                         code_lines: *code_lines,
+                        has_specification: *has_specification,
                         is_active,
                         scope,
                     });
@@ -119,7 +132,7 @@ impl BranchModel {
             }
         }
         let paths = unit.texts.iter().map(|(path, _)| path.clone()).collect();
-        BranchModel { circuit: macros.circuit, inputs: macros.inputs, paths, runs, errors }
+        BranchModel { circuit: macros.circuit, inputs: macros.inputs, paths, runs, errors, directives, form }
     }
 }
 

@@ -42,7 +42,7 @@ pub fn line_role(line: &[u8], form: SourceForm) -> LineRole {
 }
 
 /// A `#define` or `#undef`.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct MacroDirective {
     pub name: Vec<u8>,
     /// The text after `#define`; `None` for `#undef`.
@@ -78,6 +78,7 @@ pub(super) enum OutlineItem {
     Text {
         lines: RangeInclusive<u32>,
         code_lines: usize,
+        has_specification: bool,
     },
 }
 
@@ -103,7 +104,10 @@ impl TextOutline {
             }
             match line_role(line, form) {
                 LineRole::Comment => {}
-                LineRole::Annotation => outline.add_text(number, 0),
+                LineRole::Annotation => {
+                    let keyword = split_word(&line.trim_ascii()[2..]).0;
+                    outline.add_text(number, 0, matches!(keyword, b"stencil" | b"access"));
+                }
                 LineRole::Code => {
                     outline.add_code(line, number, is_continued, form);
                     is_continued = line.contains(&b'&');
@@ -139,13 +143,18 @@ impl TextOutline {
         (is_tested && encloses_all).then_some(&directive.name)
     }
 
-    fn add_text(&mut self, number: u32, code: usize) {
+    fn add_text(&mut self, number: u32, code: usize, is_specification: bool) {
         match self.items.last_mut() {
-            Some(OutlineItem::Text { lines, code_lines }) => {
+            Some(OutlineItem::Text { lines, code_lines, has_specification }) => {
+                *has_specification |= is_specification;
                 *lines = *lines.start()..=number;
                 *code_lines += code;
             }
-            _ => self.items.push(OutlineItem::Text { lines: number..=number, code_lines: code }),
+            _ => self.items.push(OutlineItem::Text {
+                lines: number..=number,
+                code_lines: code,
+                has_specification: is_specification,
+            }),
         }
     }
 
@@ -153,10 +162,11 @@ impl TextOutline {
         if is_character_constant(line) && !is_continued && (form == SourceForm::Free || line.starts_with(b"      ")) {
             return self.items.push(OutlineItem::Error);
         }
-        self.add_text(number, 1);
+        self.add_text(number, 1, false);
         let (word, rest) = split_word(line);
-        self.has_procedures =
-            self.has_procedures || PROCEDURE_KEYWORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(word));
+        self.has_procedures = self.has_procedures
+            || PROCEDURE_KEYWORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(word))
+            || !word.is_empty() && !is_continued && assigns_element(rest);
         if word.eq_ignore_ascii_case(b"include") && matches!(rest.trim_ascii_start(), [b'\'' | b'"', ..]) {
             self.items.push(OutlineItem::Include(rest.to_vec()));
         }
@@ -171,7 +181,7 @@ impl TextOutline {
             b"error" => OutlineItem::Error,
             b"include" => {
                 // The line stands for the included text, which may be shared with other files.
-                self.add_text(line, 1);
+                self.add_text(line, 1, false);
                 OutlineItem::Include(rest.to_vec())
             }
             b"define" | b"undef" => {
@@ -209,6 +219,15 @@ impl TextOutline {
             }
         }
     }
+}
+
+/// Returns whether the text after the first name of a line has the form `(…) = …`, and is not a declaration.
+fn assigns_element(text: &[u8]) -> bool {
+    let text = text.trim_ascii_start();
+    let follows_list = |sign: usize| text[..sign].trim_ascii_end().ends_with(b")");
+    matches!(text.first(), Some(b'(' | b'%'))
+        && memchr::memchr2(b'=', b'!', text).is_some_and(|sign| text[sign] == b'=' && follows_list(sign))
+        && memmem::find(text, b"::").is_none()
 }
 
 /// Returns, for each item that opens an `#if` branch, the distance to the item that ends the branch. The distance is 0

@@ -1,48 +1,143 @@
 //! Chooses the macro overrides that activate a file's preprocessor branches.
 
 use std::cmp::Reverse;
+use std::ops::RangeInclusive;
+use std::path::Path;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::circuit::{CircuitSearch, Gate};
-use super::model::{BranchModel, BranchScope};
+use super::model::{BranchModel, BranchScope, GuardedLines};
 use crate::configuration::{Configuration, MacroOverride};
 use crate::limits;
 
 /// Maximum number of gates that are evaluated for one search in a file's circuit.
 pub(super) const MAX_SEARCH_STEPS: usize = 100_000_000;
+/// The factor by which the branches with specifications may exceed the limit on configurations.
+const SPECIFIED_BRANCHES_FACTOR: usize = 4;
+
+/// A condition that some configuration should satisfy: the conjunction of two gates.
+type Goal = [Gate; 2];
+
+/// A statement, and the lines on which its meaning depends.
+#[derive(Debug)]
+pub struct DependentLines<'p> {
+    /// The file and the first line of the statement.
+    pub statement: (&'p Path, u32),
+    /// The files and the lines on which the statement depends.
+    pub dependencies: Vec<(&'p Path, RangeInclusive<u32>)>,
+}
 
 impl BranchModel {
-    /// Returns at most `max_configurations` preprocessor configurations to analyse in addition to the primary
-    /// configuration. Each configuration activates as many lines as possible that are inactive in the primary
-    /// configuration and in the earlier results. No configuration reaches an `#error` that can be avoided.
+    /// Returns the preprocessor configurations to analyse in addition to the primary configuration. Each configuration
+    /// activates as many lines as possible that are inactive in the primary configuration and in the earlier results.
+    /// No configuration reaches an `#error` that can be avoided.
+    ///
+    /// `max_configurations` is exceeded only to reach specifications. They may have been inferred under other macros,
+    /// with which the limit was sufficient.
     pub fn additional_configurations(&self, scope: BranchScope, max_configurations: usize) -> Vec<Configuration> {
-        let mut remaining_goals = self.goals(scope);
-        let (mut search, constraints) = self.start_search(&remaining_goals);
-        remaining_goals.retain(|&goal| !search.holds(goal));
+        let gates = self.goals(scope);
+        let (mut search, constraints) = self.start_search(&gates);
+        let mut goals: Vec<Goal> =
+            gates.into_iter().filter(|&gate| !search.holds(gate)).map(|gate| [gate, Gate::TRUE]).collect();
+        let mut configurations = self.pack(&mut search, &constraints, &mut goals, max_configurations);
+        goals.retain(|&[gate, _]| self.runs.iter().any(|run| run.has_specification && run.is_active == gate));
+        let extra_count = max_configurations.saturating_mul(SPECIFIED_BRANCHES_FACTOR - 1);
+        configurations.extend(self.pack(&mut search, &constraints, &mut goals, extra_count));
+        configurations
+    }
+
+    /// Returns at most `max_configurations` configurations that, together with the `known` ones, compile each statement
+    /// both with and without each line on which it depends. Also returns the indices of the statements for which the
+    /// limit prevents this.
+    pub fn combining_configurations(
+        &self,
+        statements: &[DependentLines<'_>],
+        known: &[&Configuration],
+        max_configurations: usize,
+    ) -> (Vec<Configuration>, Vec<usize>) {
+        let statement_goals: Vec<Vec<Goal>> = statements.iter().map(|lines| self.combinations(lines)).collect();
+        let mut goals = statement_goals.concat();
+        goals.sort_unstable();
+        goals.dedup();
+        if goals.is_empty() {
+            return Default::default();
+        }
+        let (mut search, constraints) = self.start_search(goals.as_flattened());
+        for configuration in known {
+            search.restart(&self.inputs_of(configuration));
+            goals.retain(|goal| !goal.iter().all(|&gate| search.holds(gate)));
+        }
+        let configurations = self.pack(&mut search, &constraints, &mut goals, max_configurations);
+        goals.retain(|goal| {
+            limits::exceeds!(search.steps, MAX_SEARCH_STEPS) || {
+                search.restart(&[]);
+                search.require(&[&constraints[..], goal].concat())
+            }
+        });
+        let is_untested = |index: &usize| statement_goals[*index].iter().any(|goal| goals.binary_search(goal).is_ok());
+        (configurations, (0..statements.len()).filter(is_untested).collect())
+    }
+
+    /// Returns the goals that compile a statement with and without each conditional line on which it depends.
+    fn combinations(&self, lines: &DependentLines<'_>) -> Vec<Goal> {
+        let conditions = |path: &Path, lines: &RangeInclusive<u32>| -> Vec<Gate> {
+            let overlaps = |run: &&GuardedLines| {
+                run.lines.start() <= lines.end()
+                    && lines.start() <= run.lines.end()
+                    && run.code_lines > 0
+                    && self.paths[run.text_index] == path
+            };
+            self.runs.iter().filter(overlaps).map(|run| run.is_active).collect()
+        };
+        let (path, line) = lines.statement;
+        let own_conditions = conditions(path, &(line..=line));
+        let mut goals = Vec::new();
+        for other in lines.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines)) {
+            if other != Gate::TRUE && !own_conditions.contains(&other) {
+                goals.extend(own_conditions.iter().flat_map(|&own| [[own, other], [own, !other]]));
+            }
+        }
+        goals
+    }
+
+    /// Greedily packs goals into at most `max_configurations` configurations. The goals that are beyond this limit
+    /// remain in `goals`.
+    fn pack(
+        &self,
+        search: &mut CircuitSearch<'_>,
+        constraints: &[Gate],
+        goals: &mut Vec<Goal>,
+        max_configurations: usize,
+    ) -> Vec<Configuration> {
         let mut configurations = Vec::new();
-        while !remaining_goals.is_empty()
-            && !limits::reached!(max_configurations, configurations.len() == max_configurations)
-        {
+        while !goals.is_empty() && !limits::reached!(max_configurations, configurations.len() == max_configurations) {
             search.restart(&[]);
             let mut is_started = false;
-            remaining_goals.retain(|&goal| {
+            goals.retain(|goal| {
                 if limits::exceeds!(search.steps, MAX_SEARCH_STEPS) {
                     return false;
                 }
                 if is_started {
-                    return !search.require(&[goal]);
+                    return !search.require(goal);
                 }
                 // If the first goal fails, no configuration reaches it.
-                is_started = search.require(&[&constraints[..], &[goal]].concat());
+                is_started = search.require(&[constraints, goal].concat());
                 false
             });
-            remaining_goals.retain(|&goal| !search.holds(goal));
+            goals.retain(|goal| !goal.iter().all(|&gate| search.holds(gate)));
             if is_started {
-                configurations.push(self.configuration(&search));
+                configurations.push(self.configuration(search));
             }
         }
         configurations
+    }
+
+    /// Returns the inputs that a configuration sets.
+    pub(super) fn inputs_of(&self, configuration: &Configuration) -> Vec<Gate> {
+        let overrides: FxHashSet<&MacroOverride> = configuration.overrides.iter().collect();
+        let inputs = self.inputs.iter().filter(|(_, macro_override)| overrides.contains(macro_override));
+        inputs.map(|(gate, _)| *gate).collect()
     }
 
     /// Returns the macros on which the code or the declarations of the file may depend.
@@ -88,6 +183,6 @@ impl BranchModel {
         let true_inputs = self.inputs.iter().filter(|(gate, _)| search.holds(*gate));
         let mut overrides: Vec<MacroOverride> = true_inputs.map(|(_, macro_override)| macro_override.clone()).collect();
         overrides.dedup_by(|duplicate, first| duplicate.name == first.name);
-        Configuration { overrides, has_openmp: false }
+        Configuration { overrides, ..Configuration::default() }
     }
 }

@@ -1,0 +1,76 @@
+//! A reading of a file that does not depend on the macros of one build.
+//!
+//! A comment in the source must be right for every build, but a configuration shows the modules and the macros of only
+//! one. In this reading, a module declares what its preprocessor branches have in common, and a varying macro that
+//! stands for an array element is the array that it appears to be.
+
+use std::sync::Arc;
+
+use camfort_semantics::flow::assignment_of;
+use camfort_semantics::names;
+use camfort_source::{Configuration, MacroForm, VaryingMacros};
+use camfort_syntax::Tree;
+
+use super::reading;
+use super::view::FileView;
+
+impl<'p> FileView<'p> {
+    /// Returns the macros whose expansion depends on the build. They are the same in all configurations of the file.
+    pub fn varying_macros(&self) -> Arc<VaryingMacros> {
+        if *self.configuration() != Configuration::default() {
+            return self.primary().varying_macros();
+        }
+        let find = || {
+            let has_conditionals = !self.tree().source.conditionals.is_empty();
+            if has_conditionals {
+                self.branch_model().varying_macros(self.parsed_texts())
+            } else {
+                VaryingMacros::new()
+            }
+        };
+        Arc::clone(self.data.varying_macros.get_or_init(|| Arc::new(find())))
+    }
+
+    /// Returns the build-independent reading of this view. Both views have the same statement ids and spans, but their
+    /// names and symbols differ.
+    pub fn in_any_build(&self) -> FileView<'p> {
+        let macros = self.varying_macros();
+        let arrays = macros.iter().filter_map(|(name, varying_macro)| match varying_macro.form {
+            MacroForm::Element { rank } => Some((name.as_str(), rank)),
+            MacroForm::Alias | MacroForm::Other => None,
+        });
+        let arrays: Vec<(&str, usize)> = arrays.collect();
+        let merged_index = self.project().merged_index.as_ref();
+        let has_same_modules = merged_index.is_none() || !self.configuration().is_primary();
+        if arrays.is_empty() && has_same_modules && !self.tree().source.is_fypp {
+            return self.clone();
+        }
+        let view = self.in_configuration(self.configuration().clone());
+        view.data
+            .tree
+            .get_or_init(|| self.tree_as_written(&arrays).map_or_else(|| Arc::clone(self.shared_tree()), Arc::new));
+        view.data.names.get_or_init(|| {
+            let mut resolved = names::resolve(view.tree(), merged_index.unwrap_or(self.project().index()));
+            resolved.declare_arrays(view.tree(), &arrays);
+            resolved
+        });
+        view
+    }
+
+    /// Returns the tree in which the macros `arrays` are not expanded, and fypp's `${…}$` in assignments are
+    /// ordinary names. Returns `None` if this view's tree must be used.
+    fn tree_as_written(&self, arrays: &[(&str, usize)]) -> Option<Tree> {
+        if arrays.is_empty() && !self.tree().source.is_fypp {
+            return None;
+        }
+        let unexpanded = arrays.iter().map(|&(name, _)| name.to_owned()).collect();
+        let configuration = Configuration { unexpanded, ..self.configuration().clone() };
+        let mut tree = reading::parse_in(self.path(), self.bytes(), self.project().options(), &configuration);
+        for (statement, logical_statement) in tree.statements.iter().zip(&mut tree.source.statements) {
+            let text = tree.source.texts.bytes(statement.span);
+            let has_directive = text.windows(2).any(|pair| matches!(pair, [b'#' | b'@', _] | b"$:"));
+            logical_statement.is_fypp_generated &= has_directive || assignment_of(&statement.kind).is_none();
+        }
+        (tree.statements.len() == self.tree().statements.len()).then_some(tree)
+    }
+}

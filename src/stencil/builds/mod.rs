@@ -1,0 +1,57 @@
+//! Keeps specifications independent of the build.
+//!
+//! A comment is committed once, and is then checked under the macros of any build. `infer` and `check` therefore share
+//! one reading of a file ([`FileView::in_any_build`]), and neither describes an array whose reads may differ in a build
+//! that is not analysed:
+//!
+//! - `variation`: the reads depend on a macro or a constant that the build chooses;
+//! - `openmp`: the reads depend on `!$` lines;
+//! - `summaries`: a procedure in another file differs between the configurations of that file.
+//!
+//! The `#if` branches of the file itself are analysed as configurations. `combinations` adds the configurations in
+//! which a statement meets the branches that it depends on.
+//!
+//! [`FileView::in_any_build`]: camfort_project::workspace::FileView::in_any_build
+
+mod combinations;
+mod openmp;
+mod summaries;
+mod variation;
+
+pub(crate) use combinations::Combinations;
+pub(crate) use openmp::OpenMpBuild;
+pub(crate) use summaries::summarise_for_any_build;
+pub(crate) use variation::Variations;
+
+use std::ops::Range;
+
+use camfort_source::is_name_byte;
+
+/// Returns the positions of the names and numbers in source text, except those in `!` comments.
+fn word_ranges(text: &[u8]) -> impl Iterator<Item = Range<usize>> {
+    let (mut position, mut has_quote) = (0, false);
+    std::iter::from_fn(move || {
+        loop {
+            let (start, rest) = (position, &text[position..]);
+            match *rest.first()? {
+                byte if is_name_byte(byte) => {
+                    position += rest.iter().take_while(|&&byte| is_name_byte(byte)).count();
+                    return Some(start..position);
+                }
+                b'!' if !has_quote => position += memchr::memchr2(b'\n', b'\r', rest).unwrap_or(rest.len()),
+                byte => (position, has_quote) = (position + 1, has_quote || matches!(byte, b'\'' | b'"')),
+            }
+        }
+    })
+}
+
+fn lower_case(word: &[u8]) -> String {
+    String::from_utf8_lossy(word).to_ascii_lowercase()
+}
+
+/// Returns the lower-case names that source text gives a value, as in `name = …` or `name => …`.
+fn assigned_names(text: &[u8]) -> impl Iterator<Item = String> {
+    let is_assigned =
+        |word: &Range<usize>| matches!(text[word.end..].trim_ascii_start(), [b'=', next, ..] if *next != b'=');
+    word_ranges(text).filter(is_assigned).map(|word| lower_case(&text[word]))
+}

@@ -1,0 +1,42 @@
+//! The read summaries of a file's procedures that hold in every build.
+
+use std::hash::Hash;
+
+use camfort_project::workspace::FileView;
+use camfort_semantics::procedures::FileProcedures;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::Variations;
+use super::openmp::has_conditional_line;
+use crate::computations::{FileReadSummaries, SummaryLibrary, file_summaries};
+
+/// Returns the summary of each procedure on which all configurations that compile it agree.
+pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn SummaryLibrary) -> FileReadSummaries {
+    let mut views = view.configurations();
+    views.extend(has_conditional_line(view).then(|| view.in_openmp_build()));
+    let (mut merged, mut varying_names) = (FileReadSummaries::default(), FxHashSet::default());
+    for view in views.iter().map(FileView::in_any_build) {
+        let (tree, summaries) = (view.tree(), file_summaries(view.tree(), view.names(), library));
+        let summarised: FxHashSet<&str> =
+            summaries.functions.keys().chain(summaries.subroutines.keys()).map(|(_, name)| name.as_str()).collect();
+        let variations = (!summarised.is_empty()).then(|| Variations::new(&view));
+        for (_, _, name) in FileProcedures::new(tree, view.names()).public_procedures() {
+            let text = tree.names.text(name);
+            if !summarised.contains(text) || variations.as_ref().is_some_and(|found| found.has_procedure(name)) {
+                varying_names.insert(text.to_owned());
+            }
+        }
+        let differing_functions = merge(&mut merged.functions, summaries.functions);
+        let differing_subroutines = merge(&mut merged.subroutines, summaries.subroutines);
+        varying_names.extend(differing_functions.into_iter().chain(differing_subroutines).map(|(_, name)| name));
+    }
+    merged.functions.retain(|(_, name), _| !varying_names.contains(name));
+    merged.subroutines.retain(|(_, name), _| !varying_names.contains(name));
+    merged
+}
+
+/// Adds the entries of `other` to `merged`, and returns the keys whose values differ.
+fn merge<K: Clone + Eq + Hash, V: Clone + PartialEq>(merged: &mut FxHashMap<K, V>, other: FxHashMap<K, V>) -> Vec<K> {
+    let differs = |(key, value): &(K, V)| merged.entry(key.clone()).or_insert_with(|| value.clone()) != value;
+    other.into_iter().filter(differs).map(|(key, _)| key).collect()
+}

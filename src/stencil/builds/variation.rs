@@ -1,0 +1,271 @@
+//! Finds the arrays whose reads depend on text that the build chooses: a varying macro, a constant with several
+//! definitions in a header, or an expression of fypp.
+//!
+//! The search is in the source text, because the tree shows the choice of only one build. It follows scalars and
+//! procedures by name, regardless of the order of statements.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::assignment_of;
+use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
+use camfort_source::{LineRole, LogicalStatement, MacroForm, SourceForm, Span, VaryingMacros, limits, line_role};
+use camfort_syntax::{Name, StatementId, Tree};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::{assigned_names, lower_case, word_ranges};
+use crate::computations::{ArrayAccess, Computation, Reason, RelativeRead};
+
+/// The kind of a piece of text whose meaning depends on the build.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum VaryingText {
+    /// A macro that stands for one name.
+    Alias,
+    /// Another macro, a scalar or a procedure, with its arguments.
+    Value,
+    /// An inline expression of fypp.
+    Fypp,
+}
+
+/// The dependence of one statement on the build.
+#[derive(Default)]
+struct StatementVariation {
+    /// The lower-case names that the statement's macros may read, including the macros behind its scalars.
+    inner_names: BTreeSet<String>,
+    texts: Vec<(Span, VaryingText)>,
+}
+
+/// The dependence of a scalar, a constant or a procedure on the build.
+#[derive(Default)]
+struct NameVariation {
+    inner_names: BTreeSet<String>,
+    /// Whether a subscript or a read that uses the name may differ between builds.
+    has_varying_value: bool,
+}
+
+impl NameVariation {
+    /// Adds the dependence of a statement that defines the name, and returns whether anything was new.
+    fn add(&mut self, statement: &StatementVariation, has_varying_value: bool) -> bool {
+        let old_state = (self.inner_names.len(), self.has_varying_value);
+        self.inner_names.extend(statement.inner_names.iter().cloned());
+        self.has_varying_value |= has_varying_value;
+        old_state != (self.inner_names.len(), self.has_varying_value)
+    }
+}
+
+/// The maximum number of passes over a file. Each pass follows the definitions that come after their uses one step.
+const MAX_PASSES: usize = 8;
+
+/// The dependence of a file's statements on the build.
+pub(crate) struct Variations<'v> {
+    tree: &'v Tree,
+    resolved: &'v Resolved,
+    macros: Arc<VaryingMacros>,
+    symbols: FxHashMap<SymbolId, NameVariation>,
+    procedures: FxHashMap<Name, NameVariation>,
+    statements: FxHashMap<StatementId, StatementVariation>,
+}
+
+impl<'v> Variations<'v> {
+    /// Analyses a view from [`FileView::in_any_build`].
+    pub(crate) fn new(view: &'v FileView<'_>) -> Self {
+        let (tree, resolved, macros) = (view.tree(), view.names(), view.varying_macros());
+        let varying = |symbol| (symbol, NameVariation { has_varying_value: true, ..NameVariation::default() });
+        let symbols: FxHashMap<_, _> = constants_with_alternatives(tree, resolved).into_iter().map(varying).collect();
+        let mut has_changed = !macros.is_empty() || !symbols.is_empty() || tree.source.is_fypp;
+        let (procedures, statements) = Default::default();
+        let mut variations = Variations { tree, resolved, macros, symbols, procedures, statements };
+        let mut pass_count = 0;
+        while std::mem::take(&mut has_changed) && !limits::reached!(MAX_PASSES, pass_count == MAX_PASSES) {
+            pass_count += 1;
+            for id in tree.statements.indices() {
+                let variation = variations.scan(id);
+                if !variation.inner_names.is_empty() || !variation.texts.is_empty() {
+                    has_changed |= variations.record_definitions(id, &variation);
+                    variations.statements.insert(id, variation);
+                }
+            }
+        }
+        variations
+    }
+
+    /// Returns whether the reads of a procedure may depend on the build.
+    pub(super) fn has_procedure(&self, name: Name) -> bool {
+        self.procedures.get(&name).is_some_and(|variation| variation.has_varying_value)
+    }
+
+    /// Removes the description of each array whose reads may depend on the build.
+    pub(crate) fn withdraw_dependent(&self, computation: &mut Computation) {
+        let (id, on_left) = (computation.statement, self.obstacle_on_left(computation.statement));
+        let inner_names = self.statements.get(&id).map(|variation| &variation.inner_names);
+        let in_macro = |access: &ArrayAccess| {
+            let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
+            inner_names?.contains(&name).then_some((Reason::InsideMacro, self.tree.statements[id].span))
+        };
+        computation.withdraw(|access| {
+            on_left.or_else(|| access.reads.iter().find_map(|read| self.obstacle(read))).or_else(|| in_macro(access))
+        });
+    }
+
+    fn obstacle(&self, read: &RelativeRead) -> Option<(Reason, Span)> {
+        if self.tree.is_fypp_generated(read.statement) {
+            return Some((Reason::InsideMacro, self.tree.statements[read.statement].span));
+        }
+        // A read in the middle of a macro's expansion has the span of the macro's first byte.
+        let is_expanded = read.span.end <= read.span.start + 1 && self.tree.is_from_macro(read.statement);
+        let end = if is_expanded { self.tree.statements[read.statement].span.end } else { read.span.end };
+        self.find_text(read.statement, |span, _| overlap(span, Span::new(read.span.start, end)))
+    }
+
+    /// Finds varying text in the subscripts of a statement's left side, or a varying macro that begins the statement.
+    fn obstacle_on_left(&self, id: StatementId) -> Option<(Reason, Span)> {
+        let source = &self.tree.source;
+        let start = *source.origins.get(source.statements[id.index()].start as usize)?;
+        let parts = assignment_of(&self.tree.statements[id].kind).map_or(&[][..], |(target, ..)| &target.parts);
+        self.find_text(id, |span, kind| {
+            let is_first = span.start < start || span.start == start && self.tree.is_from_macro(id);
+            kind == VaryingText::Value && is_first
+                || parts.iter().flat_map(|part| &part.lists).any(|list| overlap(span, list.span))
+        })
+    }
+
+    fn find_text(&self, id: StatementId, accepts: impl Fn(Span, VaryingText) -> bool) -> Option<(Reason, Span)> {
+        let &(span, kind) = self.statements.get(&id)?.texts.iter().find(|&&(span, kind)| accepts(span, kind))?;
+        Some((if kind == VaryingText::Fypp { Reason::InsideMacro } else { Reason::ConfigurationsDiffer }, span))
+    }
+
+    /// Returns the dependence of a statement on the macros, and on the names that are known to vary.
+    fn scan(&self, id: StatementId) -> StatementVariation {
+        let statement_span = written_span(self.tree, id);
+        let text = self.tree.source.texts.bytes(statement_span);
+        let span = |start: usize, end: usize| {
+            Span::new(statement_span.start + start as u32, statement_span.start + end as u32)
+        };
+        let is_fypp = self.tree.source.is_fypp && !self.tree.is_from_macro(id);
+        let mut variation = StatementVariation::default();
+        for word in word_ranges(text) {
+            let (spelling, rest) = (&text[word.clone()], &text[word.end..]);
+            let varying_macro = str::from_utf8(spelling).ok().and_then(|name| self.macros.get(name));
+            let (inner_names, kind) = match (varying_macro, self.name_variation(id, spelling)) {
+                (Some(varying_macro), _) => {
+                    let kind = match varying_macro.form {
+                        MacroForm::Element { .. } => None,
+                        MacroForm::Alias => Some(VaryingText::Alias),
+                        MacroForm::Other => Some(VaryingText::Value),
+                    };
+                    (&varying_macro.inner_names, kind)
+                }
+                (None, Some(name)) => (&name.inner_names, name.has_varying_value.then_some(VaryingText::Value)),
+                (None, None) => continue,
+            };
+            variation.inner_names.extend(inner_names.iter().cloned());
+            let list_length = if kind == Some(VaryingText::Value) { list_length(rest) } else { 0 };
+            variation.texts.extend(kind.map(|kind| (span(word.start, word.end + list_length), kind)));
+        }
+        if is_fypp {
+            let openings = memchr::memchr_iter(b'{', text).filter(|&brace| brace > 0);
+            variation.texts.extend(openings.map(|brace| (span(brace - 1, brace + 1), VaryingText::Fypp)));
+        }
+        variation
+    }
+
+    fn name_variation(&self, id: StatementId, spelling: &[u8]) -> Option<&NameVariation> {
+        if self.symbols.is_empty() && self.procedures.is_empty() {
+            return None;
+        }
+        let name = self.tree.names.get(&lower_case(spelling))?;
+        self.procedures.get(&name).or_else(|| self.symbols.get(&self.resolved.symbol_at(id, name)?))
+    }
+
+    /// Passes the dependence of a statement on to the names that it defines. Returns whether anything was new.
+    fn record_definitions(&mut self, id: StatementId, variation: &StatementVariation) -> bool {
+        let (tree, resolved) = (self.tree, self.resolved);
+        // Aliases are common in real constants (`1. _d 0`), where they cannot change a read.
+        let may_change_reads = variation.texts.iter().any(|&(_, kind)| kind != VaryingText::Alias);
+        let mut has_changed = false;
+        let assignment = assignment_of(&tree.statements[id].kind);
+        if let Some(procedure) = assignment.and(tree.unit_of[id]).and_then(|unit| tree.subprogram(unit)) {
+            has_changed |= self.procedures.entry(procedure.name.name).or_default().add(variation, may_change_reads);
+        }
+        let defined_symbols: Vec<SymbolId> = match assignment {
+            Some((target, ..)) => {
+                let symbol = target.parts.first().and_then(|part| resolved.symbol_at(id, part.name.name));
+                let is_scalar = |&symbol: &SymbolId| target.parts.len() == 1 && resolved.symbol(symbol).shape.is_none();
+                symbol.filter(is_scalar).into_iter().collect()
+            }
+            None => {
+                // An associate name is visible from the next statement on.
+                let next = StatementId::from_raw(id.raw() + 1);
+                let names = assigned_names(tree.source.texts.bytes(tree.statements[id].span));
+                let is_named_value = |&symbol: &SymbolId| {
+                    matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_) | SymbolKind::AssociateName { .. })
+                };
+                names
+                    .filter_map(|name| resolved.symbol_at(next, tree.names.get(&name)?))
+                    .filter(is_named_value)
+                    .collect()
+            }
+        };
+        for symbol_id in defined_symbols {
+            let symbol = resolved.symbol(symbol_id);
+            let has_varying_value = if matches!(symbol.kind, SymbolKind::StatementFunction { .. }) {
+                may_change_reads
+            } else {
+                !variation.texts.is_empty() && symbol.type_.is_none_or(|type_| type_.is_integer())
+            };
+            has_changed |= self.symbols.entry(symbol_id).or_default().add(variation, has_varying_value);
+        }
+        has_changed
+    }
+}
+
+/// Returns the named constants that an inactive branch of an included file defines too. The configurations of a file do
+/// not activate the branches of its headers.
+fn constants_with_alternatives(tree: &Tree, resolved: &Resolved) -> Vec<SymbolId> {
+    let texts = &tree.source.texts;
+    let branches = tree.source.inactive_spans.iter().filter(|&&span| !texts.is_in_root(span));
+    let lines = branches.flat_map(|&span| texts.bytes(span).split(|&byte| byte == b'\n'));
+    let code_lines = lines.filter(|line| line_role(line, tree.source.form) == LineRole::Code);
+    let names: FxHashSet<Name> = code_lines.flat_map(assigned_names).filter_map(|name| tree.names.get(&name)).collect();
+    let constants = resolved.symbols().enumerate().filter(|(_, symbol)| {
+        matches!(symbol.kind, SymbolKind::Parameter(Some(_)))
+            && symbol.declaration_span.is_some()
+            && names.contains(&symbol.name)
+    });
+    constants.map(|(index, _)| SymbolId::from_usize(index)).collect()
+}
+
+/// Returns the span of a statement, together with the macros at either end that expand to nothing.
+fn written_span(tree: &Tree, id: StatementId) -> Span {
+    let LogicalStatement { span, form, position_on_line, shares_line, .. } = tree.source.statements[id.index()];
+    let text = tree.source.texts.text_at(span.start);
+    let first_line = text.line_at(span.start - text.base);
+    let start = if position_on_line == 0 { text.base + text.line_start(first_line) } else { span.start };
+    let is_continued = |line: u32| match form {
+        SourceForm::Free => text.line(line).trim_ascii_end().ends_with(b"&"),
+        SourceForm::Fixed => matches!(text.line(line + 1).strip_prefix(b"     "), Some([mark, ..]) if *mark != b' '),
+    };
+    let mut last_line = text.line_at(span.end.saturating_sub(1).max(span.start) - text.base);
+    while is_continued(last_line) {
+        last_line += 1;
+    }
+    Span::new(start, if shares_line { span.end } else { text.base + text.line_start(last_line + 1) })
+}
+
+/// Returns the length of the parenthesised list at the start of `text`, or 0 if there is no list.
+fn list_length(text: &[u8]) -> usize {
+    if !text.trim_ascii_start().starts_with(b"(") {
+        return 0;
+    }
+    let mut depth = 0;
+    let closes_list = |&byte: &u8| {
+        depth += i32::from(byte == b'(') - i32::from(byte == b')');
+        byte == b')' && depth == 0
+    };
+    text.iter().position(closes_list).map_or(text.len(), |end| end + 1)
+}
+
+fn overlap(first: Span, second: Span) -> bool {
+    first.start < second.end && second.start < first.end
+}

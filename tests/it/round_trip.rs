@@ -1,0 +1,124 @@
+//! `check` accepts the comments of `infer` under the macros of any build, and no others that a build would violate.
+
+use crate::common::Folder;
+
+/// Returns a subroutine with `head` before it, and `body` in its loop.
+fn kernel(head: &str, body: &str) -> String {
+    format!("{head}\nsubroutine s(a, b, m)\n  real :: a(9), b(9), m(9)\n  do i = 3, 7\n{body}\n  end do\nend\n")
+}
+
+/// Annotates the first file, checks it with each option, and returns the arrays in its comments.
+fn specified_arrays(files: &[(&str, &str)], builds: &[&str]) -> String {
+    let folder = Folder::with(files);
+    assert_eq!(folder.run(&["infer", "--all"]).status, 0);
+    for build in ["-q"].iter().chain(builds) {
+        let checked = folder.run(&["check", build]);
+        assert_eq!(checked.status, 0, "{build}: {}", checked.output);
+    }
+    let text = folder.text(files[0].0);
+    let comments = text.lines().filter(|line| line.trim_start().starts_with("!= "));
+    comments.filter_map(|line| Some(line.split_once(" :: ")?.1)).collect::<Vec<_>>().join("; ")
+}
+
+/// Returns the output of `check` for a kernel that is specified to read `a(i)` and `a(i+1)`.
+fn check(head: &str, before: &str, statement: &str, other_file: (&str, &str)) -> String {
+    let body = format!("{before}\n!= stencil readOnce, forward(depth=1, dim=1) :: a\n{statement}");
+    Folder::with(&[("s.F90", &kernel(head, &body)), other_file]).run(&["check", "--format", "concise"]).output
+}
+
+const HEADER: &str = "#include \"h.h\"";
+
+#[test]
+fn a_varying_macro_for_an_element_is_an_array() {
+    let header = "#ifdef FLAT\n#define width(i) (line(i) * m(i-1))\n#endif\n";
+    for (body, expected) in [
+        ("b(i) = a(i+1) * width(i)", "a; width"),
+        ("b(i) = m(i) * width(i)", "width"),
+        ("t = width(i)\nb(i) = m(i) * t", "width"),
+    ] {
+        assert_eq!(specified_arrays(&[("s.F90", &kernel(HEADER, body)), ("h.h", header)], &["-DFLAT"]), expected);
+    }
+}
+
+#[test]
+fn reads_that_depend_on_a_header_are_not_checked() {
+    let choice = |wide: &str, narrow: &str| format!("#ifdef WIDE\n{wide}\n#else\n{narrow}\n#endif\n");
+    let reach = choice("#define REACH 2", "#define REACH 1");
+    for (header, before, statement) in [
+        (&reach, "", "b(i) = a(i) + a(i+REACH)"),
+        (&reach, "next = i + REACH", "b(i) = a(i) + a(next)"),
+        (&format!("{reach}#define ADD(f, d) f(i) + f(i+d) + 1\n"), "", "b(i) = ADD(a, REACH)"),
+        (&choice("#define MORE + a(i+2)", "#define MORE"), "", "b(i) = a(i) + a(i+1) MORE"),
+        (&choice("#define MORE + a(i+2)", "#define MORE"), "", "b(i) = a(i) + a(i+1) &\nMORE"),
+    ] {
+        assert!(check(HEADER, before, statement, ("h.h", header)).contains("S018"), "{statement}");
+    }
+    let text = kernel("", "b(i) = m(i+1) + a(i+reach)").replace("  do i", &format!("{HEADER}\n  do i"));
+    let constant = choice("integer, parameter :: reach = 2", "integer, parameter :: reach = 1");
+    assert_eq!(specified_arrays(&[("s.F90", &text), ("h.h", &constant)], &["-DWIDE"]), "m");
+}
+
+#[test]
+fn a_macro_that_is_used_only_in_the_branch_of_its_definition_is_expanded() {
+    let text = kernel("#ifdef A\n#define NEXT(i) a(i+1)", "b(i) = NEXT(i)") + "#endif\n";
+    assert_eq!(specified_arrays(&[("s.F90", &text)], &["-DA"]), "a");
+}
+
+#[test]
+fn a_module_offers_what_its_branches_share() {
+    let module = "module o\n#ifdef WIDE\ninteger, parameter :: reach = 2\nreal :: w(9)\n\
+        #else\ninteger, parameter :: reach = 1\nreal, allocatable :: w(:)\n#endif\ncontains\n\
+        pure function same(f, i)\nreal, intent(in) :: f(9)\nsame = f(i+1)\nend function\n\
+        pure function other(f, i)\nreal, intent(in) :: f(9)\nother = f(i)\n\
+        #ifdef WIDE\nother = f(i+1)\n#endif\nend function\nend module\n";
+    for (body, expected) in [("b(i) = w(i-1) + a(i+reach)", "w"), ("b(i) = same(m, i) + other(a, i)", "m")] {
+        let text = kernel("", &format!("#ifdef WIDE\nprint *\n#endif\n{body}")).replace("m)\n", "m)\nuse o\n");
+        assert_eq!(specified_arrays(&[("s.F90", &text), ("o.F90", module)], &["-DWIDE"]), expected);
+    }
+}
+
+#[test]
+fn a_statement_meets_the_branches_that_it_depends_on() {
+    let before = "#ifdef A\nprint *\n#endif\nt = 0\n#ifndef A\nt = a(i+2)\n#endif\n#ifdef B";
+    let statement = "b(i) = a(i) + a(i+1) + t * m(i)\n#endif";
+    let text = kernel("", &format!("{before}\n{statement}"));
+    assert_eq!(specified_arrays(&[("s.F90", &text)], &["-DA", "-DB"]), "m");
+    let output = check("", before, statement, ("h.h", ""));
+    assert!(output.contains("S010") && output.contains("when B is defined"), "{output}");
+}
+
+#[test]
+fn a_specification_is_reached_beyond_the_limit_on_configurations() {
+    let text = kernel("", "#if N == 1\nb(i) = a(i+1)\n#elif N == 2\nb(i) = a(i+2)\n#elif N == 3\nb(i) = 0\n#endif");
+    let files = [("s.F90", &*text), ("camfort.toml", "max-configurations = 2")];
+    assert_eq!(specified_arrays(&files, &["-DN=3", "-DN=4"]).matches('a').count(), 2);
+}
+
+#[test]
+fn reads_that_openmp_changes_are_not_checked() {
+    for (before, statement) in
+        [("", "b(i) = a(i) &\n!$ + a(i+2) &\n+ a(i+1)"), ("k = i + 1\n!$ k = i + 2", "b(i) = a(i) + a(k)")]
+    {
+        assert!(check("", before, statement, ("h.h", "")).contains("S018"), "{statement}");
+    }
+    assert_eq!(check("", "!$ k = 1", "b(i) = a(i) + a(i+1)", ("h.h", "")), "");
+}
+
+#[test]
+fn a_statement_with_a_macro_or_an_expression_of_fypp_gets_its_comment() {
+    let macros = "#define flux b\n#define COPY(to, from) to(i) = from(i-1)";
+    assert_eq!(specified_arrays(&[("s.F90", &kernel(macros, "flux(i) = a(i-1)\nCOPY(b, m)"))], &[]), "a; m");
+    let body = "b(i) = ${factor}$ * a(i-1) + m(i+${shift}$)\n${target}$(i) = m(i+1) + a(${index}$)";
+    assert_eq!(specified_arrays(&[("s.fypp", &kernel("", body))], &[]), "a; m");
+}
+
+#[test]
+fn a_file_that_free_form_can_compile_gets_comments_for_both_forms() {
+    let text = "      real a(9), b(9)\n      do i = 2, 8\n        b(i) = a(i-1)\n      end do\n      end\n";
+    assert_eq!(specified_arrays(&[("s.f", text)], &[]), "a");
+    for (text, option) in [(text, "--paper"), (&format!("c     Fixed form.\n{text}"), "--all")] {
+        let folder = Folder::with(&[("s.f", text)]);
+        folder.run(&["infer", option]);
+        assert!(folder.text("s.f").contains("\nc= stencil"), "{option}");
+    }
+}
