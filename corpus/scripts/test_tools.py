@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests of diff.py, bench.py, history.py and the injection tools, with a real camfort-rs.
+"""Tests of diff.py, bench.py, history.py, round_trip.py and the injection tools, with a real camfort-rs.
 
     corpus/scripts/test_tools.py target/debug/camfort-rs
 """
@@ -109,6 +109,15 @@ class Diff(ToolTest):
     def test_a_missing_package_or_an_unknown_verdict_is_refused(self):
         self.expect([HERE / "diff.py", "-", self.binary, "lapack", "--target", self.folder], 2, "fetch.py lapack")
         self.expect(self.diff("-", self.binary, "bgu"), 2, "the verdict must be one of")
+
+
+class RoundTrip(ToolTest):
+    def test_an_error_in_any_build_fails_and_the_code_is_not_changed(self):
+        code = FAULTY.replace("i+1", "i+REACH")
+        source = self.write("code/a.F90", code)
+        command = [HERE / "round_trip.py", self.binary, f"code={source.parent}", "--infer=-DREACH=1"]
+        self.expect([*command, "--build=-DREACH=1"], 1, "1 line inserted", "S015 a.F90:7", "-DREACH=1: 0 errors")
+        self.assertEqual(source.read_text(), code)
 
 
 class History(ToolTest):
