@@ -35,7 +35,9 @@ program burgers
       u(i) = u_new(i)
     end do
     ! Periodic: the two ghost cells take the values of the other end.
+    != access readOnce, fixed(at=n, dim=1) :: u
     u(0) = u(n)
+    != access readOnce, fixed(at=1, dim=1) :: u
     u(n+1) = u(1)
   end do
   print '(a, 3f9.5)', 'after fixed steps:    ', u(n/4), u(n/2), u(3*n/4)
@@ -62,7 +64,9 @@ program burgers
       != stencil readOnce, pointed(dim=1) :: u, visc
       u(i) = u(i) + dt*(visc(i) - (flux(i) - flux(i-1))/dx)
     end do
+    != access readOnce, fixed(at=n, dim=1) :: u
     u(0) = u(n)
+    != access readOnce, fixed(at=1, dim=1) :: u
     u(n+1) = u(1)
     t = t + dt
     if (t >= t_end) exit

@@ -44,10 +44,10 @@ C     ---- charge on the conductor: the flux through a box around it
       CHX = 0.
       CHY = 0.
       DO 8 I = 9, 21
-c= access readOnce, pointed(dim=1) :: V
+c= access readOnce, pointed(dim=1)*fixed(at=10, dim=2) + pointed(dim=1)*fixed(at=11, dim=2) + pointed(dim=1)*fixed(at=19, dim=2) + pointed(dim=1)*fixed(at=20, dim=2) :: V
     8 CHX = CHX + V(I,11) - V(I,10) + V(I,19) - V(I,20)
       DO 9 J = 11, 19
-c= access readOnce, pointed(dim=2) :: V
+c= access readOnce, fixed(at=8, dim=1)*pointed(dim=2) + fixed(at=9, dim=1)*pointed(dim=2) + fixed(at=21, dim=1)*pointed(dim=2) + fixed(at=22, dim=1)*pointed(dim=2) :: V
     9 CHY = CHY + V(9,J) - V(8,J) + V(21,J) - V(22,J)
 C     ---- a profile along the middle column, up to where V falls off
       J = 18

@@ -23,23 +23,23 @@ program gray_scott
 
   do step = 1, steps
     do j = 1, n
-      != stencil readOnce, pointed(dim=2) :: u
+      != stencil readOnce, fixed(at=n, dim=1)*pointed(dim=2) :: u
       u(0, j) = u(n, j)
-      != stencil readOnce, pointed(dim=2) :: u
+      != stencil readOnce, fixed(at=1, dim=1)*pointed(dim=2) :: u
       u(n+1, j) = u(1, j)
-      != stencil readOnce, pointed(dim=2) :: v
+      != stencil readOnce, fixed(at=n, dim=1)*pointed(dim=2) :: v
       v(0, j) = v(n, j)
-      != stencil readOnce, pointed(dim=2) :: v
+      != stencil readOnce, fixed(at=1, dim=1)*pointed(dim=2) :: v
       v(n+1, j) = v(1, j)
     end do
     do i = 1, n
-      != stencil readOnce, pointed(dim=1) :: u
+      != stencil readOnce, pointed(dim=1)*fixed(at=n, dim=2) :: u
       u(i, 0) = u(i, n)
-      != stencil readOnce, pointed(dim=1) :: u
+      != stencil readOnce, pointed(dim=1)*fixed(at=1, dim=2) :: u
       u(i, n+1) = u(i, 1)
-      != stencil readOnce, pointed(dim=1) :: v
+      != stencil readOnce, pointed(dim=1)*fixed(at=n, dim=2) :: v
       v(i, 0) = v(i, n)
-      != stencil readOnce, pointed(dim=1) :: v
+      != stencil readOnce, pointed(dim=1)*fixed(at=1, dim=2) :: v
       v(i, n+1) = v(i, 1)
     end do
 

@@ -83,7 +83,8 @@ c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: HN
       HMIN = 1.0E6
       DO 10 J = 2, NY - 1
 C        Flow over the eastern rim: two absolute columns.
-c= access readOnce, pointed(dim=2) :: H, TX
+c= access readOnce, fixed(at=NX, dim=1)*pointed(dim=2) + fixed(at=NX-1, dim=1)*pointed(dim=2) :: H
+c= access readOnce, fixed(at=NX-1, dim=1)*pointed(dim=2) :: TX
          OUT = OUT + TX(NX-1,J)*(H(NX-1,J) - H(NX,J))
          DO 10 I = 2, NX - 1
 c= access readOnce, pointed(dim=1)*pointed(dim=2) :: H

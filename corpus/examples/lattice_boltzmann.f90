@@ -58,15 +58,15 @@ program lattice_boltzmann
         end do
       end do
       do j = 1, ny
-        != stencil readOnce, pointed(dim=2)*pointed(dim=3) :: f
+        != stencil readOnce, fixed(at=nx, dim=1)*pointed(dim=2)*pointed(dim=3) :: f
         f(0, j, k) = f(nx, j, k)
-        != stencil readOnce, pointed(dim=2)*pointed(dim=3) :: f
+        != stencil readOnce, fixed(at=1, dim=1)*pointed(dim=2)*pointed(dim=3) :: f
         f(nx+1, j, k) = f(1, j, k)
       end do
       do i = 0, nx + 1
-        != stencil readOnce, pointed(dim=1)*pointed(dim=3) :: f
+        != stencil readOnce, pointed(dim=1)*fixed(at=ny, dim=2)*pointed(dim=3) :: f
         f(i, 0, k) = f(i, ny, k)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=3) :: f
+        != stencil readOnce, pointed(dim=1)*fixed(at=1, dim=2)*pointed(dim=3) :: f
         f(i, ny+1, k) = f(i, 1, k)
       end do
     end do

@@ -24,6 +24,7 @@ program multigrid_2d
     ! Full weighting: nine fine points around every second one.
     do j = 1, nc - 1
       do i = 1, nc - 1
+        != stencil readOnce, centered(depth=1, dim=1, free)*centered(depth=1, dim=2, free) :: r
         rc(i, j) = 0.25d0*r(2*i, 2*j) &
                  + 0.125d0*(r(2*i-1, 2*j) + r(2*i+1, 2*j) + r(2*i, 2*j-1) + r(2*i, 2*j+1)) &
                  + 0.0625d0*(r(2*i-1, 2*j-1) + r(2*i+1, 2*j-1) + r(2*i-1, 2*j+1) + r(2*i+1, 2*j+1))
@@ -37,12 +38,16 @@ program multigrid_2d
     do j = 0, nc - 1
       do i = 0, nc - 1
         != access readOnce, pointed(dim=1)*pointed(dim=2) :: e
+        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: u
         u(2*i, 2*j) = u(2*i, 2*j) + e(i, j)
         != access readOnce, forward(depth=1, dim=1)*pointed(dim=2) :: e
+        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: u
         u(2*i+1, 2*j) = u(2*i+1, 2*j) + 0.5d0*(e(i, j) + e(i+1, j))
         != access readOnce, pointed(dim=1)*forward(depth=1, dim=2) :: e
+        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: u
         u(2*i, 2*j+1) = u(2*i, 2*j+1) + 0.5d0*(e(i, j) + e(i, j+1))
         != access readOnce, forward(depth=1, dim=1)*forward(depth=1, dim=2) :: e
+        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: u
         u(2*i+1, 2*j+1) = u(2*i+1, 2*j+1) + 0.25d0*(e(i, j) + e(i+1, j) + e(i, j+1) + e(i+1, j+1))
       end do
     end do

@@ -26,10 +26,14 @@ program periodic_ghosts
       != stencil readOnce, pointed(dim=1) :: u_old
       u_new(i) = u_old(i) - 2d0*dt*(mean*(u(i+1) - u(i-1))/(2d0*dx) + delta2*third)
     end do
-    ! Ghost cells one by one: only absolute indices.
+    ! Ghost cells one by one, at fixed indices.
+    != access readOnce, fixed(at=n-1, dim=1) :: u_new
     u_new(-1) = u_new(n-1)
+    != access readOnce, fixed(at=n, dim=1) :: u_new
     u_new(0) = u_new(n)
+    != access readOnce, fixed(at=1, dim=1) :: u_new
     u_new(n+1) = u_new(1)
+    != access readOnce, fixed(at=2, dim=1) :: u_new
     u_new(n+2) = u_new(2)
     do i = 1 - halo, n + halo
       != stencil readOnce, pointed(dim=1) :: u
@@ -59,13 +63,13 @@ program periodic_ghosts
       end do
     end do
     do i = 1 - halo, n + halo
-      != stencil readOnce, pointed(dim=1) :: q
+      != stencil readOnce, pointed(dim=1)*fixed(at=n-1, dim=2) :: q
       q(i, -1) = q(i, n-1)
-      != stencil readOnce, pointed(dim=1) :: q
+      != stencil readOnce, pointed(dim=1)*fixed(at=n, dim=2) :: q
       q(i, 0) = q(i, n)
-      != stencil readOnce, pointed(dim=1) :: q
+      != stencil readOnce, pointed(dim=1)*fixed(at=1, dim=2) :: q
       q(i, n+1) = q(i, 1)
-      != stencil readOnce, pointed(dim=1) :: q
+      != stencil readOnce, pointed(dim=1)*fixed(at=2, dim=2) :: q
       q(i, n+2) = q(i, 2)
     end do
     do j = 1, n

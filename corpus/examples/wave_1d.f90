@@ -40,7 +40,7 @@ program wave_1d
   do i = 1, nx
     slope = u(i, nt) - u(i-1, nt)
     speed = u(i, nt) - u(i, nt-1)
-    != access backward(depth=1, dim=1) :: u
+    != access pointed(dim=1)*fixed(at=nt-1, dim=2) + backward(depth=1, dim=1)*fixed(at=nt, dim=2) :: u
     energy = energy + 0.5*(slope**2 + speed**2)
   end do
 

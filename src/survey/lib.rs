@@ -112,7 +112,8 @@ fn assignment(
             Ok(access) => &access.spelling,
             Err(undescribed) => &undescribed.spelling,
         };
-        let obstacle = insertion_points.obstacle(computation, spelling);
+        let other_length = array.as_ref().ok().and_then(|access| access.other_length).map(|_| Reason::SectionLength);
+        let obstacle = insertion_points.obstacle(computation, spelling).or(other_length);
         let specifications = match (array, obstacle) {
             (Ok(access), None) => outcome::specifications(access, Language { paper: paper_mode, fixed: false }),
             _ => Vec::new(),

@@ -175,11 +175,11 @@ impl Case {
         for expected in self.expectations.iter().filter(|expected| expected.is_required) {
             let Expectation { file, lines, codes, .. } = expected;
             let count = findings.iter().filter(|finding| expected.matches(finding)).count();
-            let marks = self.expectations.iter().filter(|mark| mark.file == *file && mark.lines == *lines);
-            let equal_marks = marks.filter(|mark| mark.codes == *codes).count();
-            if count < if is_strict { equal_marks } else { 1 } {
+            let is_equal = |mark: &&Expectation| (&mark.file, &mark.lines, &mark.codes) == (file, lines, codes);
+            let min_count = if is_strict { self.expectations.iter().filter(is_equal).count() } else { 1 };
+            if count < min_count {
                 differences.push(format!("missing: {file}:{} {}", lines.start(), codes.join("|")));
-            } else if is_strict && count > equal_marks {
+            } else if is_strict && count > min_count {
                 differences.push(format!("repeated: {file}:{} {}", lines.start(), codes.join("|")));
             }
         }

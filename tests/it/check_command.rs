@@ -27,7 +27,10 @@ fn the_exit_status_says_whether_all_hold() {
     );
     let outcome = folder.run(&["check", "."]);
     assert_eq!(outcome.status, 1);
-    assert_eq!(outcome.notes, "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n");
+    assert_eq!(
+        outcome.notes,
+        "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold, 1 not checked; 1 error\n"
+    );
     assert_eq!(folder.run(&["check", "missing.f90", "right.f90"]).status, 2);
     assert_eq!(folder.run(&["stencils-check", "right.f90"]).status, 0);
 }

@@ -49,7 +49,7 @@ fn copies_of_included_files_are_written_too() {
 #[test]
 fn a_file_is_left_alone_where_they_disagree() {
     let components = "subroutine two(a, b)\n  real :: a(3), b(3)\n  i = 3\n  include 'body.inc'\nend subroutine\n";
-    let shifted = includer("two", 1, "real :: a(n)").replace("do i = 2, n\n", "do j = 2, n\n    i = 2 * j\n");
+    let shifted = includer("two", 1, "real :: a(n)").replace("do i = 2, n\n", "do j = 2, n\n    i = 2\n");
     let function = includer("two", 1, "real, external :: a");
     for second in [components, &shifted, &function] {
         let folder = folder(second);

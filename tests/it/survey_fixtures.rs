@@ -120,12 +120,14 @@ fn every_class_has_a_fixture() {
     classes.extend(Relation::ALL.iter().map(|class| ("relation", class.name())));
     classes.extend(Action::ALL.iter().map(|class| ("action", class.name())));
     // A lower bound alone arises only if the search for an upper bound gives up. The survey does not care whether an
-    // included file may be edited, or whether the configurations agree on a comment.
+    // included file may be edited, or whether the configurations agree on a comment. It counts only assignments.
     let is_elsewhere = |&outcome: &SpecificationOutcome| {
         matches!(
             outcome,
             SpecificationOutcome::AtLeast
-                | SpecificationOutcome::Nothing(Reason::InsideInclude | Reason::ConfigurationsDiffer)
+                | SpecificationOutcome::Nothing(
+                    Reason::InsideInclude | Reason::ConfigurationsDiffer | Reason::NotAComputation
+                )
         )
     };
     let outcomes = SpecificationOutcome::all().filter(|outcome| !is_elsewhere(outcome));

@@ -76,8 +76,9 @@ fn a_specification_above_a_construct_speaks_of_all_of_it() {
         (vec!["do i = 1, n … end do".to_owned()], vec![])
     );
     assert_eq!(attached_before(" where (a > 0)\n  b = a\n end where\n").0, ["where (a > 0) … end where"]);
-    // An IF construct is not an array computation, and a statement inside a construct does not head it.
-    for lines in [" if (n > 1) then\n b(1) = a(1)\n end if\n", " end do\n", " call t\n", " end do\n b(1) = a(1)\n"] {
+    assert_eq!(attached_before(" if (n > 1) then\n b(1) = a(1)\n end if\n").0, ["if (n > 1) then"]);
+    // A statement inside a construct does not head it.
+    for lines in [" end do\n", " return\n", " end do\n b(1) = a(1)\n"] {
         let (statements, findings) = attached_before(lines);
         assert_eq!((statements.len(), findings[0].0), (0, "S006"), "{lines}");
     }
@@ -136,7 +137,9 @@ end module
         let [in_s, in_t] = result.attached.as_slice() else { panic!("there are two specifications") };
         let is_known = |name: &str, attached: &AttachedSpecification, order: usize| {
             let parsed = parse(format!("stencil {name} :: a").as_bytes()).expect("it is a specification");
-            let SpecificationLine::Specification(specification) = parsed.line else { panic!("it is no declaration") };
+            let SpecificationLine::Specification(specification) = parsed.line else {
+                panic!("it is not a specification")
+            };
             scopes.denote(&specification.region, 2, &[], attached.unit, order).is_ok()
         };
         assert!(is_known("q", in_s, in_s.order) && is_known("r", in_s, in_s.order));

@@ -45,7 +45,8 @@ impl<'t> OpenMpBuild<'t> {
 
     /// Removes the description of each array that is read differently with OpenMP.
     pub(crate) fn withdraw_changed(&self, computation: &mut Computation) {
-        let id = self.counterpart(computation.statement).map(|statement| ComputationId { statement, ..computation.id() });
+        let id =
+            self.counterpart(computation.statement).map(|statement| ComputationId { statement, ..computation.id() });
         let index = id.and_then(|id| self.computations.binary_search_by_key(&id, Computation::id).ok());
         let is_unchanged = |access: &ArrayAccess| {
             let parallel = &self.computations[index?];
@@ -54,7 +55,8 @@ impl<'t> OpenMpBuild<'t> {
             Some(has_same_reads(access, &parallel.describe(array, &access.interpretation).ok()?))
         };
         let span = self.tree.statements[computation.statement].span;
-        computation.withdraw(|access| (is_unchanged(access) != Some(true)).then_some((Reason::ConfigurationsDiffer, span)));
+        computation
+            .withdraw(|access| (is_unchanged(access) != Some(true)).then_some((Reason::ConfigurationsDiffer, span)));
     }
 }
 
@@ -66,6 +68,5 @@ fn has_same_reads(access: &ArrayAccess, other: &ArrayAccess) -> bool {
     fn offsets(access: &ArrayAccess) -> BTreeSet<&Offsets> {
         access.reads.iter().map(|read| &read.offsets).collect()
     }
-    (access.kind, access.read_once) == (other.kind, other.read_once)
-        && offsets(access) == offsets(other)
+    (access.kind, access.read_once) == (other.kind, other.read_once) && offsets(access) == offsets(other)
 }

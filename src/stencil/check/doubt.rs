@@ -9,7 +9,7 @@ use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, St
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
-use crate::computations::{ArrayAccess, Computation, Reason};
+use crate::computations::{ArrayAccess, BaseKind, Computation, Reason};
 use crate::spec::SpelledName;
 
 /// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name.
@@ -24,13 +24,17 @@ pub(super) fn doubt_about_reads(
     let mut reads = access.reads.iter();
     let in_reads =
         reads.find_map(|read| find_doubt(input, claim.computation, read.statement, |span| read.span.encloses(span)));
-    // A left side with subscripts is an array whatever its declaration.
-    let is_bare = |target: &&Reference| target.parts.iter().all(|part| part.lists.is_empty());
+    // A left side with subscripts is an array whatever its declaration, but its bounds may be unknown.
+    let is_bare = |target: &Reference| target.parts.iter().all(|part| part.lists.is_empty());
+    let mut indices =
+        access.classified.iter().flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
+    let has_shifted_section = indices.any(|index| index.kind == BaseKind::Section);
     let on_left = || {
-        let target = left_side(input, claim.computation).filter(is_bare)?;
+        let target = left_side(input, claim.computation)
+            .filter(|target| has_shifted_section || is_kind_violation && is_bare(target))?;
         reference_doubt(input, claim.computation.statement, target)
     };
-    in_reads.or_else(|| is_kind_violation.then(on_left).flatten()).map(doubt_text)
+    in_reads.or_else(on_left).map(doubt_text)
 }
 
 /// Returns a sentence about a name of unknown meaning that may be the reason why an array's reads cannot be described,

@@ -261,8 +261,8 @@ impl Classifier<'_, '_> {
         )
     }
 
-    /// Returns the induction variable of a neighbourhood index, `None` for an absolute index, or else the reason why the
-    /// index is neither. Only the loops around both the reference and the root count.
+    /// Returns the induction variable of a neighbourhood index, `None` for an absolute index, or else the reason why
+    /// the index is neither. Only the loops around both the reference and the root count.
     fn counter(&self, index: &Index) -> Result<Option<SymbolId>, Reason> {
         let values = &self.unit.values;
         let mut counters = self.used_counters(index);

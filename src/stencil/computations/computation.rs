@@ -127,8 +127,8 @@ pub struct Computation {
     /// The left side of the assignment, which determines whether the computation is a `stencil` or an `access`.
     pub left: LeftSide,
     /// Whether the statement is a computation root, that is, it depends on an array read that varies with a loop or
-    /// section, or reads a neighbour or two elements of one array. Any other statement is described only at the caller's
-    /// request.
+    /// section, or reads a neighbour or two elements of one array. Any other statement is described only at the
+    /// caller's request.
     pub is_root: bool,
     /// Whether the statement is a root although no read of it varies with a DO variable or a section.
     pub is_origin_root: bool,
@@ -168,7 +168,8 @@ impl Computation {
         }
     }
 
-    /// Describes the array at a position in `arrays` under an interpretation, together with its other reads on the line.
+    /// Describes the array at a position in `arrays` under an interpretation, together with its other reads on the
+    /// line.
     ///
     /// # Errors
     ///

@@ -53,11 +53,16 @@ fn remove_searches(unit: &UnitContext<'_>, root: &Root, reads: &mut ArrayReads<'
     reads.retain(|contribution| {
         let finds = |symbol: SymbolId, index: &Index| {
             index.derivation.source.is_some_and(|(source, _)| source == symbol)
-                || unit.values.is_integer(symbol) && index.inside.arrays.contains(&contribution.read.array.symbol)
+                || index.inside.arrays.contains(&contribution.read.array.symbol)
         };
-        !is_unbounded(contribution)
-            || !defined_scalars(unit, contribution.position)
-                .any(|symbol| indices.iter().any(|index| finds(symbol, index)))
+        // Any other result of the search would carry its reads to the root.
+        let results = || defined_scalars(unit, contribution.position);
+        let is_index = |symbol| {
+            !unit.values.is_loop_counter(root.position, symbol) && indices.iter().any(|index| finds(symbol, index))
+        };
+        !(is_unbounded(contribution)
+            && results().all(|symbol| unit.values.is_integer(symbol))
+            && results().any(is_index))
     });
 }
 

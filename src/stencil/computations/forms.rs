@@ -30,8 +30,8 @@ pub enum IndexForm {
 /// An array read, with the form (such as `i + c`) of each subscript.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SurveyRead {
-    /// One form per dimension. A reference with an index that is neither a neighbourhood index nor absolute has only one
-    /// read.
+    /// One form per dimension. A reference with an index that is neither a neighbourhood index nor absolute has only
+    /// one read.
     pub indices: Vec<IndexForm>,
     pub span: Span,
     /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.

@@ -15,8 +15,8 @@ pub fn statements_on_line(tree: &Tree, statement: StatementId) -> Range<Statemen
     StatementId::from_raw(first)..statement + later_count + 1
 }
 
-/// Moves the reads of each array on a line to the first computation that reads it in the same way. The computations must
-/// be in source order.
+/// Moves the reads of each array on a line to the first computation that reads it in the same way. The computations
+/// must be in source order.
 pub(super) fn join_lines(tree: &Tree, computations: &mut [Computation]) {
     let first_on_line = |computation: &Computation| statements_on_line(tree, computation.statement).start;
     for line in computations.chunk_by_mut(|previous, next| first_on_line(previous) == first_on_line(next)) {

@@ -337,8 +337,8 @@ impl ReadCollector<'_, '_> {
         }
     }
 
-    /// Returns the subscripts of an array's dimensions, given the alignments of its sections. Also collects the reads in
-    /// vector subscripts.
+    /// Returns the subscripts of an array's dimensions, given the alignments of its sections. Also collects the reads
+    /// in vector subscripts.
     fn subscripts(&mut self, dimensions: Dimensions<'_>, alignments: &Alignments) -> Vec<Subscript> {
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
         let mut sections = (0..rank).map(|dimension| alignments.dimension(dimension, rank));

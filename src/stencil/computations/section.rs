@@ -206,9 +206,9 @@ impl ReadCollector<'_, '_> {
         Subscript::new(kind, span)
     }
 
-    /// Returns whether a section seems not to conform with the first section on its axis that has both bounds. Different
-    /// names may stand for the same length, as in `a(2:n1)` beside `b(3:n2)`. That is not assumed if the sections start
-    /// at the same index, or if the limit is that of another axis.
+    /// Returns whether a section seems not to conform with the first section on its axis that has both bounds.
+    /// Different names may stand for the same length, as in `a(2:n1)` beside `b(3:n2)`. That is not assumed if the
+    /// sections start at the same index, or if the limit is that of another axis.
     fn has_other_length(&mut self, axis: usize, range: &SectionRange) -> bool {
         let (Some(lower), Some(upper), None) = (&range.lower, &range.upper, &range.stride) else { return false };
         let (lower, upper) = (&lower.form, &upper.form);

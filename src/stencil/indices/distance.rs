@@ -18,8 +18,8 @@ impl ValueContext<'_> {
     /// Returns the [`distance`](Self::distance) of the array reads that flow through a definition to a use.
     ///
     /// An *update* such as `s = s + a(i)` keeps the earlier values of its variable. The reads of its own earlier
-    /// executions are history, and do not count. But a value that enters the variable from elsewhere in the loop can then
-    /// have any age.
+    /// executions are history, and do not count. But a value that enters the variable from elsewhere in the loop can
+    /// then have any age.
     pub fn age_of_reads(&self, index: usize, reaching: ReachingDefinition) -> Option<Distance> {
         let (flow, usage) = (self.flow, self.flow.effects.uses[index]);
         let position = flow.effects.definitions[reaching.definition].position;

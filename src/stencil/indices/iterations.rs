@@ -125,8 +125,8 @@ impl<'a, 't> Iterations<'a, 't> {
         overwrites
     }
 
-    /// Returns whether the value that a variable gets at `definition` can reach `target` in one of these iterations. The
-    /// definition is in the same iteration, or before the loop, in which case the first iteration does not count.
+    /// Returns whether the value that a variable gets at `definition` can reach `target` in one of these iterations.
+    /// The definition is in the same iteration, or before the loop, in which case the first iteration does not count.
     pub(super) fn passes_value(&self, variable: VariableId, definition: FlowPosition, target: FlowPosition) -> bool {
         let (header, overwrites) = (self.header(), self.overwrites(variable, None));
         if definition < header {

@@ -29,7 +29,7 @@ pub struct ScalarMemo {
     pub(super) visited_block_count: Cell<usize>,
     /// For each use of a variable, the loops whose earlier iterations may supply its value.
     pub(super) carrying_loops: Cache<usize, Rc<[LoopId]>>,
-    /// For each variable that a loop accumulates, the positions at which it starts anew.
+    /// For each variable that a loop accumulates, the positions at which it is reset.
     pub(super) resets: Cache<(LoopId, VariableId), Option<Rc<[FlowPosition]>>>,
     /// The condition of each IF, ELSE IF and DO WHILE.
     pub(super) conditions: Cache<FlowPosition, Rc<Condition>>,

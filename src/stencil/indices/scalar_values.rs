@@ -1,8 +1,8 @@
 //! The values of the scalars that reach an index through assignments (`ip = i + 1; … a(ip)`).
 //!
 //! A scalar that changes in the unit is replaced by the right sides of its reaching assignments. A value from an
-//! earlier iteration is shifted by the loop's step. If that is impossible, the scalar's [version](super::versions) is an
-//! atom.
+//! earlier iteration is shifted by the loop's step. If that is impossible, the scalar's [version](super::versions) is
+//! an atom.
 
 use std::rc::Rc;
 
@@ -101,7 +101,8 @@ impl<'t> ValueContext<'t> {
         Some(definition.position).zip(self.right_side(definition).filter(|_| is_current))
     }
 
-    /// Returns the use of a scalar at a position, unless the condition of a one-line IF may change it before the action.
+    /// Returns the use of a scalar at a position, unless the condition of a one-line IF may change it before the
+    /// action.
     fn traceable_use(&self, position: FlowPosition, symbol: SymbolId) -> Option<usize> {
         let variable = self.flow.effects.variables.get(symbol, Vec::new())?;
         let is_changed = |definition: &Definition| {

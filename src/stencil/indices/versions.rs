@@ -17,8 +17,8 @@ use super::index::Index;
 type LastChange<'f> = &'f dyn Fn(FlowPosition) -> Option<FlowPosition>;
 
 impl ValueContext<'_> {
-    /// Returns the version of a variable at a position, or `None` if the variable never changes in the unit. If `scalar`
-    /// is a component of the variable, changes to its other components do not count.
+    /// Returns the version of a variable at a position, or `None` if the variable never changes in the unit. If
+    /// `scalar` is a component of the variable, changes to its other components do not count.
     pub fn version(
         &self,
         position: FlowPosition,

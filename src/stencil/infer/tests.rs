@@ -159,7 +159,7 @@ proptest! {
             prop_assert_eq!(specification.approximation, Approximation::Exact);
             prop_assert_eq!(specification.read_once, distinct_reads.len() == reads.len());
             let line = parse(specification.text.as_bytes()).expect("what is inferred is a specification").line;
-            let SpecificationLine::Specification(parsed_specification) = line else { panic!("it is no declaration") };
+            let SpecificationLine::Specification(parsed_specification) = line else { panic!("it is not a specification") };
             let environment = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
             let region = denote(&parsed_specification.region, 2, &environment).expect("it has a meaning").union;
             let along_second = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).encode();

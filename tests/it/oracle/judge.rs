@@ -100,8 +100,12 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     assert!(view.unparsed_statements().is_empty(), "{:?}\n{source}", view.unparsed_statements());
     let result = analyse::<Infer>(&view, InferOptions::default());
     let mut specifications_by_array: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
-    // The functions of a kernel are point procedures, with specifications of their own.
-    let roots = result.inference.computations.iter().filter(|root| root.unit.eq_ignore_ascii_case("kernel"));
+    // The functions and the masks of a kernel have specifications of their own.
+    let roots = result
+        .inference
+        .computations
+        .iter()
+        .filter(|root| root.is_assignment && root.unit.eq_ignore_ascii_case("kernel"));
     for specification in roots.flat_map(|root| &root.specifications) {
         for variable in &specification.variables {
             specifications_by_array.entry(variable.to_lowercase()).or_default().push(specification);

@@ -98,11 +98,10 @@ pub fn store(
             array(format!("{parent}%{name}"), [1].into_iter().chain(lower[1..].iter().copied()).collect())
         }
         6 | 7 => {
-            let target = Target::pick(random, dimensions);
-            program.declarations.push(format!("real :: {name}({})", target.bounds));
-            program.before.push(format!("associate (p{name} => {name}{})", target.section));
+            program.declarations.push(format!("real :: {name}({bounds})"));
+            program.before.push(format!("associate (p{name} => {name})"));
             program.after.insert(0, "end associate".into());
-            Array { is_visible: false, ..array(format!("p{name}"), target.lower) }
+            Array { is_visible: false, ..array(format!("p{name}"), lower) }
         }
         8 | 9 => pointer(random, program, name, dimensions),
         10 => {

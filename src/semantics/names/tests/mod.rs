@@ -56,7 +56,7 @@ impl Case {
         let (id, statement) = last_match.expect("the pattern is in the text");
         match &statement.kind {
             StatementKind::Assignment { value, .. } => (id, value),
-            kind => panic!("{kind:?} is no assignment"),
+            kind => panic!("{kind:?} is not an assignment"),
         }
     }
 
@@ -67,7 +67,7 @@ impl Case {
             camfort_syntax::ExpressionKind::Reference(reference) => {
                 self.resolved.classify(&self.tree, id, reference).to_vec()
             }
-            kind => panic!("{kind:?} is no reference"),
+            kind => panic!("{kind:?} is not a reference"),
         }
     }
 

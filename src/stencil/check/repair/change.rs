@@ -161,19 +161,20 @@ pub(super) fn reference_changes(
     changes
 }
 
-/// Returns whether the candidate repairs include a shift of each subscript of a read. They cannot shift an index such as
-/// `min(i+1, n)`, a section such as `2:`, or a read inside a function or a selector.
+/// Returns whether the candidate repairs include a shift of each subscript of a read. They cannot shift an index such
+/// as `min(i+1, n)`, a section such as `2:`, or a read inside a function or a selector.
 pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
     let is_movable = |(subscript, coordinate): (&WrittenSubscript, &Coordinate)| {
         let text = || notation::compact_text(input.scopes.tree, subscript.span).unwrap_or_default();
         match (subscript.form, coordinate) {
             (WrittenForm::Direct | WrittenForm::Computed, _) => true,
             (WrittenForm::Selected, _) => false,
+            // A whole dimension has no offset that could be wrong.
+            (WrittenForm::Several, _) if text() == ":" => true,
             (WrittenForm::Several, Coordinate::Relative(Axis::Section(_), _)) => {
                 !SectionText::parse(&text()).is_some_and(|section| section.is_open())
             }
-            // A whole dimension has no offset that could be wrong.
-            (WrittenForm::Several, _) => SectionText::parse(&text()).is_none() || text() == ":",
+            (WrittenForm::Several, _) => SectionText::parse(&text()).is_none(),
         }
     };
     read.ordinal == 0 && read.subscripts.iter().zip(&read.coordinates).all(is_movable)

@@ -115,9 +115,9 @@ impl<'j, 's> Repairs<'j, 's> {
     /// which is good enough for advice but not for an automatic edit. After a wrong edit the code would satisfy the
     /// specification, and the bug could no longer be found.
     ///
-    /// A shift of the left side is possible wherever all reads are off by the same amount, so it counts as an alternative
-    /// only if it simplifies the left side. A scalar in a subscript may have got a wrong value elsewhere, so a read with
-    /// one is never known to be wrong.
+    /// A shift of the left side is possible wherever all reads are off by the same amount, so it counts as an
+    /// alternative only if it simplifies the left side. A scalar in a subscript may have got a wrong value elsewhere,
+    /// so a read with one is never known to be wrong.
     pub(super) fn is_only_repair(&self, change: &Change, counts: &RepairCounts) -> bool {
         let count = |change: &Change| counts.get(&(change.span, change.replacement.clone()));
         let is_rival = |candidate: &Change| {
@@ -189,8 +189,8 @@ struct Likelihood {
     disorder: Disorder,
 }
 
-/// Returns whether every read that may be wrong is a candidate for a repair. If one is not, a change to another read may
-/// satisfy the specifications although that read was right.
+/// Returns whether every read that may be wrong is a candidate for a repair. If one is not, a change to another read
+/// may satisfy the specifications although that read was right.
 fn is_every_read_tried(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -> bool {
     statement.failing_arrays().into_iter().all(|array| {
         statement.is_changeable(array) && statement.reads(array).iter().all(|read| change::is_movable(input, read))

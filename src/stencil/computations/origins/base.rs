@@ -45,7 +45,13 @@ impl Classifier<'_, '_> {
         let is_constant =
             |&(symbol, _): &(SymbolId, i64)| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
         let source = index.derivation.source.filter(|_| index.form.as_constant().is_none());
-        let base = written.filter(is_constant).or(source.map(|(symbol, _)| (symbol, index.offset())));
+        // After `m = m + 1` in a loop, `a(m)` is not a neighbour of the old value.
+        let is_counter = |&(symbol, _): &(SymbolId, i64)| {
+            kind == BaseKind::Moving && source.is_some_and(|(source, _)| source == symbol)
+        };
+        let base = written
+            .filter(|name| is_constant(name) || is_counter(name))
+            .or(source.map(|(symbol, _)| (symbol, index.offset())));
         let text = |(symbol, offset)| shifted_name(&self.spelling(symbol, subscript.span), offset).into();
         BasedIndex {
             kind,

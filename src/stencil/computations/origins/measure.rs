@@ -120,8 +120,8 @@ fn fixed_index(read: &ClassifiedRead, dimension: usize, usage: &DimensionUse) ->
 /// Returns the dimension of the left side (from 0) from whose subscript a read's differs by a constant, and that
 /// constant. Of several such dimensions, the nearest one is chosen.
 ///
-/// Two constants must be close. The value of a named constant may differ between builds, so they must also have the same
-/// name, or none, unless `ignores_names` is set.
+/// Two constants must be close. The value of a named constant may differ between builds, so they must also have the
+/// same name, or none, unless `ignores_names` is set.
 pub(super) fn origin_on_left(
     left: &LeftSide,
     read: &ClassifiedRead,

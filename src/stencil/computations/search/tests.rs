@@ -11,12 +11,14 @@ use std::path::Path;
 use camfort_project::workspace::{SourceOptions, parse};
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{self, ModuleIndex};
+use fixedbitset::FixedBitSet;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::TestRunner;
 
 use crate::computations::called::{CallReads, SubroutineCall};
 use crate::computations::search::distances::add;
+use crate::computations::search::reaching::collect_unvisited_inputs;
 use crate::computations::search::*;
 use crate::computations::{Model, NoLibrary, for_each_unit};
 use crate::indices::Distance;
@@ -325,12 +327,22 @@ impl<'a, 't> AllPaths<'a, 't> {
         (memberships.contains(&true), !memberships.contains(&false))
     }
 
-    /// Records all nodes from which a path leads into an unknown call.
+    /// Records all nodes from which a path leads into an unknown call, even if no execution takes that path.
     fn mark_passed_to_unknown(&mut self, call: FlowNodeId) {
         let mut pending = vec![call];
         while let Some(node) = pending.pop() {
             if self.passed_to_unknown.insert(node) {
-                pending.extend(self.reaching(node).edges.iter().map(|hop| hop.node));
+                let input_scalars = self.known_call_reads(node).map(|call_reads| call_reads.input_scalars);
+                let mut visited_values = FixedBitSet::with_capacity(self.unit.values.flow.values.all.len());
+                let (nodes, node) = (&self.nodes, self.nodes.get(node));
+                collect_unvisited_inputs(
+                    self.unit,
+                    nodes,
+                    node,
+                    input_scalars.as_ref(),
+                    &mut visited_values,
+                    &mut pending,
+                );
             }
         }
     }
