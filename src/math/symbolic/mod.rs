@@ -9,6 +9,7 @@
 
 mod affine;
 mod condition;
+mod disjuncts;
 mod shared;
 mod term;
 

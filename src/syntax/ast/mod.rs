@@ -1,5 +1,6 @@
 //! The abstract syntax: statements, declarations, expressions, names, and the tree of a file.
 
+pub mod control;
 pub mod declaration;
 pub mod expression;
 pub mod input_output;
@@ -7,6 +8,7 @@ pub mod names;
 pub mod statement;
 pub mod tree;
 
+pub use control::*;
 pub use declaration::*;
 pub use expression::*;
 pub use input_output::*;

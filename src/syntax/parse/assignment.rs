@@ -5,10 +5,11 @@ use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, fail, identifier, parenthesised, symbol};
 use super::reference::{keyword_length, reference};
 use super::type_spec::{name_with_arguments, type_spec, type_spec_ahead};
+use crate::ast::control::{ConcurrentControl, ConcurrentHeader};
 use crate::ast::declaration::{TypeSpec, TypeSpecKind};
 use crate::ast::expression::Expression;
 use crate::ast::names::Identifier;
-use crate::ast::statement::{ConcurrentControl, ConcurrentHeader, Statement, StatementKind};
+use crate::ast::statement::{Statement, StatementKind};
 
 /// Parses an assignment (R1032) or a pointer assignment (R1033). A statement function (R1544) is parsed as an
 /// assignment.

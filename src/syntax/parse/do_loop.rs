@@ -6,7 +6,8 @@ use super::lexical::{
     Input, ParseContext, Parsed, comma_list, fail, identifier, label, optional, parenthesised, symbol,
 };
 use super::reference::reference;
-use crate::ast::statement::{DoControl, Locality, StatementKind};
+use crate::ast::control::{DoControl, Locality};
+use crate::ast::statement::StatementKind;
 
 /// Parses R1122 nonlabel-do-stmt, R1121 label-do-stmt, after the keyword.
 pub(super) fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {

@@ -7,7 +7,8 @@ use super::lexical::{
     Input, ParseContext, Parsed, comma_list, identifier, keyword, parenthesised, symbol, word_length,
 };
 
-use crate::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGuard};
+use crate::ast::control::{CaseRange, RankCase, TypeGuard};
+use crate::ast::statement::{Selector, StatementKind};
 
 /// Parses R1141 select-case-stmt, after the keywords.
 pub(super) fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {

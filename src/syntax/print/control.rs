@@ -1,6 +1,7 @@
 //! Prints action statements and the headers of constructs (clauses 9 to 11).
 
 use super::Writer;
+use crate::ast::control::*;
 use crate::ast::declaration::{Association, TypeSpec};
 use crate::ast::expression::{Expression, Reference};
 use crate::ast::names::Identifier;

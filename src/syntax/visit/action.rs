@@ -5,6 +5,7 @@ use super::access::Access;
 use super::declaration::{walk_dimensions, walk_names};
 use super::expression::walk_type_spec;
 use super::visitor::{StatementVisitor, Visitor};
+use crate::ast::control::*;
 use crate::ast::declaration::Association;
 use crate::ast::expression::{ArgumentList, ArgumentValue, Expression, Reference};
 use crate::ast::input_output::*;
