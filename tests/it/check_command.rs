@@ -27,10 +27,7 @@ fn the_exit_status_says_whether_all_hold() {
     );
     let outcome = folder.run(&["check", "."]);
     assert_eq!(outcome.status, 1);
-    assert_eq!(
-        outcome.notes,
-        "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold, 1 not checked; 1 error\n"
-    );
+    assert_eq!(outcome.notes, "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n");
     assert_eq!(folder.run(&["check", "missing.f90", "right.f90"]).status, 2);
     assert_eq!(folder.run(&["stencils-check", "right.f90"]).status, 0);
 }
@@ -288,7 +285,7 @@ fn an_inactive_branch_of_an_included_file_is_reported_once() {
     assert_eq!(locations(&["main.F90"]), ["step.inc:6:8: S009"]);
     // The main file counts its active specification and the one in the inactive include.
     let notes = folder.run(&["check", "--primary-only", "."]).notes;
-    assert!(notes.ends_with(": 2 specifications, 1 hold; 1 error\n"), "{notes}");
+    assert!(notes.ends_with(": 2 specifications, 1 hold, 1 not checked; 1 error\n"), "{notes}");
 }
 
 #[test]

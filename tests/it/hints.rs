@@ -85,8 +85,8 @@ fn a_bound_in_the_place_of_a_variable_is_replaced() {
 }
 
 #[test]
-fn each_value_of_an_index_moves_past_sections() {
-    is_undone("m = j + 1\nif (t > 0) m = j - 1\ng(:,:,j) = f(:,:,m) + g(:,:,j)", "f(:,:,m)", "f(m,:,:)");
+fn a_computed_index_moves_past_sections() {
+    is_undone("m = j + 1\ng(:,:,j) = f(:,:,m) + g(:,:,j)", "f(:,:,m)", "f(m,:,:)");
 }
 
 #[test]

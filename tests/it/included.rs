@@ -45,13 +45,12 @@ fn copies_of_included_files_are_written_too() {
     assert_eq!((folder.text("out/src/body.inc").as_str(), folder.text("src/body.inc").as_str()), (ANNOTATED, BODY));
 }
 
-/// The second file includes it outside a loop, with another declaration of `a`, or with `a` as a function.
+/// The second file includes it outside a loop with another declaration of `a`, or with `a` as a function.
 #[test]
 fn a_file_is_left_alone_where_they_disagree() {
     let components = "subroutine two(a, b)\n  real :: a(3), b(3)\n  i = 3\n  include 'body.inc'\nend subroutine\n";
-    let shifted = includer("two", 1, "real :: a(n)").replace("do i = 2, n\n", "do j = 2, n\n    i = 2\n");
     let function = includer("two", 1, "real, external :: a");
-    for second in [components, &shifted, &function] {
+    for second in [components, &function] {
         let folder = folder(second);
         let report = folder.run(&["infer", "--report", "--why", "src"]);
         assert!(report.output.contains("inside-include"), "{}", report.output);

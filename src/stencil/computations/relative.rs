@@ -46,9 +46,8 @@ pub fn relate(
         })
     };
     if !access.reads.iter().any(|read| read.offsets.iter().enumerate().any(is_described)) {
-        problem = Some(
-            access.open_subscripts.first().map_or((Reason::AbsoluteOnly, first.span), |open| (open.reason, open.span)),
-        );
+        let open = access.open_subscripts.first().map(|open| (open.reason, open.span));
+        problem = open.or(first.first_obstacle()).or(Some((Reason::AbsoluteOnly, first.span)));
     }
     finish(access, problem)
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use camfort_semantics::flow::{FlowPosition, LoopId, ReachingDefinition, SsaValue, VariableId};
+use camfort_semantics::flow::{FlowPosition, LoopId, ReachingDefinition, SsaValue, Use, VariableId};
 use smallvec::SmallVec;
 
 use super::condition::Fact;
@@ -43,6 +43,13 @@ impl ValueContext<'_> {
             distance.insert(distance.partition_point(|(other, _)| *other < id), (id, None));
         }
         Some(distance)
+    }
+
+    /// Returns the next statement after a use that reads the same variable and does not update it.
+    pub fn next_consumer(&self, index: usize) -> Option<FlowPosition> {
+        let (uses, Use { position, variable, .. }) = (&self.flow.effects.uses, self.flow.effects.uses[index]);
+        let later_uses = uses[index..].iter().filter(|usage| usage.variable == variable && usage.position > position);
+        later_uses.map(|usage| usage.position).find(|&position| !self.is_update(position, variable))
     }
 
     /// Returns whether the statement at a position assigns a variable a value that depends on the old one.

@@ -178,6 +178,11 @@ impl Kernel {
         self.reads.iter().any(|read| matches!(read.route, Route::Carried { is_stale: true, .. }))
     }
 
+    /// Returns whether every array is entitled to a specification. One whose reads depend on the build is not.
+    pub fn is_known(&self) -> bool {
+        !self.is_stale() && self.reads.iter().all(|read| read.route != Route::Sentinel)
+    }
+
     /// Returns whether the idioms combine to a valid program that is entitled to a complete specification.
     pub fn is_valid(&self) -> bool {
         let has_neighbour = self.reads.iter().any(|read| {

@@ -119,7 +119,7 @@ fn try_inference(seeds: Range<u64>, figures: &mut Figures) -> Vec<Original> {
     for (case, observation) in cases.into_iter().zip(observations) {
         let text = folder.text(&case.file());
         let comments = comments_above(&text, case.source.root.start);
-        let is_exact = !case.kernel.is_stale();
+        let is_exact = case.kernel.is_known();
         let mismatch = if comments.is_empty() {
             is_exact.then(|| "the root has no comment".to_owned())
         } else {
@@ -148,7 +148,7 @@ fn mismatch(case: &Case, inferred: &Value, observation: &Observation) -> Option<
             .filter(|specification| specification["variables"].as_array().unwrap().iter().any(|name| name == array))
             .flat_map(|specification| specification["region"].as_array().unwrap())
             .collect();
-        for (probe, elements) in probes.iter().enumerate().filter(|_| !(region.is_empty() && case.kernel.is_stale())) {
+        for (probe, elements) in probes.iter().enumerate().filter(|_| !region.is_empty() || case.kernel.is_known()) {
             if let Err(difference) = compare(&case.kernel, &region, probe, elements) {
                 return Some(format!("the specification of '{array}' is wrong: {difference}"));
             }

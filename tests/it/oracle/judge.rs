@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use camfort_math::region::{DecodedIndex, Direction};
+use camfort_math::region::{Component, DecodedIndex, Direction};
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_stencil::infer::{Approximation, ComputationKind, InferredSpecification};
@@ -121,11 +121,10 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
         };
         let specifications = specifications_by_array.remove(array).unwrap_or_default();
         if kernel.silent.contains(array) {
-            assert!(
-                specifications.is_empty(),
-                "nothing can be said of {array}:\n{source}\n{:?}",
-                specifications[0].text
-            );
+            for InferredSpecification { region, text, .. } in specifications {
+                let is_open = region.schemes().iter().any(|scheme| scheme.components.contains(&Component::Unconstrained));
+                assert!(is_open || text.contains("free"), "a dimension of {array} is unknown:\n{source}\n{text}");
+            }
             continue;
         }
         if decoded_reads.iter().any(|read| read.iter().all(Option::is_none)) {

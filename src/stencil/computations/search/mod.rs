@@ -7,8 +7,9 @@
 //!
 //! A variable's dependence on its own earlier value is *history*, and adds no read. The search skips a definition from
 //! an earlier iteration, or from before the loop, if the current path already defines that variable. The exception is a
-//! definition after the statement that consumes the variable, as in `t = t/2; b(i) = t; t = a(i)`: no other path counts
-//! its reads. The search never follows a statement into itself. The result below a statement depends on the path to it.
+//! definition after the next statement that consumes the variable, as in `t = t/2; b(i) = t; t = a(i)`: no other path
+//! counts its reads. The search never follows a statement into itself. The result below a statement depends on the path
+//! to it.
 //!
 //! A completely searched statement is not searched again at the same distance. If the search below a statement was
 //! pruned because of an ancestor on the path, it is repeated once that ancestor has left the path. A cycle is
@@ -193,7 +194,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         root.written = self.statement_reads(node).written.clone();
         let mut visited = Vec::new();
         self.state.record_visit(node, 0);
-        self.enter(&mut root, node, variable, 0, false);
+        self.enter(&mut root, node, variable, 0);
         while let Some(step) = self.state.path.last_mut() {
             let Some(next) = step.pending.checked_sub(1) else {
                 self.state.leave();
@@ -206,7 +207,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 self.gather_plain(&mut root, &mut visited, edge.node, distance);
             } else {
                 visited.push(edge.node);
-                self.enter(&mut root, edge.node, Some(edge.variable), distance, edge.is_earlier);
+                self.enter(&mut root, edge.node, Some(edge.variable), distance);
             }
         }
         self.mark_passed_to_unknown(&mut root);
@@ -276,7 +277,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if self.state.can_skip(edge.node, distance) {
             return None;
         }
-        if self.state.prune_history(edge, self.nodes.get(edge.node).position()) {
+        if self.state.prune_history(edge) {
             root.has_carried_history |= is_carried;
             return None;
         }
@@ -312,7 +313,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 continue;
             };
             match self.is_plain_cache[edge.node] {
-                _ if edge.is_earlier || edge.distance != 0 => drop(path.pop()),
+                _ if edge.may_be_history || edge.distance != 0 => drop(path.pop()),
                 Some(true) => *next += 1,
                 Some(false) => drop(path.pop()),
                 None => {
@@ -351,18 +352,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     /// Pushes an assignment on the search path, records its reads, and finds the definitions that reach it.
-    fn enter(
-        &mut self,
-        root: &mut Root,
-        node: FlowNodeId,
-        variable: Option<VariableId>,
-        distance: DistanceId,
-        is_earlier: bool,
-    ) {
+    fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
         let inflow = self.record_reads(root, node, distance);
-        // The paper's model has no earlier iterations, so every earlier value of the variable is history there.
-        let is_current = !is_earlier && !self.unit.values.paper_mode;
-        self.state.enter((node, self.nodes.get(node).position()), variable, distance, is_current, inflow);
+        self.state.enter(node, variable, distance, inflow);
     }
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.

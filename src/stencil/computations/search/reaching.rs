@@ -1,5 +1,6 @@
 //! The definitions that reach one node.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{
@@ -37,8 +38,9 @@ pub(super) struct FlowEdge {
     pub(super) variable: VariableId,
     /// The iteration distance from the definition to the use, which is zero within one iteration.
     pub(super) distance: DistanceId,
-    /// Whether the value comes from an earlier iteration, or from before the loop around the use.
-    pub(super) is_earlier: bool,
+    /// Whether the value comes from before the loop around the use, or from an earlier iteration in which nothing has
+    /// consumed the variable between the use and the definition.
+    pub(super) may_be_history: bool,
 }
 
 /// Returns the definitions that reach a node. For a call, `input_scalars` is the set of scalars on which the result
@@ -59,6 +61,7 @@ pub(super) fn reaching_definitions(
             inflow.entry_variables.push(variable);
         }
         inflow.has_missing_include |= unit.values.may_be_set_by_missing_include(index);
+        let consumer = LazyCell::new(|| unit.values.next_consumer(index));
         for reaching in unit.values.flow.reaching_definitions(index) {
             let definition = effects.definitions[reaching.definition];
             if !may_belong(unit, enclosing_loop, definition.position) || is_own_result(unit, node, definition) {
@@ -74,8 +77,11 @@ pub(super) fn reaching_definitions(
                 let is_current =
                     reaching.scope == unit.values.common_loop(effects.uses[index].position, definition.position);
                 let is_carried = !distance.is_empty() && !is_current;
-                let is_earlier = is_carried || !unit.values.is_summarising && reaching.scope != enclosing_loop;
-                inflow.edges.push(FlowEdge { node, variable, distance: distances.intern(&distance), is_earlier });
+                let may_be_history = match is_carried {
+                    true => consumer.is_none_or(|consumer| definition.position <= consumer),
+                    false => !unit.values.is_summarising && reaching.scope != enclosing_loop,
+                };
+                inflow.edges.push(FlowEdge { node, variable, distance: distances.intern(&distance), may_be_history });
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use camfort_semantics::flow::{FlowPosition, VariableId};
+use camfort_semantics::flow::VariableId;
 use camfort_source::limits;
 use oxc_index::{IndexVec, index_vec};
 use smallvec::SmallVec;
@@ -19,10 +19,7 @@ pub(super) const DISTANCES: usize = 16;
 /// An assignment on the path of the depth-first search, with the reaching definitions that are still to be followed.
 pub(super) struct PathStep {
     pub(super) node: FlowNodeId,
-    position: FlowPosition,
     pub(super) variable: Option<VariableId>,
-    /// The level of the statement that consumes this step's variable, if only the current iteration lies between them.
-    consumer_level: Option<usize>,
     pub(super) distance: DistanceId,
     /// The previous level of the search path at which this step's variable was defined, if any.
     pub(super) previous_level: Option<usize>,
@@ -94,27 +91,22 @@ impl SearchState {
         self.visited_nodes.drain(..).for_each(|node| self.visits[node].clear());
     }
 
-    /// Pushes a statement on the search path. `is_current` is whether the last statement on the path gets the value
-    /// within one iteration.
+    /// Pushes a statement on the search path.
     pub(super) fn enter(
         &mut self,
-        (node, position): (FlowNodeId, FlowPosition),
+        node: FlowNodeId,
         variable: Option<VariableId>,
         distance: DistanceId,
-        is_current: bool,
         inflow: Rc<Inflow>,
     ) {
         let level = self.path.len();
         self.level[node] = Some(level);
         let previous_level = variable.and_then(|variable| self.defined_at[variable].replace(level));
-        let consumer_level = previous_level.map_or(level.checked_sub(1), |previous| self.path[previous].consumer_level);
         self.record_searched(node, distance, Some(Pruning::default()));
         let (pending, pruning, waiting) = (inflow.edges.len(), Pruning::default(), Vec::new());
         self.path.push(PathStep {
             node,
-            position,
             variable,
-            consumer_level: consumer_level.filter(|_| is_current),
             distance,
             previous_level,
             reaching: inflow,
@@ -149,20 +141,12 @@ impl SearchState {
         outcome.is_some()
     }
 
-    /// Returns whether the search skips the definition at `position` that an edge leads to, and if so records why. The
-    /// definition is skipped if it is on the search path, or if it is the history of a variable that the path defines.
-    pub(super) fn prune_history(&mut self, edge: FlowEdge, position: FlowPosition) -> bool {
-        let definer = self.defined_at[edge.variable].filter(|_| edge.is_earlier);
-        let consumer = definer.and_then(|level| self.path[level].consumer_level);
-        let is_history = consumer.is_none_or(|level| position <= self.path[level].position);
-        let Some(level) = self.level[edge.node].max(definer.filter(|_| is_history)) else { return false };
-        // With another consumer, the definition might not be history.
-        let mut levels = vec![level];
-        if self.level[edge.node].is_none() && position >= self.path[level].position {
-            let definers = std::iter::successors(definer, |&level| self.path[level].previous_level);
-            levels.extend(definers.flat_map(|level| [level, level.saturating_sub(1)]));
-        }
-        self.record_pruning(|pruning| levels.into_iter().for_each(|level| insert(&mut pruning.earlier_values, level)));
+    /// Returns whether the search skips the definition that an edge leads to, and if so records why. The definition is
+    /// skipped if it is on the search path, or if it is the history of a variable that the path defines.
+    pub(super) fn prune_history(&mut self, edge: FlowEdge) -> bool {
+        let definer = self.defined_at[edge.variable].filter(|_| edge.may_be_history);
+        let Some(level) = self.level[edge.node].max(definer) else { return false };
+        self.record_pruning(|pruning| insert(&mut pruning.earlier_values, level));
         true
     }
 

@@ -235,9 +235,8 @@ struct AllPaths<'a, 't> {
     /// The cached definitions that reach each node.
     reaching: BTreeMap<FlowNodeId, Rc<Inflow>>,
     nodes: Nodes,
-    /// The nodes from the root to the current one, each with the variable that it defines and whether its value comes
-    /// from an earlier iteration.
-    path: Vec<(FlowNodeId, Option<VariableId>, bool)>,
+    /// The nodes from the root to the current one, each with the variable that it defines.
+    path: Vec<(FlowNodeId, Option<VariableId>)>,
     flowing: FlowingNodes,
     /// The nodes that flow into unknown calls.
     passed_to_unknown: BTreeSet<FlowNodeId>,
@@ -262,7 +261,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<FlowingNodes> {
         (self.path, self.flowing, self.passed_to_unknown, self.steps) =
             (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
-        self.follow(self.nodes.statement(root), variable, false, &Distance::new())?;
+        self.follow(self.nodes.statement(root), variable, &Distance::new())?;
         Some(std::mem::take(&mut self.flowing))
     }
 
@@ -347,23 +346,8 @@ impl<'a, 't> AllPaths<'a, 't> {
         }
     }
 
-    /// Returns whether an earlier definition of a variable at `position` is history of the current path.
-    fn is_history(&self, variable: VariableId, position: FlowPosition) -> bool {
-        let definers = || self.path.iter().enumerate().filter(|(_, step)| step.1 == Some(variable));
-        let Some((first_level, _)) = definers().next() else { return false };
-        let is_current = !self.unit.values.paper_mode && definers().all(|(_, step)| !step.2);
-        let consumer = first_level.checked_sub(1).filter(|_| is_current);
-        consumer.is_none_or(|level| position <= self.nodes.get(self.path[level].0).position())
-    }
-
     /// Puts a node on the path, and follows every definition that reaches it.
-    fn follow(
-        &mut self,
-        node: FlowNodeId,
-        variable: Option<VariableId>,
-        is_earlier: bool,
-        distance: &Distance,
-    ) -> Option<()> {
+    fn follow(&mut self, node: FlowNodeId, variable: Option<VariableId>, distance: &Distance) -> Option<()> {
         self.steps += 1;
         if self.steps > MAX_STEPS {
             return None;
@@ -373,12 +357,13 @@ impl<'a, 't> AllPaths<'a, 't> {
             return Some(());
         }
         self.flowing.insert((node, distance.clone()));
-        self.path.push((node, variable, is_earlier));
+        self.path.push((node, variable));
         for hop in &self.reaching(node).edges {
             let hop_distance = self.distances.get(hop.distance);
-            let is_history = hop.is_earlier && self.is_history(hop.variable, self.nodes.get(hop.node).position());
-            if !is_history && !self.path.iter().any(|&(node, ..)| node == hop.node) {
-                self.follow(hop.node, Some(hop.variable), hop.is_earlier, &add(distance, &hop_distance))?;
+            let is_history =
+                hop.may_be_history && self.path.iter().any(|&(_, variable)| variable == Some(hop.variable));
+            if !is_history && !self.path.iter().any(|&(node, _)| node == hop.node) {
+                self.follow(hop.node, Some(hop.variable), &add(distance, &hop_distance))?;
             }
         }
         self.path.pop();
