@@ -118,10 +118,13 @@ fn only_safe_fixes_are_applied_by_default() {
 
 #[test]
 fn code_is_repaired_on_request_if_the_repair_is_unique() {
-    let folder = Folder::with(&[("a.f90", &specified(WRONG).replace("a(i-1)", "0*n + a( i - 1 )"))]);
+    // With two neighbouring reads, the whole stencil could have been shifted.
+    let shifted = Folder::with(&[("a.f90", &specified(WRONG))]);
+    assert_eq!(shifted.run(&["check", "--fix", "--fix-code", "a.f90"]).status, 1);
+    let folder = Folder::with(&[("a.f90", &specified(WRONG).replace("a(i-1)", "0*n + a( i + 2 )"))]);
     let diff_run = folder.run(&["check", "--diff", "--fix-code", "a.f90"]);
     assert!(
-        diff_run.output.contains("-    b(i) = a(i) + 0*n + a( i - 1 )\n+    b(i) = a(i) + 0*n + a(i+1)\n"),
+        diff_run.output.contains("-    b(i) = a(i) + 0*n + a( i + 2 )\n+    b(i) = a(i) + 0*n + a(i+1)\n"),
         "{}",
         diff_run.output
     );

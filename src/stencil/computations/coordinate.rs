@@ -58,6 +58,14 @@ impl Coordinate {
             Coordinate::Absolute(AbsoluteIndex { form, .. }) | Coordinate::Other(form, _) => Some(form.clone()),
         }
     }
+
+    /// Returns the constant by which this index exceeds another, if there is one.
+    pub fn distance_from(&self, other: &Coordinate) -> Option<i64> {
+        if let (Coordinate::Relative(axis, offset), Coordinate::Relative(other_axis, other_offset)) = (self, other) {
+            return offset.checked_sub(*other_offset).filter(|_| axis == other_axis);
+        }
+        self.value()?.distance_from(&other.value()?)
+    }
 }
 
 /// A subscript that uses no induction variable of the loops around its computation, such as `1` or `n`.

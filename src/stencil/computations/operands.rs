@@ -4,7 +4,9 @@
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
-use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementKind, Tree, declarative};
+use camfort_syntax::{
+    Expression, Identifier, NameTable, Reference, Statement, StatementId, StatementKind, Tree, declarative,
+};
 
 use super::alignment::{Alignment, Alignments};
 use super::dimension::SectionRange;
@@ -112,4 +114,15 @@ fn mask_axes(unit: &UnitContext<'_>, position: FlowPosition, rank: usize) -> Vec
         Some(collector.axes)
     });
     controlled.filter(|axes| axes.len() == rank).unwrap_or_else(|| vec![SectionRange::default(); rank])
+}
+
+/// Returns whether a statement is inside a construct that has associate names.
+pub(super) fn is_in_association(tree: &Tree, statement: StatementId) -> bool {
+    let mut enclosing = std::iter::successors(tree.construct_of[statement], |&id| tree.constructs[id].parent);
+    enclosing.any(|id| {
+        tree.constructs[id]
+            .headers
+            .first()
+            .is_some_and(|&header| tree.statements[header].kind.selectors().next().is_some())
+    })
 }

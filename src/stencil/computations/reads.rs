@@ -282,6 +282,14 @@ impl ReadCollector<'_, '_> {
             lists.for_each(|list| self.collect_arguments(list, &Alignments::scalar()));
             return true;
         }
+        // The associate name of an array expression is an array, and its elements carry the reads of that expression.
+        let expression = selector_of(context.tree, context.resolved, canonical_symbol(context.resolved, symbol));
+        let mut is_alias = false;
+        if let Some(((statement, selector), alignments)) = expression.filter(|_| !is_associated).zip(alignments) {
+            is_alias = reference.as_name().is_some();
+            let alignments = if is_alias { alignments } else { &Alignments::unknown() };
+            self.inline_selector(statement, span, |collector| collector.collect_expression(selector, alignments));
+        }
         let written = self.written_designator(symbol, reference, &classes);
         let resolved = if is_associated { self.resolved_designator(&written, reference, span) } else { None };
         let (designator, alias) = match resolved {
@@ -303,8 +311,11 @@ impl ReadCollector<'_, '_> {
         }
         let Designator { key, spelling, dimensions, is_composed } = designator;
         let subscripts = self.subscripts(dimensions, alignments.unwrap_or(&left_alignments));
-        self.reads
-            .push(ArrayReference { ordinal: is_composed.into(), ..array(key, spelling, subscripts, !has_unknown) });
+        self.reads.push(ArrayReference {
+            ordinal: is_composed.into(),
+            is_alias,
+            ..array(key, spelling, subscripts, !has_unknown)
+        });
         true
     }
 

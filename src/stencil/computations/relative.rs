@@ -107,7 +107,7 @@ fn new_access(
         spelling: spelling.to_owned(),
         kind: parts[0].0.kind,
         reads: Vec::new(),
-        read_once: !has_repeated_read(reads()),
+        read_once: !has_repeated_read(reads().map(|read| (&read.coordinates, read))),
         default_dimensions: vec![None; parts[0].1[0].coordinates.len()],
         interpretation,
         open_subscripts: Vec::new(),
@@ -154,6 +154,16 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     };
     access.kind = if measures.iter().flatten().any(is_stencil) { ComputationKind::Stencil } else { left.kind };
     access.default_dimensions = default_dimensions(left, &measures, reads.iter().all(|read| read.is_factor));
+    // Different sums may denote the same element away from the boundary.
+    let element = |number: usize| -> Vec<Result<(usize, i64), &Coordinate>> {
+        let place = |(measures, coordinate): (&Vec<Measure>, _)| match measures[number] {
+            Measure::Left(origin, offset) => Ok((origin, offset)),
+            Measure::Row(..) | Measure::Free(_) | Measure::Fixed(..) | Measure::Open(_) => Err(coordinate),
+        };
+        measures.iter().zip(&reads[number].coordinates).map(place).collect()
+    };
+    access.read_once =
+        access.read_once && !has_repeated_read((0..reads.len()).map(|number| (element(number), &reads[number])));
     for (number, read) in reads.iter().enumerate() {
         let (mut offsets, mut is_neighbour) = (Offsets::new(), false);
         for (dimension, measures) in measures.iter().enumerate() {
@@ -243,10 +253,10 @@ pub fn to_paper_model(offsets: &Offsets) -> Offsets {
     offsets.iter().map(|&code| DecodedIndex::decode(code?).offset()).collect()
 }
 
-/// Returns whether two separate references have the same subscripts after normalisation.
-fn has_repeated_read<'r>(mut reads: impl Iterator<Item = &'r ClassifiedRead>) -> bool {
-    let mut first_references: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
-    reads.any(|read| {
-        *first_references.entry(&read.coordinates).or_insert((read.span, read.ordinal)) != (read.span, read.ordinal)
+/// Returns whether two separate references read the same element. Each read comes with a key for its element.
+fn has_repeated_read<'r, K: Ord>(mut reads: impl Iterator<Item = (K, &'r ClassifiedRead)>) -> bool {
+    let mut first_references: BTreeMap<K, (Span, u32)> = BTreeMap::new();
+    reads.any(|(key, read)| {
+        *first_references.entry(key).or_insert((read.span, read.ordinal)) != (read.span, read.ordinal)
     })
 }

@@ -9,7 +9,7 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
-use super::operands::{has_specifiable_operands, operand_references, operands};
+use super::operands::{has_specifiable_operands, is_in_association, operand_references, operands};
 use super::origins::is_shifted;
 use super::reads::is_array_valued;
 use super::search::FlowSearch;
@@ -124,6 +124,8 @@ impl UnitContext<'_> {
         let mut computations = Vec::new();
         for (position, &statement) in flow.statements.iter_enumerated() {
             let kind = &tree.statements[statement].kind;
+            let is_associated = is_in_association(tree, statement);
+            let has_subscripts = |operand| is_associated || has_subscripts(operand);
             let is_specifiable =
                 has_specifiable_operands(kind) && operands(tree, kind, false).into_iter().any(has_subscripts);
             if !is_specifiable && !operands(tree, kind, true).into_iter().any(has_subscripts) {

@@ -207,8 +207,9 @@ impl ReadCollector<'_, '_> {
     }
 
     /// Returns whether a section seems not to conform with the first section on its axis that has both bounds.
+    ///
     /// Different names may stand for the same length, as in `a(2:n1)` beside `b(3:n2)`. That is not assumed if the
-    /// sections start at the same index, or if the limit is that of another axis.
+    /// names would have to be equal, if only one limit is a constant, or if the limit is that of another axis.
     fn has_other_length(&mut self, axis: usize, range: &SectionRange) -> bool {
         let (Some(lower), Some(upper), None) = (&range.lower, &range.upper, &range.stride) else { return false };
         let (lower, upper) = (&lower.form, &upper.form);
@@ -220,7 +221,11 @@ impl ReadCollector<'_, '_> {
             return difference != 0;
         }
         let is_limit = |(_, limit): &(IndexSum, IndexSum)| limit.as_constant().is_none() && limit.has_same_terms(upper);
-        *lower == model_lower || lower.has_same_terms(&model_lower) && self.limits.iter().flatten().any(is_limit)
+        let Some(shift) = lower.distance_from(&model_lower) else { return false };
+        shift == 0
+            || upper.constant_term().checked_sub(model_upper.constant_term()) == Some(shift)
+            || upper.as_constant().is_some() != model_upper.as_constant().is_some()
+            || self.limits.iter().flatten().any(is_limit)
     }
 
     /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for

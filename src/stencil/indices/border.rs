@@ -154,15 +154,26 @@ impl ValueContext<'_> {
         let counter =
             self.counters(position).find(|(_, counter)| alternatives.len() > 1 && moves_index(counter.symbol));
         let mut values = Vec::new();
-        for (number, alternative) in alternatives.into_iter().enumerate() {
+        for (number, alternative) in alternatives.iter().enumerate() {
             let width = counter.and_then(|(id, counter)| {
+                // A boundary value replaces a neighbour at the end that the neighbour would pass.
+                let others = alternatives
+                    .iter()
+                    .enumerate()
+                    .filter(|(other, _)| *other != number)
+                    .flat_map(|(_, values)| values);
+                let own_value = IndexSum::atom(IndexAtom::Variable(counter.symbol));
+                let offsets: Vec<i64> = others.filter_map(|value| value.form.distance_from(&own_value)).collect();
+                let is_at = |sign: i64| offsets.is_empty() || offsets.iter().any(|offset| offset.signum() != -sign);
                 let is_within = |&width: &u64| {
-                    is_excluded(&Iterations::all(self, id, &[]).interior(counter, width.cast_signed()), number)
+                    let [lower, upper] = [-1, 1].map(|sign| if is_at(sign) { width.cast_signed() } else { 0 });
+                    is_excluded(&Iterations::all(self, id, &[]).interior(counter, lower, upper), number)
                 };
-                // Trying the greatest width first saves the other searches for an interior value.
-                Some(MAX_BOUNDARY_WIDTH).filter(is_within).map(|widest| (1..widest).find(is_within).unwrap_or(widest))
+                // One search shows that most values are interior, but a short loop has no room for a wide boundary.
+                let widest = [MAX_BOUNDARY_WIDTH, 2, 1].into_iter().find(is_within)?;
+                Some((1..widest).find(is_within).unwrap_or(widest))
             });
-            for mut value in alternative {
+            for mut value in alternative.iter().cloned() {
                 value.derivation.boundary_width = value.derivation.boundary_width.into_iter().chain(width).min();
                 if !values.contains(&value) {
                     values.push(value);

@@ -3,7 +3,9 @@
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, canonical_symbol, selector_of};
+use camfort_semantics::names::ExpressionContext;
+use camfort_syntax::forms::{as_name, unparenthesised};
 use camfort_syntax::{BinaryOperator, ConstructKind, Expression, ExpressionKind, StatementKind, UnaryOperator};
 
 use super::context::ValueContext;
@@ -56,7 +58,7 @@ impl Evaluator<'_, '_> {
                 return Condition::Not(self.condition(operand).into());
             }
             ExpressionKind::Binary(operations) => operations,
-            _ => return test(None),
+            _ => return self.named_comparison(expression).unwrap_or_else(|| test(None)),
         };
         let (operator, right) = &operations.rest[0];
         let accepts: fn(Ordering) -> bool = match operator {
@@ -75,6 +77,20 @@ impl Evaluator<'_, '_> {
         };
         let difference = self.exact(&operations.first).form.checked_add_multiple(&self.exact(right).form, -1);
         test(difference.map(|difference| (difference, accepts)))
+    }
+
+    /// Returns the comparison whose result a name holds, as `is_last` does after `is_last = i == n`.
+    fn named_comparison(&self, expression: &Expression) -> Option<Condition> {
+        let (values, ExpressionContext { tree, resolved, statement }) = (self.values, self.context);
+        let symbol = canonical_symbol(resolved, resolved.symbol_at(statement, as_name(expression)?)?);
+        let (defined, value) = match selector_of(tree, resolved, symbol) {
+            Some((statement, selector)) => (values.flow.position(statement)?, selector),
+            None => values.only_assignment(self.position, symbol)?,
+        };
+        let ExpressionKind::Binary(operations) = &unparenthesised(value).kind else { return None };
+        let is_junction = matches!(operations.rest[0].0, BinaryOperator::And | BinaryOperator::Or);
+        let is_current = values.common_loop(self.position, defined) == values.flow.loops.innermost(defined);
+        (is_current && !is_junction).then(|| Evaluator::new(values, defined).condition(value))
     }
 }
 

@@ -37,12 +37,10 @@ impl<'a, 't> Iterations<'a, 't> {
         Iterations { values, id, counter: None, facts }
     }
 
-    /// Keeps the iterations in which `counter` is at least `width` away from both ends of its range.
-    pub(super) fn interior(self, counter: InductionVariable, width: i64) -> Self {
-        Iterations {
-            counter: Some((counter.symbol, self.values.range(self.id, counter).narrowed(width, width))),
-            ..self
-        }
+    /// Keeps the iterations in which `counter` is at least these distances away from the ends of its range.
+    pub(super) fn interior(self, counter: InductionVariable, lower: i64, upper: i64) -> Self {
+        let range = self.values.range(self.id, counter).narrowed(lower, upper);
+        Iterations { counter: Some((counter.symbol, range)), ..self }
     }
 
     /// Keeps the iterations after the first, and omits the last one too if `omits_last` is set.

@@ -43,7 +43,7 @@ impl Idioms {
             1 => format!("modulo({before},99)+1"),
             2 => format!("min({index},99)"),
             3 => format!("max(1,{index})"),
-            4 => format!("merge(1,{index},{name}==80)"),
+            4 => format!("merge(1,{index},{name}=={})", passed_end(offset)),
             5 => format!("max(min({index},99),1)"),
             6 if self.has_statements => self.associate(&index),
             7 => format!("int({index})"),
@@ -96,7 +96,7 @@ impl Idioms {
                 Vec::new()
             }
             _ => vec![
-                format!("if ({loop_variable} == 80) then"),
+                format!("if ({loop_variable} == {}) then", passed_end(offset)),
                 format!("{name} = 1"),
                 "else".into(),
                 format!("{name} = {index}"),
@@ -106,4 +106,9 @@ impl Idioms {
         self.prelude.extend(lines);
         Some(name)
     }
+}
+
+/// Returns the end of the loops that a neighbour at this offset would pass.
+fn passed_end(offset: i64) -> i64 {
+    if offset < 0 { 10 } else { 80 }
 }

@@ -122,7 +122,8 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
         let specifications = specifications_by_array.remove(array).unwrap_or_default();
         if kernel.silent.contains(array) {
             for InferredSpecification { region, text, .. } in specifications {
-                let is_open = region.schemes().iter().any(|scheme| scheme.components.contains(&Component::Unconstrained));
+                let is_open =
+                    region.schemes().iter().any(|scheme| scheme.components.contains(&Component::Unconstrained));
                 assert!(is_open || text.contains("free"), "a dimension of {array} is unknown:\n{source}\n{text}");
             }
             continue;

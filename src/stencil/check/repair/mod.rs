@@ -25,7 +25,7 @@ use camfort_source::{Span, limits};
 
 use super::input::CheckInput;
 use super::notation;
-use crate::computations::{ClassifiedRead, WrittenForm};
+use crate::computations::{ClassifiedRead, Coordinate, WrittenForm, WrittenSubscript};
 use change::{Change, ChangeSite, Mistake};
 use order::Disorder;
 use world::{ArrayId, conforms};
@@ -77,7 +77,8 @@ impl<'j, 's> Repairs<'j, 's> {
             let is_new = |(_, candidate): &Candidate| {
                 (candidate.span, &candidate.replacement) != (change.span, &change.replacement)
             };
-            if conforms(input, statement, &change.changed) && candidates.iter().all(is_new) {
+            let is_edit = notation::compact_text(input.scopes.tree, change.span).as_ref() != Some(&change.replacement);
+            if is_edit && conforms(input, statement, &change.changed) && candidates.iter().all(is_new) {
                 let deviation = conventions.deviation(statement, &change);
                 let disorder = order::disorder(statement, &change);
                 candidates.push((Likelihood { deviation, mistake: change.mistake, disorder }, change));
@@ -115,28 +116,51 @@ impl<'j, 's> Repairs<'j, 's> {
     /// which is good enough for advice but not for an automatic edit. After a wrong edit the code would satisfy the
     /// specification, and the bug could no longer be found.
     ///
-    /// A shift of the left side is possible wherever all reads are off by the same amount, so it counts as an
-    /// alternative only if it simplifies the left side. A scalar in a subscript may have got a wrong value elsewhere,
-    /// so a read with one is never known to be wrong.
+    /// The mistake may also be in a statement that has no candidates: one that sets an index or carries a value, the
+    /// loop, or the assignment that a mask controls.
     pub(super) fn is_only_repair(&self, change: &Change, counts: &RepairCounts) -> bool {
         let count = |change: &Change| counts.get(&(change.span, change.replacement.clone()));
-        let is_rival = |candidate: &Change| {
-            !std::ptr::eq(candidate, change)
-                && (candidate.site != ChangeSite::LeftSide || candidate.length_change() < 0)
-                && count(candidate) >= count(change)
-        };
-        let is_computed = |read: &ClassifiedRead| read.span == change.span && has_computed_change(read, change);
-        !self.checked.all_reads().any(is_computed)
+        let is_rival = |candidate: &Change| !std::ptr::eq(candidate, change) && count(candidate) >= count(change);
+        let is_doubtful =
+            |read: &ClassifiedRead| read.is_carried || read.span == change.span && has_computed_change(read, change);
+        let mut left_subscripts = self.checked.computation.left.written.iter().flat_map(|left| &left.subscripts);
+        let is_left_computed = change.site == ChangeSite::LeftSide
+            && left_subscripts.any(|subscript| subscript.form == WrittenForm::Computed);
+        !is_left_computed
+            && !self.checked.all_reads().any(is_doubtful)
+            && !self.may_be_shifted(change)
             && !self.candidates.iter().any(|(_, candidate)| is_rival(candidate))
             && !repeats_one_of_several(change)
     }
+
+    /// Returns whether a change has the same effect as a shift of all reads of an array. It then moves a read from one
+    /// end of the stencil to the other, and exchanges the coefficients if the whole stencil was shifted by mistake.
+    fn may_be_shifted(&self, change: &Change) -> bool {
+        let shape = |reads: &[ClassifiedRead]| -> Option<BTreeSet<Vec<i64>>> {
+            let elements: BTreeSet<&Vec<Coordinate>> = reads.iter().map(|read| &read.coordinates).collect();
+            let first = *elements.first().filter(|_| elements.len() > 1)?;
+            elements
+                .iter()
+                .map(|element| element.iter().zip(first).map(|(own, first)| own.distance_from(first)).collect())
+                .collect()
+        };
+        let has_same_shape = |(&array, reads): (&ArrayId, &Vec<ClassifiedRead>)| {
+            shape(reads).is_some_and(|new_shape| shape(self.checked.reads(array)) == Some(new_shape))
+        };
+        change.changed.reads.iter().any(has_same_shape)
+    }
 }
 
-/// Returns whether a change edits a subscript of a read whose value comes from another statement.
+/// Returns whether a change edits a subscript whose value comes from another statement or from a function.
 fn has_computed_change(read: &ClassifiedRead, change: &Change) -> bool {
     let [old_texts, new_texts] = &change.subscripts;
+    // The mistake in `i+reach` or `mod(i,n)` may be in the value of the second name.
+    let is_computed = |subscript: &WrittenSubscript, text: &str| {
+        let name_count = camfort_source::words(text.as_bytes()).filter(|word| word[0].is_ascii_alphabetic()).count();
+        subscript.form == WrittenForm::Computed || subscript.form == WrittenForm::Direct && name_count > 1
+    };
     let mut subscripts = read.subscripts.iter().zip(old_texts.iter().zip(new_texts));
-    subscripts.any(|(subscript, (old, new))| old != new && subscript.form == WrittenForm::Computed)
+    subscripts.any(|(subscript, (old, new))| old != new && is_computed(subscript, old))
 }
 
 /// Returns whether a change turns a reference into a copy of another read of the array, although the array has several

@@ -22,6 +22,7 @@
 //! is [plain](FlowSearch::is_plain). The path does not matter for it, so its reads are gathered in any order.
 
 mod distances;
+mod kept;
 mod levels;
 mod node;
 mod passed_to_unknown;
@@ -210,6 +211,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 self.enter(&mut root, edge.node, Some(edge.variable), distance);
             }
         }
+        self.mark_kept_reads(&mut root);
         self.mark_passed_to_unknown(&mut root);
         if root.is_incomplete
             && (self.visit_count > VISITS || self.examined_count > HOPS || self.computed_count > FOUND)
@@ -277,7 +279,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if self.state.can_skip(edge.node, distance) {
             return None;
         }
-        if self.state.prune_history(edge) {
+        if let Some(level) = self.state.prune_history(edge) {
+            if level > 0 && distance != self.state.path[level].distance {
+                self.record_cycle(level);
+            }
             root.has_carried_history |= is_carried;
             return None;
         }

@@ -7,13 +7,13 @@ use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId, canonical_symbol, scalar_variable, selector_of,
 };
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{Argument, Expression, ExpressionKind, StatementId, Tree};
+use camfort_syntax::{Argument, Expression, ExpressionKind};
 use fixedbitset::FixedBitSet;
 
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
 use crate::computations::called::SubroutineCall;
-use crate::computations::operands::operands;
+use crate::computations::operands::{is_in_association, operands};
 use crate::computations::unit::UnitContext;
 use crate::indices::ValueContext;
 
@@ -156,16 +156,6 @@ fn input_uses(unit: &UnitContext<'_>, node: FlowNode, input_scalars: Option<&BTr
         !unit.values.is_loop_counter(position, flow.effects.variables.symbol(variable))
     });
     uses
-}
-
-fn is_in_association(tree: &Tree, statement: StatementId) -> bool {
-    let mut enclosing = std::iter::successors(tree.construct_of[statement], |&id| tree.constructs[id].parent);
-    enclosing.any(|id| {
-        tree.constructs[id]
-            .headers
-            .first()
-            .is_some_and(|&header| tree.statements[header].kind.selectors().next().is_some())
-    })
 }
 
 /// Adds the uses of the scalars in the selectors of the associate names in an expression, and the uses of its own

@@ -44,6 +44,8 @@ pub(super) struct SearchState {
     visited_nodes: Vec<FlowNodeId>,
     /// The visited calls with unknown reads.
     pub(super) unknown_calls: Vec<FlowNodeId>,
+    /// The visited nodes that may keep a value for any number of iterations.
+    pub(super) keeping_nodes: Vec<FlowNodeId>,
 }
 
 /// A visit of the search to a statement at one iteration distance.
@@ -64,6 +66,7 @@ impl SearchState {
             visits: (0..node_count).map(|_| SmallVec::new()).collect(),
             visited_nodes: Vec::new(),
             unknown_calls: Vec::new(),
+            keeping_nodes: Vec::new(),
         }
     }
 
@@ -141,13 +144,14 @@ impl SearchState {
         outcome.is_some()
     }
 
-    /// Returns whether the search skips the definition that an edge leads to, and if so records why. The definition is
-    /// skipped if it is on the search path, or if it is the history of a variable that the path defines.
-    pub(super) fn prune_history(&mut self, edge: FlowEdge) -> bool {
+    /// If the search skips the definition that an edge leads to, records why and returns the level of the responsible
+    /// ancestor. The definition is skipped if it is on the search path, or if it is the history of a variable that the
+    /// path defines.
+    pub(super) fn prune_history(&mut self, edge: FlowEdge) -> Option<usize> {
         let definer = self.defined_at[edge.variable].filter(|_| edge.may_be_history);
-        let Some(level) = self.level[edge.node].max(definer) else { return false };
+        let level = self.level[edge.node].max(definer)?;
         self.record_pruning(|pruning| insert(&mut pruning.earlier_values, level));
-        true
+        Some(level)
     }
 
     /// Calls `update` to record why the search skipped a definition below the last statement on the search path.

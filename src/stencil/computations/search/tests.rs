@@ -434,6 +434,17 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
                         )
                     })
                     .collect();
+                // The oracle does not know which values a cycle keeps.
+                let has_unknown_age =
+                    |distance: &Distance| distance.last().is_some_and(|(_, iterations)| iterations.is_none());
+                let kept: BTreeSet<_> =
+                    actual.iter().filter(|read| has_unknown_age(&read.1)).map(|read| read.0).collect();
+                let [actual, expected] = [actual, expected].map(|reads| -> BTreeSet<_> {
+                    let comparable = |(position, distance, is_passed)| {
+                        (position, (!kept.contains(&position)).then_some(distance), is_passed)
+                    };
+                    reads.into_iter().map(comparable).collect()
+                });
                 if actual != expected || !absorbed_positions.iter().eq(&expected_through) {
                     result = Err(format!(
                         "{text}root {position:?}, paper {paper_mode}\nmissing: {:?}\ntoo many: {:?}\nthrough {absorbed_positions:?}, expected {expected_through:?}",
