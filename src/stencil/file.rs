@@ -148,11 +148,13 @@ impl Stencils {
             file.inference = infer::infer(file.view.tree(), &file.computations, options, &self.drafts);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()));
+        let mut changed_indices = BTreeSet::new();
         for ((id, array), description) in descriptions {
             let index = file.computations.partition_point(|computation| computation.id() < id);
             file.computations[index].arrays[array] = description;
-            withdraw_build_dependent(&mut file.computations[index]);
+            changed_indices.insert(index);
         }
+        changed_indices.into_iter().for_each(|index| withdraw_build_dependent(&mut file.computations[index]));
         file
     }
 

@@ -46,6 +46,7 @@ impl<'p> FileView<'p> {
             return self.clone();
         }
         let view = self.in_configuration(self.configuration().clone());
+        view.data.varying_macros.get_or_init(|| Arc::clone(&macros));
         view.data
             .tree
             .get_or_init(|| self.tree_as_written(&arrays).map_or_else(|| Arc::clone(self.shared_tree()), Arc::new));

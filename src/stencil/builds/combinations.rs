@@ -38,8 +38,11 @@ impl<'p> Combinations<'p> {
         };
         let dependent_lines = |&statement: &Span| {
             let (mut spans, mut names) = (vec![statement], FxHashSet::default());
-            let mut dependencies = Vec::new();
+            let (mut dependencies, mut visited) = (Vec::new(), FxHashSet::default());
             while let Some(span) = spans.pop() {
+                if !visited.insert(span) {
+                    continue;
+                }
                 dependencies.push(lines(span));
                 let text = texts.bytes(span);
                 let new_names = word_ranges(text).map(|word| lower_case(&text[word]));
@@ -78,7 +81,7 @@ fn definitions(view: &FileView<'_>, views: &[FileView<'_>]) -> Definitions {
 
 /// Returns the span of the innermost loop around a statement, or else of its unit. Returns `None` unless that span and
 /// the statement lie in one file.
-fn scope(tree: &Tree, id: StatementId) -> Option<Span> {
+pub(super) fn scope(tree: &Tree, id: StatementId) -> Option<Span> {
     let constructs = std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
     let (first, last) = match constructs.map(|id| &tree.constructs[id]).find(|found| found.kind == ConstructKind::Do) {
         Some(innermost_loop) => (*innermost_loop.headers.first()?, innermost_loop.last),

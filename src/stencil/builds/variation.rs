@@ -11,11 +11,12 @@ use camfort_project::workspace::FileView;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
 use camfort_source::{LineRole, LogicalStatement, MacroForm, SourceForm, Span, VaryingMacros, limits, line_role};
-use camfort_syntax::{Name, StatementId, Tree};
+use camfort_syntax::{DoControl, Name, StatementId, StatementKind, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::combinations::scope;
 use super::{assigned_names, lower_case, word_ranges};
-use crate::computations::{ArrayAccess, Computation, Reason, RelativeRead};
+use crate::computations::{ArrayAccess, Computation, Reason, RelativeRead, statements_on_line};
 
 /// The kind of a piece of text whose meaning depends on the build.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,7 +56,7 @@ impl NameVariation {
 }
 
 /// The maximum number of passes over a file. Each pass follows the definitions that come after their uses one step.
-const MAX_PASSES: usize = 8;
+const MAX_PASSES: usize = 32;
 
 /// The dependence of a file's statements on the build.
 pub(crate) struct Variations<'v> {
@@ -65,6 +66,8 @@ pub(crate) struct Variations<'v> {
     symbols: FxHashMap<SymbolId, NameVariation>,
     procedures: FxHashMap<Name, NameVariation>,
     statements: FxHashMap<StatementId, StatementVariation>,
+    /// Whether the limit on passes was reached, so that any statement may vary.
+    is_unfinished: bool,
 }
 
 impl<'v> Variations<'v> {
@@ -75,10 +78,11 @@ impl<'v> Variations<'v> {
         let symbols: FxHashMap<_, _> = constants_with_alternatives(tree, resolved).into_iter().map(varying).collect();
         let mut has_changed = !macros.is_empty() || !symbols.is_empty() || tree.source.is_fypp;
         let (procedures, statements) = Default::default();
-        let mut variations = Variations { tree, resolved, macros, symbols, procedures, statements };
+        let mut variations =
+            Variations { tree, resolved, macros, symbols, procedures, statements, is_unfinished: false };
         let mut pass_count = 0;
-        while std::mem::take(&mut has_changed) && !limits::reached!(MAX_PASSES, pass_count == MAX_PASSES) {
-            pass_count += 1;
+        while has_changed && !limits::reached!(MAX_PASSES, pass_count == MAX_PASSES) {
+            (pass_count, has_changed) = (pass_count + 1, false);
             for id in tree.statements.indices() {
                 let variation = variations.scan(id);
                 if !variation.inner_names.is_empty() || !variation.texts.is_empty() {
@@ -87,7 +91,7 @@ impl<'v> Variations<'v> {
                 }
             }
         }
-        variations
+        Variations { is_unfinished: has_changed, ..variations }
     }
 
     /// Returns whether the reads of a procedure may depend on the build.
@@ -97,15 +101,49 @@ impl<'v> Variations<'v> {
 
     /// Removes the description of each array whose reads may depend on the build.
     pub(crate) fn withdraw_dependent(&self, computation: &mut Computation) {
-        let (id, on_left) = (computation.statement, self.obstacle_on_left(computation.statement));
+        let id = computation.statement;
+        let last = if computation.shared_arrays.is_empty() { id + 1 } else { statements_on_line(self.tree, id).end };
+        let on_left = (id.raw()..last.raw()).find_map(|id| self.obstacle_on_left(StatementId::from_raw(id)));
+        let unfinished = self.is_unfinished.then(|| (Reason::SearchLimit, self.tree.statements[id].span));
         let inner_names = self.statements.get(&id).map(|variation| &variation.inner_names);
         let in_macro = |access: &ArrayAccess| {
             let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
             inner_names?.contains(&name).then_some((Reason::InsideMacro, self.tree.statements[id].span))
         };
         computation.withdraw(|access| {
-            on_left.or_else(|| access.reads.iter().find_map(|read| self.obstacle(read))).or_else(|| in_macro(access))
+            on_left
+                .or(unfinished)
+                .or_else(|| access.reads.iter().find_map(|read| self.obstacle(read)))
+                .or_else(|| in_macro(access))
+                .or_else(|| self.obstacle_in_header(id, access))
         });
+    }
+
+    /// Finds a branch of an included file on which the reads of a statement in that file depend. The configurations of
+    /// a file do not activate the branches of its headers.
+    fn obstacle_in_header(&self, id: StatementId, access: &ArrayAccess) -> Option<(Reason, Span)> {
+        let (source, span) = (&self.tree.source, self.tree.statements[id].span);
+        let scope = Some(id).filter(|_| !source.texts.is_in_root(span)).and_then(|id| scope(self.tree, id))?;
+        let words = |span: Span| {
+            word_ranges(source.texts.bytes(span)).map(move |word| lower_case(&source.texts.bytes(span)[word]))
+        };
+        let holds_read = |conditional: &&Span| {
+            !conditional.encloses(span) && access.reads.iter().any(|read| conditional.encloses(read.span))
+        };
+        let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
+        let may_add_read = |&&branch: &&Span| {
+            let mut assigned = assigned_names(source.texts.bytes(branch));
+            let is_subscript =
+                |scalar: String| access.reads.iter().any(|read| words(read.span).any(|word| word == scalar));
+            match words(branch).any(|word| word == name) {
+                true => span.encloses(branch) || assigned.next().is_some(),
+                false => assigned.any(is_subscript),
+            }
+        };
+        let mut earlier_branches =
+            source.inactive_spans.iter().filter(|branch| scope.encloses(**branch) && branch.start < span.end);
+        let branch = source.conditionals.iter().find(holds_read).or_else(|| earlier_branches.find(may_add_read))?;
+        Some((Reason::ConfigurationsDiffer, *branch))
     }
 
     fn obstacle(&self, read: &RelativeRead) -> Option<(Reason, Span)> {
@@ -175,7 +213,15 @@ impl<'v> Variations<'v> {
             return None;
         }
         let name = self.tree.names.get(&lower_case(spelling))?;
-        self.procedures.get(&name).or_else(|| self.symbols.get(&self.resolved.symbol_at(id, name)?))
+        let variation = self.procedures.get(&name).or_else(|| self.symbols.get(&self.resolved.symbol_at(id, name)?))?;
+        // The value that a variable had before does not matter in its own loop.
+        let mut enclosing = std::iter::successors(self.tree.construct_of[id], |&id| self.tree.constructs[id].parent);
+        let is_counter = enclosing.any(|construct| {
+            let header = self.tree.constructs[construct].headers.first().map(|&id| &self.tree.statements[id].kind);
+            matches!(header, Some(StatementKind::Do { control: DoControl::Counted { variable, .. }, .. })
+                if variable.as_name().is_some_and(|counter| counter.name == name))
+        });
+        (!is_counter).then_some(variation)
     }
 
     /// Passes the dependence of a statement on to the names that it defines. Returns whether anything was new.
@@ -229,9 +275,9 @@ fn constants_with_alternatives(tree: &Tree, resolved: &Resolved) -> Vec<SymbolId
     let code_lines = lines.filter(|line| line_role(line, tree.source.form) == LineRole::Code);
     let names: FxHashSet<Name> = code_lines.flat_map(assigned_names).filter_map(|name| tree.names.get(&name)).collect();
     let constants = resolved.symbols().enumerate().filter(|(_, symbol)| {
-        matches!(symbol.kind, SymbolKind::Parameter(Some(_)))
-            && symbol.declaration_span.is_some()
-            && names.contains(&symbol.name)
+        // Without its branch, the constant has no declaration.
+        let is_declared = symbol.declaration_span.is_some();
+        names.contains(&symbol.name) && (!is_declared || matches!(symbol.kind, SymbolKind::Parameter(Some(_))))
     });
     constants.map(|(index, _)| SymbolId::from_usize(index)).collect()
 }

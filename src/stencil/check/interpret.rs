@@ -1,4 +1,4 @@
-//! Interprets the subscripts that have no DO variable in the way that their specifications do.
+//! Interprets the subscripts that are not neighbourhood indices in the way that their specifications do.
 
 use std::collections::BTreeMap;
 

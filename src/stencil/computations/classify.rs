@@ -135,14 +135,15 @@ impl Classifier<'_, '_> {
         }
         let is_direct = |subscript: &Subscript| matches!(&subscript.kind, SubscriptKind::Index(values) if values.len() == 1 && !values[0].derivation.is_computed);
         let mut reads: SmallVec<[ClassifiedRead; 1]> = SmallVec::new();
+        let (is_single, mut seen) = (combinations.len() == 1, BTreeSet::new());
         for combination in combinations {
             let values: Option<SmallVec<[Value; 3]>> = combination.into_iter().map(|(value, _)| value).collect();
             let Some(values) = values else { continue };
             let written = |((coordinate, based), subscript)| {
                 (coordinate, WrittenSubscript { based, ..WrittenSubscript::new(subscript) })
             };
-            let (coordinates, subscripts) = values.into_iter().zip(&read.subscripts).map(written).unzip();
-            if reads.iter().all(|other| other.coordinates != coordinates) {
+            let (coordinates, subscripts): (Vec<_>, _) = values.into_iter().zip(&read.subscripts).map(written).unzip();
+            if is_single || seen.insert(coordinates.clone()) {
                 reads.push(ClassifiedRead {
                     coordinates,
                     subscripts,

@@ -109,7 +109,7 @@ pub struct LeftSide {
 }
 
 impl LeftSide {
-    /// Returns the subscripts that have no DO variable and can be origins, each with its dimension (from 0).
+    /// Returns the subscripts that are not neighbourhood indices but can be origins, each with its dimension (from 0).
     pub fn bases(&self) -> impl Iterator<Item = (usize, &BasedIndex)> {
         let subscripts = self.written.iter().flat_map(|target| &target.subscripts);
         subscripts.enumerate().filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)))
@@ -155,7 +155,7 @@ pub struct ClassifiedRead {
 }
 
 impl ClassifiedRead {
-    /// Returns the subscript in a dimension (from 0) as a base plus a constant, if it has no DO variable.
+    /// Returns the subscript in a dimension (from 0) as a base plus a constant, unless it is a neighbourhood index.
     pub fn based_index(&self, dimension: usize) -> Option<&BasedIndex> {
         self.subscripts.get(dimension)?.based.as_ref()
     }
@@ -191,7 +191,7 @@ pub struct WrittenSubscript {
     pub constant_name: Option<Box<str>>,
     /// Whether the subscript is written directly, is computed, or selects several indices.
     pub form: WrittenForm,
-    /// The subscript as a base plus a constant, if it has no DO variable and other origins are considered.
+    /// The subscript as a base plus a constant, if it is not a neighbourhood index and other origins are considered.
     pub based: Option<BasedIndex>,
     /// Whether the subscript is a section whose length differs from that of the left side, or seems to.
     pub has_other_length: bool,

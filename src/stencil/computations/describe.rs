@@ -173,7 +173,7 @@ fn classify_array(
     let passed_read = contributions.iter().find(|contribution| contribution.is_passed_to_unknown);
     let problems = [
         unparsed_mention(unit, root, first.array.symbol).map(|span| (Reason::UnparsedStatementInFlow, span)),
-        root.is_incomplete.then_some((Reason::SearchLimit, first.span)),
+        (root.is_incomplete || unit.has_skipped_inlining()).then_some((Reason::SearchLimit, first.span)),
         (!first.is_known_array).then_some((Reason::UndeclaredArray, first.span)),
         root.has_missing_include.then_some((Reason::MissingInclude, first.span)),
         passed_read.map(|contribution| (Reason::ProcedureInFlow, contribution.read.span)),

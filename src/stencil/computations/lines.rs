@@ -9,16 +9,18 @@ use crate::spec::ComputationKind;
 
 /// Returns the statements that share the source line of a statement.
 pub fn statements_on_line(tree: &Tree, statement: StatementId) -> Range<StatementId> {
-    let statements = &tree.source.statements;
-    let first = statement.raw().saturating_sub(statements[statement.index()].position_on_line);
-    let later_count = statements[statement.index() + 1..].iter().take_while(|next| next.position_on_line > 0).count();
-    StatementId::from_raw(first)..statement + later_count + 1
+    let later = tree.source.statements[statement.index() + 1..].iter().take_while(|next| next.position_on_line > 0);
+    first_on_line(tree, statement)..statement + later.count() + 1
+}
+
+fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId {
+    StatementId::from_raw(statement.raw().saturating_sub(tree.source.statements[statement.index()].position_on_line))
 }
 
 /// Moves the reads of each array on a line to the first computation that reads it in the same way. The computations
 /// must be in source order.
 pub(super) fn join_lines(tree: &Tree, computations: &mut [Computation]) {
-    let first_on_line = |computation: &Computation| statements_on_line(tree, computation.statement).start;
+    let first_on_line = |computation: &Computation| first_on_line(tree, computation.statement);
     for line in computations.chunk_by_mut(|previous, next| first_on_line(previous) == first_on_line(next)) {
         for number in (0..line.len()).filter(|_| line.len() > 1).collect::<Vec<_>>() {
             (0..line[number].arrays.len()).for_each(|index| join_array(tree, line, number, index));

@@ -1,12 +1,11 @@
 //! Array computations: the elements of each array that an assignment reads, relative to its left side.
 //!
-//! - *root*: an assignment in a loop whose value depends on an array read with an induction variable in its subscripts;
+//! - *root*: a statement that depends on an array read that varies with a loop, or on a neighbour of another origin;
 //! - *neighbourhood index*: `i + c` for an induction variable `i`;
 //! - *absolute index*: an index that has no induction variable and is invariant in the loops;
 //! - *origin*: the value from which an offset counts. It is usually an induction variable;
 //! - *relativisation*: if the left side has `i + c`, every read index over `i` is shifted by `-c`;
-//! - *consistency*: in each dimension, the reads use variables of the left side, use a single other variable, or are
-//!   absolute;
+//! - *open dimension*: one in which a read has neither an origin nor a fixed index;
 //! - *multiplicity*: whether two reads that flow to the root have the same subscripts.
 //!
 //! Entry point: [`computations`]; result: a list of [`Computation`]. Reads are [`Offsets`], the paper's subscript

@@ -3,7 +3,7 @@
 /// Why an array gets no specification (docs/reference/semantics.md, section 5).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Reason {
-    /// One of the reads has only absolute indices, such as `a(1,n)`, so the set of offsets is unconstrained.
+    /// The reads have only absolute indices, as in `a(1,n)`, or leave the set of offsets unconstrained.
     AbsoluteOnly,
     /// An index such as `2*i`, `i*j`, `i + j`, `n - i`.
     NonNeighbourIndex,

@@ -194,8 +194,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
             // A single section such as `work(k+1:k+n)` is a part of a work array, and `w(k+192)` is part of a table.
             is_neighbour |= offset != 0
                 && read.based_index(dimension).is_none_or(|index| {
-                    let is_alone = index.kind == BaseKind::Section
-                        && !left.common_parts.contains(&index.form.clone().with_constant(0));
+                    let is_alone = index.kind == BaseKind::Section && !left.common_parts.contains(&index.base());
                     !is_alone && offset.unsigned_abs() <= MAX_BOUNDARY_WIDTH
                 });
             offsets.push(Some(

@@ -89,4 +89,9 @@ impl<'t> UnitContext<'t> {
         self.inlined_count.set(count);
         !limits::exceeds!(count, INLINED)
     }
+
+    /// Returns whether an associate name or a function could not be inlined, so that reads may be missing.
+    pub(super) fn has_skipped_inlining(&self) -> bool {
+        self.inlined_count.get() > INLINED
+    }
 }

@@ -94,8 +94,11 @@ impl Evaluator<'_, '_> {
         let is_neighbour = |value: &Index| value.derivation.source.is_some() && value.offset() != 0;
         let mut values = arguments.swap_remove(find(&|value| self.has_counter(value)).or_else(|| find(&is_neighbour))?);
         let moving_value = values.iter().find(|value| self.has_counter(value) || is_neighbour(value))?.clone();
+        let are_certain = arguments.iter().all(|values| values.len() == 1);
         for mut limit in arguments.into_iter().flatten() {
-            if let (Some(distance), [_]) = (limit.form.distance_from(&moving_value.form), values.as_slice()) {
+            if let (Some(distance), [_], true) =
+                (limit.form.distance_from(&values[0].form), values.as_slice(), are_certain)
+            {
                 // Both move, but one of them is always the smaller.
                 if (distance < 0) == (end == End::Upper) {
                     values[0] = limit;

@@ -45,10 +45,13 @@ impl ValueContext<'_> {
         Some(distance)
     }
 
-    /// Returns the next statement after a use that reads the same variable and does not update it.
+    /// Returns the next statement in the loops around a use that reads the same variable and does not update it.
     pub fn next_consumer(&self, index: usize) -> Option<FlowPosition> {
         let (uses, Use { position, variable, .. }) = (&self.flow.effects.uses, self.flow.effects.uses[index]);
-        let later_uses = uses[index..].iter().filter(|usage| usage.variable == variable && usage.position > position);
+        let outermost_loop = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position)).last()?;
+        let in_loop =
+            uses[index..].iter().take_while(|usage| self.flow.positions_of(outermost_loop).contains(&usage.position));
+        let later_uses = in_loop.filter(|usage| usage.variable == variable && usage.position > position);
         later_uses.map(|usage| usage.position).find(|&position| !self.is_update(position, variable))
     }
 

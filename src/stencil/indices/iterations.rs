@@ -6,7 +6,7 @@
 
 use std::cmp::Ordering;
 
-use camfort_semantics::flow::{BlockId, BranchChoice, FlowPosition, InductionVariable, LoopId, VariableId};
+use camfort_semantics::flow::{BlockId, BranchChoice, Definition, FlowPosition, InductionVariable, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::{CaseRange, Expression};
@@ -110,15 +110,21 @@ impl<'a, 't> Iterations<'a, 't> {
     /// Returns the positions in the loop that certainly overwrite a variable in these iterations, in order. A partial
     /// definition counts only at `repeated`, because it overwrites the value that it gave before.
     pub(super) fn overwrites(&self, variable: VariableId, repeated: Option<FlowPosition>) -> Vec<FlowPosition> {
-        let (flow, positions) = (self.values.flow, self.values.flow.positions_of(self.id));
-        let definitions = flow.values.definitions.items(variable).iter().map(|&id| flow.effects.definitions[id]);
-        let mut overwrites = Vec::new();
-        for definition in definitions.filter(|definition| positions.contains(&definition.position)) {
-            let assigns_whole = || self.values.assigned_scalar(definition.position) == Some(variable);
-            let overwrites_if_executed = || repeated == Some(definition.position) || assigns_whole();
-            if definition.kills || overwrites_if_executed() && self.is_executed(definition.position) == Some(true) {
-                overwrites.push(definition.position);
-            }
+        let (values, flow) = (self.values, self.values.flow);
+        let positions = flow.positions_of(self.id);
+        let whole_definitions = values.memo.whole_definitions.get_or_compute((self.id, variable), || {
+            let definitions = flow.values.definitions.items(variable).iter().map(|&id| flow.effects.definitions[id]);
+            let is_whole = |definition: &Definition| {
+                definition.kills || values.assigned_scalar(definition.position) == Some(variable)
+            };
+            definitions.filter(|definition| positions.contains(&definition.position) && is_whole(definition)).collect()
+        });
+        let is_executed = |&position: &FlowPosition| self.is_executed(position) == Some(true);
+        let certain =
+            whole_definitions.iter().filter(|definition| definition.kills || is_executed(&definition.position));
+        let mut overwrites: Vec<FlowPosition> = certain.map(|definition| definition.position).collect();
+        if let Some(position) = repeated.filter(|position| positions.contains(position) && is_executed(position)) {
+            overwrites.insert(overwrites.partition_point(|&other| other < position), position);
         }
         overwrites
     }
@@ -147,7 +153,7 @@ impl<'a, 't> Iterations<'a, 't> {
             return is_free(from + 1, to);
         }
         let visited_count = &self.values.memo.visited_block_count;
-        let mut visited = FixedBitSet::with_capacity(control.blocks.len());
+        let mut visited = FixedBitSet::new();
         let mut pending = Vec::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
         while let Some(block) = pending.pop() {
             visited_count.set(visited_count.get() + 1);
@@ -160,7 +166,8 @@ impl<'a, 't> Iterations<'a, 't> {
                     return true;
                 }
                 let is_inside = next != header && positions.contains(&statements.first);
-                if is_inside && is_free(statements.first, statements.last + 1) && !visited.put(next.index()) {
+                if is_inside && is_free(statements.first, statements.last + 1) && !visited.contains(next.index()) {
+                    visited.grow_and_insert(next.index());
                     pending.push(next);
                 }
             }

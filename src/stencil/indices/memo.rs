@@ -4,7 +4,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::hash::Hash;
 use std::rc::Rc;
 
-use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
+use camfort_semantics::flow::{Definition, FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -29,9 +29,11 @@ pub struct ScalarMemo {
     pub(super) visited_block_count: Cell<usize>,
     /// For each use of a variable, the loops whose earlier iterations may supply its value.
     pub(super) carrying_loops: Cache<usize, Rc<[LoopId]>>,
+    /// The definitions in a loop that give a variable a whole new value if they are executed.
+    pub(super) whole_definitions: Cache<(LoopId, VariableId), Rc<[Definition]>>,
     /// For each variable that a loop accumulates, the positions at which it is reset.
     pub(super) resets: Cache<(LoopId, VariableId), Option<Rc<[FlowPosition]>>>,
-    /// The condition of each IF, ELSE IF and DO WHILE.
+    /// The condition of each IF and ELSE IF.
     pub(super) conditions: Cache<FlowPosition, Rc<Condition>>,
     /// The range of each induction variable.
     pub(super) ranges: Cache<(LoopId, SymbolId), Rc<Range>>,

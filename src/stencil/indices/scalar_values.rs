@@ -32,11 +32,11 @@ impl<'t> ValueContext<'t> {
         if self.paper_mode || self.is_loop_counter(position, symbol) {
             return None;
         }
-        let version = self.version(position, symbol, None)?;
         let key = (position, symbol, is_exact);
         if let Some(cached_values) = self.memo.values.borrow().get(&key) {
             return Some(Rc::clone(cached_values));
         }
+        let version = self.version(position, symbol, None)?;
         let atom = || Rc::from([self.scalar_atom(position, symbol, version)]);
         let selector = selector_of(self.tree, self.resolved, symbol);
         if self.resolved.symbol(symbol).shape.is_some() || selector.is_none() && !self.is_integer(symbol) {

@@ -123,6 +123,5 @@ pub fn without_covered(
     if uncovered_names.is_empty() {
         return None;
     }
-    let (region, _) = specification.text.rsplit_once(" :: ")?;
-    Some(format!("{region} :: {}", uncovered_names.join(", ")))
+    Some(format!("{} :: {}", specification.head(), uncovered_names.join(", ")))
 }

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::Reason;
 use crate::attach::construct_end;
-use crate::computations::Computation;
+use crate::computations::{Computation, parts_of};
 
 /// Finds the statements above which the inferred specification comments of a file are inserted.
 pub struct InsertionPoints<'t> {
@@ -30,9 +30,7 @@ impl<'t> InsertionPoints<'t> {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
         for computation in computations.filter(|computation| paper_mode && computation.is_root) {
             for array in &computation.arrays {
-                let spelling =
-                    array.as_ref().map_or_else(|undescribed| &undescribed.spelling, |access| &access.spelling);
-                let name = spelling.to_ascii_lowercase();
+                let name = parts_of(array).1.to_ascii_lowercase();
                 for component in name.split('%').filter(|component| *component != name) {
                     readers.entry(component.to_owned()).or_default().push(computation.statement);
                 }

@@ -111,12 +111,15 @@ impl BranchModel {
         max_configurations: usize,
     ) -> Vec<Configuration> {
         let mut configurations = Vec::new();
-        while !goals.is_empty() && !limits::reached!(max_configurations, configurations.len() == max_configurations) {
+        while !goals.is_empty()
+            && search.steps <= MAX_SEARCH_STEPS
+            && !limits::reached!(max_configurations, configurations.len() == max_configurations)
+        {
             search.restart(&[]);
             let mut is_started = false;
             goals.retain(|goal| {
                 if limits::exceeds!(search.steps, MAX_SEARCH_STEPS) {
-                    return false;
+                    return true;
                 }
                 if is_started {
                     return !search.require(goal);

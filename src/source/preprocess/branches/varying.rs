@@ -125,8 +125,9 @@ fn split_definition(directive: &MacroDirective) -> (Vec<&[u8]>, &[u8]) {
 /// Returns the form that all definitions of a macro have. `depth` counts the macros whose bodies begin with this one.
 fn common_form(name: &[u8], directives: &Directives<'_>, depth: usize) -> MacroForm {
     let definitions = directives[name].iter().filter(|(directive, _)| directive.definition.is_some());
-    let forms: Vec<MacroForm> = definitions.map(|(directive, _)| form(directive, directives, depth)).collect();
-    forms.first().copied().filter(|first| forms.iter().all(|form| form == first)).unwrap_or(MacroForm::Other)
+    let mut forms = definitions.map(|(directive, _)| form(directive, directives, depth));
+    let first = forms.next().filter(|&first| first != MacroForm::Other);
+    first.filter(|&first| forms.all(|form| form == first)).unwrap_or(MacroForm::Other)
 }
 
 fn form(directive: &MacroDirective, directives: &Directives<'_>, depth: usize) -> MacroForm {

@@ -32,6 +32,15 @@ pub(crate) fn measure(
     dimension: usize,
     usage: &DimensionUse,
 ) -> Vec<Measure> {
+    let measures = measure_as_used(left, reads, dimension, usage);
+    // An open read may absorb the offsets of the others. A specification could then not show that it uses an origin.
+    if usage.uses_offsets && measures.iter().any(|measure| matches!(measure, Measure::Open(_))) {
+        return measure_as_used(left, reads, dimension, &DimensionUse { uses_offsets: false, ..usage.clone() });
+    }
+    measures
+}
+
+fn measure_as_used(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize, usage: &DimensionUse) -> Vec<Measure> {
     // Beside a subscript that moves, an invariant one is a fixed index.
     let any_moves = reads.iter().any(|read| read.moves_in(dimension));
     let may_be_offset = |read: &&ClassifiedRead| usage.uses_offsets && read.moves_in(dimension) == any_moves;

@@ -119,7 +119,7 @@ impl BasedIndex {
     }
 
     /// Returns the value without its constant term.
-    fn base(&self) -> IndexSum {
+    pub(super) fn base(&self) -> IndexSum {
         self.form.clone().with_constant(0)
     }
 }

@@ -3,40 +3,50 @@
 //! After `x = merge(a(i), x, wet(i))`, the scalar holds an element of unknown age. Unlike a running total, such a cycle
 //! need not add anything in the current iteration, so its earlier reads are not mere history.
 
-use camfort_syntax::forms::as_reference;
-use camfort_syntax::intrinsics::Evaluation;
 use rustc_hash::FxHashSet;
 
 use super::{FlowNodeId, FlowSearch};
 use crate::computations::contribution::Root;
 
+/// The kinds of statements at the end of the search path, up to one level.
+#[derive(Clone, Copy, Default)]
+pub(super) struct PathSummary {
+    /// The last level at which an assignment adds array reads.
+    last_addition: Option<usize>,
+    /// The level from which on all statements are assignments to one variable, and none is a selection.
+    updates_from: usize,
+}
+
 impl FlowSearch<'_, '_> {
-    /// Examines the search path from `level` on, which is a cycle through an earlier iteration.
-    pub(super) fn record_cycle(&mut self, level: usize) {
-        let (values, cycle) = (&self.unit.values, &self.state.path[level..]);
-        let is_plain_assignment = |node: FlowNodeId| {
-            let assignment = self
-                .nodes
-                .position_of_statement(node)
-                .and_then(|position| Some((position, values.assignment(position)?.1)));
-            assignment.is_some_and(|(position, value)| {
-                let call =
-                    as_reference(value).and_then(|reference| values.expression_context(position).intrinsic(reference));
-                call.is_none_or(|(function, _)| function.evaluation != Some(Evaluation::Choice))
-            })
+    /// Summarises the search path after a node was pushed on it.
+    pub(super) fn summarise_path(&mut self, node: FlowNodeId) {
+        let (level, own_reads) = (self.state.path.len() - 1, self.statement_reads(node));
+        self.path_summaries.truncate(level);
+        let previous = self.path_summaries.last().copied().unwrap_or_default();
+        let has_same_variable =
+            matches!(&self.state.path[..], [.., consumer, own] if consumer.variable == own.variable);
+        let is_addition = own_reads.is_arithmetic && !own_reads.reads.is_empty();
+        let updates_from = match (own_reads.is_arithmetic, has_same_variable) {
+            (false, _) => level + 1,
+            (true, false) => level,
+            (true, true) => previous.updates_from,
         };
-        let has_reads = |node: FlowNodeId| self.statement_reads[node].as_ref().is_some_and(|own| !own.reads.is_empty());
-        let is_total = cycle.iter().any(|step| is_plain_assignment(step.node) && has_reads(step.node));
-        // The distances of the edges already account for the updates of one variable.
-        let is_update = cycle.iter().all(|step| step.variable == cycle[0].variable && is_plain_assignment(step.node));
-        if !is_total && !is_update {
-            self.state.keeping_nodes.push(cycle[0].node);
+        let last_addition = is_addition.then_some(level).or(previous.last_addition);
+        self.path_summaries.push(PathSummary { last_addition, updates_from });
+    }
+
+    /// Records the search path from `level` on, which is a cycle through an earlier iteration, if it may keep a value.
+    /// The distances of the edges already account for a cycle of updates.
+    pub(super) fn record_cycle(&mut self, level: usize) {
+        let PathSummary { last_addition, updates_from } = self.path_summaries[self.state.path.len() - 1];
+        if last_addition < Some(level) && updates_from > level {
+            self.state.keeping_nodes.insert(self.state.path[level].node);
         }
     }
 
     /// Gives an unknown age to the reads that flow to the recorded cycles from within the root's loop.
     pub(super) fn mark_kept_reads(&mut self, root: &mut Root) {
-        let mut pending = std::mem::take(&mut self.state.keeping_nodes);
+        let mut pending: Vec<FlowNodeId> = self.state.keeping_nodes.drain().collect();
         let (mut visited, mut positions) = (FxHashSet::default(), FxHashSet::default());
         while let Some(node) = pending.pop() {
             if visited.insert(node) {

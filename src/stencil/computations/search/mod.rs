@@ -37,6 +37,8 @@ use std::rc::Rc;
 use camfort_semantics::flow::{FlowPosition, LoopId, VariableId, scalar_variable};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::intrinsics::Evaluation;
 use oxc_index::{IndexVec, index_vec};
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -49,6 +51,7 @@ use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::indices::Index;
 use distances::{DistanceId, Distances};
+use kept::PathSummary;
 use levels::Pruning;
 use node::{FlowNode, FlowNodeId, Nodes};
 use reaching::{FlowEdge, Inflow, reaching_definitions};
@@ -87,6 +90,8 @@ pub(super) struct FlowSearch<'a, 't> {
     is_plain_cache: IndexVec<FlowNodeId, Option<bool>>,
     distances: Distances,
     state: SearchState,
+    /// A summary for each level of the search path.
+    path_summaries: Vec<PathSummary>,
     visit_count: usize,
     examined_count: usize,
     /// The number of reaching definitions computed so far.
@@ -99,6 +104,8 @@ struct StatementReads {
     /// The left side of an assignment, if it is an array.
     written: Vec<Rc<ArrayReference>>,
     reads: Vec<Rc<ArrayReference>>,
+    /// Whether the node is an assignment whose right side is not a selection with MERGE.
+    is_arithmetic: bool,
     /// For a call, the scalars that flow into its result, if they are known.
     input_scalars: Option<BTreeSet<VariableId>>,
     /// For a call with unknown reads, the first of the call's result nodes that the search visited. All results of such
@@ -123,6 +130,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             is_plain_cache: index_vec![None; count],
             distances: Distances::new(),
             state: SearchState::new(count, variables),
+            path_summaries: Vec::new(),
             visit_count: 0,
             examined_count: 0,
             computed_count: 0,
@@ -360,6 +368,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
         let inflow = self.record_reads(root, node, distance);
         self.state.enter(node, variable, distance, inflow);
+        self.summarise_path(node);
     }
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
@@ -402,7 +411,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 Some((target, value)) => {
                     let (writes, reads) = assignment_references(unit, position, target, value);
                     let (written, reads) = (into_shared(writes), into_shared(reads));
-                    StatementReads { written, reads, ..StatementReads::default() }
+                    let call =
+                        as_reference(value).and_then(|call| unit.values.expression_context(position).intrinsic(call));
+                    let is_arithmetic =
+                        call.is_none_or(|(function, _)| function.evaluation != Some(Evaluation::Choice));
+                    StatementReads { written, reads, is_arithmetic, ..StatementReads::default() }
                 }
                 None => StatementReads::default(),
             },

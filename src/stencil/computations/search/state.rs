@@ -5,6 +5,7 @@ use std::rc::Rc;
 use camfort_semantics::flow::VariableId;
 use camfort_source::limits;
 use oxc_index::{IndexVec, index_vec};
+use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 
 use super::distances::DistanceId;
@@ -45,7 +46,7 @@ pub(super) struct SearchState {
     /// The visited calls with unknown reads.
     pub(super) unknown_calls: Vec<FlowNodeId>,
     /// The visited nodes that may keep a value for any number of iterations.
-    pub(super) keeping_nodes: Vec<FlowNodeId>,
+    pub(super) keeping_nodes: FxHashSet<FlowNodeId>,
 }
 
 /// A visit of the search to a statement at one iteration distance.
@@ -66,7 +67,7 @@ impl SearchState {
             visits: (0..node_count).map(|_| SmallVec::new()).collect(),
             visited_nodes: Vec::new(),
             unknown_calls: Vec::new(),
-            keeping_nodes: Vec::new(),
+            keeping_nodes: FxHashSet::default(),
         }
     }
 
