@@ -126,15 +126,15 @@ impl Stencils {
             file.specifications.attached.iter().map(|attachment| attachment.statement).collect();
         let any_build = context.summaries.in_any_build();
         let library = if paper_mode { &context.summaries } else { &any_build };
+        let find = match depth {
+            AnalysisDepth::Specified => computations::specified_computations,
+            AnalysisDepth::Inference => computations::computations,
+        };
         let analyse = |view: &FileView<'_>, specified_statements: &BTreeSet<_>| {
-            let find = match depth {
-                AnalysisDepth::Specified => computations::specified_computations,
-                AnalysisDepth::Inference => computations::computations,
-            };
             find(view.tree(), view.names(), paper_mode, specified_statements, library)
         };
-        file.computations = analyse(&file.view, &specified_statements);
         let analysed_view = file.view.clone();
+        file.computations = analyse(&analysed_view, &specified_statements);
         let builds = (!paper_mode && !file.computations.is_empty())
             .then(|| (Variations::new(&analysed_view), OpenMpBuild::new(view, &specified_statements, analyse)));
         let withdraw_build_dependent = |computation: &mut Computation| {

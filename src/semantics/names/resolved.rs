@@ -96,11 +96,10 @@ impl Resolved {
         let interned = |&(name, rank): &(&str, usize)| Some((tree.names.get(&name.to_ascii_lowercase())?, rank));
         let ranks: FxHashMap<Name, usize> = arrays.iter().filter_map(interned).collect();
         for symbol in &mut self.symbols {
+            let is_implicit_function =
+                matches!(symbol.kind, SymbolKind::Function { interface: None }) && !symbol.use_associated;
             let is_undeclared = symbol.declaration_span.is_none()
-                && match symbol.kind {
-                    SymbolKind::Function { interface: None } => !symbol.use_associated,
-                    _ => matches!(symbol.kind, SymbolKind::Unknown),
-                };
+                && (is_implicit_function || matches!(symbol.kind, SymbolKind::Unknown));
             if is_undeclared && let Some(&rank) = ranks.get(&symbol.name) {
                 (symbol.kind, symbol.shape) = (SymbolKind::Variable, Some(Shape::with_rank(rank)));
                 symbol.is_doubtful = false;

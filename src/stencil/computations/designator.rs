@@ -108,7 +108,7 @@ fn compose(outer: SectionRange, inner: ReferenceDimension<'_>, is_whole: bool) -
         {
             DimensionKind::Section(outer, None)
         }
-        kind if is_whole => kind,
+        kind @ (DimensionKind::Section(..) | DimensionKind::Index(_)) if is_whole => kind,
         DimensionKind::Section(range, _) => {
             DimensionKind::Section(subsection(&outer, &range).unwrap_or_default(), None)
         }

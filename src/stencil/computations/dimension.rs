@@ -51,6 +51,7 @@ pub(super) struct ReferenceDimension<'e> {
 
 /// The kinds of subscripts in a dimension.
 #[derive(Clone, Debug)]
+#[expect(clippy::large_enum_variant, reason = "a few of these live on the stack while one reference is read")]
 pub(super) enum DimensionKind<'e> {
     /// A section, with its syntax if that is in the current statement.
     Section(SectionRange, Option<&'e Section>),

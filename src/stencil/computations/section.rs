@@ -3,7 +3,7 @@
 use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::{ExpressionContext, PartClass, Shape};
 use camfort_source::Span;
-use camfort_syntax::forms::ShiftedExpression;
+use camfort_syntax::forms::{ShiftedExpression, terms};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
 use smallvec::SmallVec;
@@ -71,6 +71,8 @@ impl ReadCollector<'_, '_> {
     fn index_subscript(&self, index: &Expression, span: Span) -> Subscript {
         let (context, values) = (self.context(), self.evaluator.evaluate(index));
         let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(index);
+        // In `1 + reach`, the name is the offset and not the base.
+        let name = name.filter(|_| !matches!(terms(index)[0].1.kind, ExpressionKind::Literal(_)));
         let mut constant_name = None;
         if let ExpressionKind::Reference(reference) = &index.kind
             && reference.as_name().is_some()

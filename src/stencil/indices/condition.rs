@@ -12,6 +12,9 @@ use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexSum};
 
+/// Returns whether a comparison holds, given the sign of the difference of its operands.
+type SignTest = fn(Ordering) -> bool;
+
 /// A logical expression.
 pub(super) enum Condition {
     Not(Box<Condition>),
@@ -19,7 +22,7 @@ pub(super) enum Condition {
     Junction(bool, Vec<Condition>),
     /// Any other expression, as an opaque value. A comparison also has the difference of its operands, and a test of
     /// the difference's sign.
-    Test(Index, Option<(IndexSum, fn(Ordering) -> bool)>),
+    Test(Index, Option<(IndexSum, SignTest)>),
 }
 
 /// The known outcome of a branch on an opaque value.
@@ -61,7 +64,7 @@ impl Evaluator<'_, '_> {
             _ => return self.named_comparison(expression).unwrap_or_else(|| test(None)),
         };
         let (operator, right) = &operations.rest[0];
-        let accepts: fn(Ordering) -> bool = match operator {
+        let accepts: SignTest = match operator {
             _ if operations.rest.iter().any(|(next_operator, _)| next_operator != operator) => return test(None),
             BinaryOperator::And | BinaryOperator::Or => {
                 let operands = operations.operands().map(|operand| self.condition(operand));

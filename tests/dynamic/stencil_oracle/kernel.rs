@@ -178,9 +178,13 @@ impl Kernel {
         self.reads.iter().any(|read| matches!(read.route, Route::Carried { is_stale: true, .. }))
     }
 
-    /// Returns whether every array is entitled to a specification. One whose reads depend on the build is not.
+    /// Returns whether every array is entitled to a specification. One whose reads depend on the build is not, and nor
+    /// is one that only a pointwise statement on a shared line reads.
     pub fn is_known(&self) -> bool {
-        !self.is_stale() && self.reads.iter().all(|read| read.route != Route::Sentinel)
+        let is_pointwise = |read: &Read| read.array != 0 && read.offsets == [0; 3];
+        let is_specified =
+            |read: &Read| read.route != Route::Sentinel && !(self.root == Root::SharedLine && is_pointwise(read));
+        !self.is_stale() && self.reads.iter().all(is_specified)
     }
 
     /// Returns whether the idioms combine to a valid program that is entitled to a complete specification.
@@ -191,7 +195,11 @@ impl Kernel {
                 && (read.route == Route::Direct || !self.is_access())
                 && self.axes.iter().zip(read.offsets).any(|(&axis, by)| axis != Axis::Unknown && by != 0)
         });
+        // An `access` of the list would describe the action of the IF, and not its condition.
+        let is_ambiguous = self.root == Root::IfStatement
+            && [Axis::Halo, Axis::InlineList].iter().all(|axis| self.axes.contains(axis));
         has_neighbour
+            && !is_ambiguous
             && self.axes.iter().all(|&axis| self.suits_root(axis))
             && (self.root != Root::Where || self.has_section())
             && self.reads.iter().all(|read| self.has_valid_route(read) && self.has_origins(read.array))
