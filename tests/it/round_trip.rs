@@ -134,3 +134,25 @@ fn the_branches_of_an_included_file_change_no_verdict() {
     let text = kernel("", "b(i) = a(i+1) + m(i-top)").replace("  do i", &format!("{HEADER}\ni = top\n  do i"));
     assert_eq!(specified_arrays(&[("s.F90", &text), ("h.h", sizes)], &["-DA"]), "a");
 }
+
+#[test]
+fn code_that_the_analysis_does_not_see_leaves_an_index_unknown() {
+    let (statement, empty) = ("b(i) = a(i) + a(next)", ("h.h", ""));
+    let step = "#ifdef A\n#define STEP(k) k = k + 1\n#else\n#define STEP(k)\n#endif";
+    for (head, before, other_file) in [
+        ("", format!("next = i + 1\n{HEADER}"), ("h.h", "#ifdef A\nnext = i + 2\n#endif\n")),
+        ("", format!("next = i + 1\n{HEADER}"), ("h.h", "#include \"absent.h\"\n")),
+        ("", "next = i &\n#include \"absent.h\"\n+ 1".to_owned(), empty),
+        (step, "next = i + 1\nSTEP(next)".to_owned(), empty),
+    ] {
+        assert!(check(head, &before, statement, other_file).contains("S018"), "{before}");
+    }
+    let before = "next = i + 1\nk = 0\n#ifdef A\nk = 1\n#endif\n#ifdef B\nnext = next + k\n#endif";
+    assert!(check("", before, statement, empty).contains("S010"));
+    let renaming = "module z\ninteger, parameter :: one = 1, two = 2\nend\nmodule o\n\
+                    #ifdef A\nuse z, only: reach => two\n#else\nuse z, only: reach => one\n#endif\nend\n";
+    let text = kernel("", "b(i) = m(i+1) + a(i+reach)").replace("  real", "use o\n  real");
+    assert_eq!(specified_arrays(&[("s.F90", &text), ("o.F90", renaming)], &["-DA"]), "m");
+    let default = "#ifndef R\n#define R 1\n#endif\nmodule o\ninteger, parameter :: reach = R\nend\n";
+    assert_eq!(specified_arrays(&[("s.F90", &text), ("o.F90", default)], &["-DR=2"]), "m");
+}

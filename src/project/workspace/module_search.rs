@@ -71,7 +71,14 @@ impl<'o> ModuleSearch<'o> {
         let scope =
             if scan.may_have_function && !scan.may_have_module { BranchScope::Code } else { BranchScope::Declarations };
         let mut variants = Vec::new();
-        for configuration in self.further_configurations(path, bytes, &tree.source, scope) {
+        // A build may replace the default of a macro, so a constant that uses it has no common value.
+        let defaults = tree.source.defaulted_macros.iter().filter(|_| self.options.max_configurations > 0);
+        let unexpanded: Vec<String> = defaults.map(|name| String::from_utf8_lossy(name).into()).collect();
+        let without_defaults =
+            (!unexpanded.is_empty()).then(|| Configuration { unexpanded, ..Configuration::default() });
+        for configuration in
+            self.further_configurations(path, bytes, &tree.source, scope).into_iter().chain(without_defaults)
+        {
             let tree = parse_declarations_in(path, bytes, self.options, &configuration);
             let variant = names::summarise(&tree);
             if variant != summaries {

@@ -94,7 +94,19 @@ fn merge_uses(merged: &mut ModuleSummary, variants: &[ModuleSummary]) {
             merged.uses.push(import.clone());
         }
     }
-    merged.is_incomplete |= has_alternatives;
+    // A local name that the branches give to different entities is unknown.
+    let mut remote_names: FxHashMap<&String, FxHashSet<&String>> = FxHashMap::default();
+    for (local, remote) in all_uses().flat_map(|import| &import.remote_by_local) {
+        remote_names.entry(local).or_default().insert(remote);
+    }
+    let count_in = |variant: &ModuleSummary, local| {
+        variant.uses.iter().filter(|import| import.remote_by_local.contains_key(local)).count()
+    };
+    remote_names.retain(|local, remotes| variants.iter().all(|variant| count_in(variant, *local) < remotes.len()));
+    for import in &mut merged.uses {
+        import.remote_by_local.retain(|local, _| !remote_names.contains_key(local));
+    }
+    merged.is_incomplete |= has_alternatives || !remote_names.is_empty();
 }
 
 /// Maps the index of each derived type in one configuration's summary to its index in `merged`. A type that is not yet

@@ -27,6 +27,8 @@ enum VaryingText {
     Value,
     /// An inline expression of fypp.
     Fypp,
+    /// A statement that is continued by a missing include file.
+    Missing,
 }
 
 /// The dependence of one statement on the build.
@@ -75,8 +77,14 @@ impl<'v> Variations<'v> {
     pub(crate) fn new(view: &'v FileView<'_>) -> Self {
         let (tree, resolved, macros) = (view.tree(), view.names(), view.varying_macros());
         let varying = |symbol| (symbol, NameVariation { has_varying_value: true, ..NameVariation::default() });
-        let symbols: FxHashMap<_, _> = constants_with_alternatives(tree, resolved).into_iter().map(varying).collect();
-        let mut has_changed = !macros.is_empty() || !symbols.is_empty() || tree.source.is_fypp;
+        let symbols: FxHashMap<_, _> = constants_with_alternatives(tree, resolved)
+            .chain(scalars_set_by_build(tree, resolved, &macros))
+            .map(varying)
+            .collect();
+        let mut has_changed = !macros.is_empty()
+            || !symbols.is_empty()
+            || tree.source.is_fypp
+            || tree.statements.indices().any(|id| has_missing_part(tree, id));
         let (procedures, statements) = Default::default();
         let mut variations =
             Variations { tree, resolved, macros, symbols, procedures, statements, is_unfinished: false };
@@ -170,7 +178,12 @@ impl<'v> Variations<'v> {
 
     fn find_text(&self, id: StatementId, accepts: impl Fn(Span, VaryingText) -> bool) -> Option<(Reason, Span)> {
         let &(span, kind) = self.statements.get(&id)?.texts.iter().find(|&&(span, kind)| accepts(span, kind))?;
-        Some((if kind == VaryingText::Fypp { Reason::InsideMacro } else { Reason::ConfigurationsDiffer }, span))
+        let reason = match kind {
+            VaryingText::Fypp => Reason::InsideMacro,
+            VaryingText::Missing => Reason::MissingInclude,
+            VaryingText::Alias | VaryingText::Value => Reason::ConfigurationsDiffer,
+        };
+        Some((reason, span))
     }
 
     /// Returns the dependence of a statement on the macros, and on the names that are known to vary.
@@ -201,6 +214,7 @@ impl<'v> Variations<'v> {
             let list_length = if kind == Some(VaryingText::Value) { list_length(rest) } else { 0 };
             variation.texts.extend(kind.map(|kind| (span(word.start, word.end + list_length), kind)));
         }
+        variation.texts.extend(has_missing_part(self.tree, id).then_some((statement_span, VaryingText::Missing)));
         if is_fypp {
             let openings = memchr::memchr_iter(b'{', text).filter(|&brace| brace > 0);
             variation.texts.extend(openings.map(|brace| (span(brace - 1, brace + 1), VaryingText::Fypp)));
@@ -268,18 +282,56 @@ impl<'v> Variations<'v> {
 
 /// Returns the named constants that an inactive branch of an included file defines too. The configurations of a file do
 /// not activate the branches of its headers.
-fn constants_with_alternatives(tree: &Tree, resolved: &Resolved) -> Vec<SymbolId> {
+fn constants_with_alternatives(tree: &Tree, resolved: &Resolved) -> impl Iterator<Item = SymbolId> {
     let texts = &tree.source.texts;
     let branches = tree.source.inactive_spans.iter().filter(|&&span| !texts.is_in_root(span));
     let lines = branches.flat_map(|&span| texts.bytes(span).split(|&byte| byte == b'\n'));
     let code_lines = lines.filter(|line| line_role(line, tree.source.form) == LineRole::Code);
     let names: FxHashSet<Name> = code_lines.flat_map(assigned_names).filter_map(|name| tree.names.get(&name)).collect();
-    let constants = resolved.symbols().enumerate().filter(|(_, symbol)| {
+    let constants = resolved.symbols().enumerate().filter(move |(_, symbol)| {
         // Without its branch, the constant has no declaration.
         let is_declared = symbol.declaration_span.is_some();
         names.contains(&symbol.name) && (!is_declared || matches!(symbol.kind, SymbolKind::Parameter(Some(_))))
     });
-    constants.map(|(index, _)| SymbolId::from_usize(index)).collect()
+    constants.map(|(index, _)| SymbolId::from_usize(index))
+}
+
+/// Returns the integer variables that some builds may assign: in a branch of an included fragment of a procedure, or in
+/// a varying macro that stands for a statement.
+fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros) -> impl Iterator<Item = SymbolId> {
+    let (source, texts) = (&tree.source, &tree.source.texts);
+    let code_lines = |bytes| {
+        <[u8]>::split(bytes, |&byte| byte == b'\n').filter(|line| line_role(line, source.form) == LineRole::Code)
+    };
+    let unit_texts = tree.units.iter().map(|unit| texts.index_at(tree.statements[unit.first].span.start));
+    let unit_texts: FxHashSet<_> = unit_texts.chain([texts.index_at(0)]).collect();
+    let branches = source.conditionals.iter().filter(|span| !unit_texts.contains(&texts.index_at(span.start)));
+    let mut names: Vec<String> =
+        branches.flat_map(|&span| code_lines(texts.bytes(span))).flat_map(assigned_names).collect();
+    for line in code_lines(&texts.root().bytes).filter(|_| !macros.is_empty()) {
+        let Some(first) = word_ranges(line).next() else { continue };
+        let (name, rest) = (String::from_utf8_lossy(&line[first.clone()]), &line[first.end..]);
+        let (arguments, rest) = rest.split_at(list_length(rest));
+        if let Some(varying_macro) =
+            macros.get(&*name).filter(|_| rest.trim_ascii().is_empty() && line[..first.start].trim_ascii().is_empty())
+            && varying_macro.form == MacroForm::Other
+        {
+            let arguments = word_ranges(arguments).map(|word| lower_case(&arguments[word]));
+            names.extend(arguments.chain(varying_macro.inner_names.iter().cloned()));
+        }
+    }
+    let names: FxHashSet<Name> = names.iter().filter_map(|name| tree.names.get(name)).collect();
+    let scalars = resolved.symbols().enumerate().filter(move |(_, symbol)| {
+        names.contains(&symbol.name)
+            && symbol.is_scalar_variable()
+            && symbol.type_.is_some_and(|type_| type_.is_integer())
+    });
+    scalars.map(|(index, _)| SymbolId::from_usize(index))
+}
+
+/// Returns whether a missing include file lies among the continuation lines of a statement.
+fn has_missing_part(tree: &Tree, id: StatementId) -> bool {
+    tree.source.missing_includes.iter().any(|&(line, _)| tree.statements[id].span.encloses(line))
 }
 
 /// Returns the span of a statement, together with the macros at either end that expand to nothing.

@@ -8,7 +8,7 @@ use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with
 use camfort_solve::Solver;
 
 use super::input::{CheckInput, CheckedFile, ClaimFilter, Require};
-use super::verdict::SpecificationVerdicts;
+use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::Combinations;
 use crate::computations::FileReadSummaries;
@@ -46,7 +46,11 @@ impl CheckOutcome {
         }
         let read_rules =
             [&rules::REGION_DIFFERS, &rules::REPEATED_READ, &rules::OTHER_LOOP_VARIABLE, &rules::FIXED_INDEX_DIFFERS];
-        for combination in Combinations::new(view, &statements).views {
+        // A failure in a further configuration has no finding yet if it needs the macros of several branches.
+        let further_views =
+            view.configurations().into_iter().skip(1).filter(|_| self.verdicts.count(Verdict::Fails) > 0);
+        let views: Vec<_> = further_views.chain(Combinations::new(view, &statements).views).collect();
+        for combination in views {
             let CheckOutcome { mut findings, verdicts, .. } = analyse(&combination);
             findings.retain(|new| {
                 let is_same = |old: &Finding| old.rule == new.rule && old.location == new.location;

@@ -6,9 +6,10 @@
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, SsaValue, VariableId, selector_of};
 use camfort_semantics::names::{Symbol, SymbolId};
+use camfort_source::{Prescanned, words};
 use camfort_syntax::StatementKind::{Assignment, End, MacroStatement, Unparsed};
 use camfort_syntax::{Intent, declarative};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::context::ValueContext;
 use super::index::Index;
@@ -173,6 +174,7 @@ impl ValueContext<'_> {
             if source.missing_includes.is_empty() || self.paper_mode {
                 return positions;
             }
+            let lines = lines_with_missing_code(source);
             // For each source text, the end of its last statement so far.
             let mut ends: FxHashMap<u32, u32> = FxHashMap::default();
             let mut is_executing = false;
@@ -180,7 +182,7 @@ impl ValueContext<'_> {
                 let (kind, span) = (&self.tree.statements[id].kind, self.tree.statements[id].span);
                 let base = source.texts.text_at(span.start).base;
                 let gap = ends.insert(base, span.end).unwrap_or(base)..span.start;
-                if is_executing && source.missing_includes.iter().any(|(line, _)| gap.contains(&line.start)) {
+                if is_executing && lines.iter().any(|line| gap.contains(line)) {
                     positions.push(position - 1);
                 }
                 // An assignment may define a statement function, and an END statement may close a declaration.
@@ -201,4 +203,26 @@ fn has_aliases(variable: &Symbol) -> bool {
 
 fn last_up_to(positions: &[FlowPosition], limit: FlowPosition) -> Option<FlowPosition> {
     positions[..positions.partition_point(|&position| position <= limit)].last().copied()
+}
+
+/// Returns the offsets of the include lines whose files are missing, and of those that lead to such lines.
+fn lines_with_missing_code(source: &Prescanned) -> Vec<u32> {
+    let mut lines: Vec<u32> = source.missing_includes.iter().map(|(line, _)| line.start).collect();
+    let (mut next, mut visited_names) = (0, FxHashSet::default());
+    while let Some(&line) = lines.get(next) {
+        next += 1;
+        let included = source.texts.text_at(line);
+        let Some(name) = included.path.file_name().filter(|&name| included.base > 0 && visited_names.insert(name))
+        else {
+            continue;
+        };
+        for text in source.texts.all() {
+            let mentions = memchr::memmem::find_iter(&text.bytes, name.as_encoded_bytes()).map(|index| index as u32);
+            let is_include = |&index: &u32| {
+                words(text.line(text.line_at(index))).next().is_some_and(|word| word.eq_ignore_ascii_case(b"include"))
+            };
+            lines.extend(mentions.filter(is_include).map(|index| text.base + index));
+        }
+    }
+    lines
 }
