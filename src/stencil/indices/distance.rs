@@ -15,7 +15,7 @@ use super::iterations::Iterations;
 pub type Distance = SmallVec<[(LoopId, Option<i64>); 4]>;
 
 impl ValueContext<'_> {
-    /// Returns the [`distance`](Self::distance) of the array reads that flow through a definition to a use.
+    /// Returns the iteration distance of the array reads that flow through a definition to a use, if any can.
     ///
     /// An *update* such as `s = s + a(i)` keeps the earlier values of its variable. The reads of its own earlier
     /// executions are history, and do not count. But a value that enters the variable from elsewhere in the loop can
