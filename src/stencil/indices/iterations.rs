@@ -21,6 +21,8 @@ use super::range::{End, Range};
 
 /// The maximum number of basic blocks that are visited in one unit. Beyond this limit, every path counts as possible.
 const MAX_VISITED_BLOCKS: usize = 1 << 22;
+/// The number of definitions whose examination counts as the visit of one block.
+const DEFINITIONS_PER_BLOCK: usize = 16;
 
 /// A set of iterations of one loop, described by what is known in all of them.
 pub(super) struct Iterations<'a, 't> {
@@ -119,6 +121,9 @@ impl<'a, 't> Iterations<'a, 't> {
             };
             definitions.filter(|definition| positions.contains(&definition.position) && is_whole(definition)).collect()
         });
+        if !self.try_count(whole_definitions.len() / DEFINITIONS_PER_BLOCK) {
+            return Vec::new();
+        }
         let is_executed = |&position: &FlowPosition| self.is_executed(position) == Some(true);
         let certain =
             whole_definitions.iter().filter(|definition| definition.kills || is_executed(&definition.position));
@@ -152,12 +157,10 @@ impl<'a, 't> Iterations<'a, 't> {
         if first == last && from < to {
             return is_free(from + 1, to);
         }
-        let visited_count = &self.values.memo.visited_block_count;
         let mut visited = FixedBitSet::new();
         let mut pending = Vec::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
         while let Some(block) = pending.pop() {
-            visited_count.set(visited_count.get() + 1);
-            if limits::exceeds!(visited_count.get(), MAX_VISITED_BLOCKS) {
+            if !self.try_count(1) {
                 return true;
             }
             for next in self.successors(block) {
@@ -173,6 +176,13 @@ impl<'a, 't> Iterations<'a, 't> {
             }
         }
         false
+    }
+
+    /// Adds to the number of visited blocks, and returns whether it is still within the limit.
+    fn try_count(&self, block_count: usize) -> bool {
+        let count = &self.values.memo.visited_block_count;
+        count.set(count.get().saturating_add(block_count));
+        !limits::exceeds!(count.get(), MAX_VISITED_BLOCKS)
     }
 
     /// Returns the blocks to which control can pass from a block in these iterations.
