@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
-use camfort_diagnostics::edit::{LineInsertion, wrap_insertions};
+use camfort_diagnostics::edit::LineInsertion;
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::region::DecodedIndex;
 use camfort_project::analysis::{Analysis, Context};
@@ -19,7 +19,7 @@ use super::attach::{
 };
 use super::check::{CheckInput, CheckOptions, Require, offsets_text};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
-use super::infer::{CommentStyle, Inference, InferredComputation, insertions};
+use super::infer::{Inference, InferredComputation, LineLayout};
 use super::spec::{Region, SpecificationText};
 use super::{AnalysisDepth, StencilOptions, Stencils, attach};
 
@@ -194,10 +194,8 @@ impl Analysis for Assist {
         let mut findings = checked_file.findings;
         self.stencils.options.levels.apply(&mut findings);
         let tree = view.tree();
-        let style = CommentStyle::new(tree, self.marker, input.paper);
-        let lines = |inference: &Inference| {
-            wrap_insertions(insertions(tree, inference, &checked_file.covered, style), self.line_length)
-        };
+        let layout = LineLayout { marker: self.marker, line_length: self.line_length, paper: input.paper };
+        let lines = |inference: &Inference| layout.insertions(tree, inference, &checked_file.covered);
         let specifications = input.specifications.attached.iter();
         AssistOutcome {
             findings,

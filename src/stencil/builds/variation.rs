@@ -34,7 +34,7 @@ enum VaryingText {
 /// The dependence of one statement on the build.
 #[derive(Default)]
 struct StatementVariation {
-    /// The lower-case names that the statement's macros may read, including the macros behind its scalars.
+    /// The lower-case names in the macros that the statement uses, directly or through its scalars.
     inner_names: BTreeSet<String>,
     texts: Vec<(Span, VaryingText)>,
 }

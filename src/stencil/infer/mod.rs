@@ -22,6 +22,7 @@ pub use included::IncludedInsertions;
 pub use insertions::{CommentStyle, CoveredArrays, InsertionPoint, insertion_point, insertions, without_covered};
 pub use narrowing::InferenceFilter;
 pub use outcome::InferOutcome;
+pub(crate) use outcome::LineLayout;
 pub use place::{InsertionPoints, is_included_or_expanded};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
 

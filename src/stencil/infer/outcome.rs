@@ -28,7 +28,7 @@ pub struct InferOutcome {
 
 /// The options that turn specifications into comment lines.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct LineLayout {
+pub(crate) struct LineLayout {
     pub marker: char,
     pub line_length: Option<usize>,
     pub paper: bool,
@@ -36,7 +36,7 @@ pub(super) struct LineLayout {
 
 impl LineLayout {
     /// Returns the lines to insert into the input file.
-    pub(super) fn insertions(self, tree: &Tree, inference: &Inference, covered: &CoveredArrays) -> Vec<LineInsertion> {
+    pub(crate) fn insertions(self, tree: &Tree, inference: &Inference, covered: &CoveredArrays) -> Vec<LineInsertion> {
         let style = CommentStyle::new(tree, self.marker, self.paper);
         wrap_insertions(insertions(tree, inference, covered, style), self.line_length)
     }

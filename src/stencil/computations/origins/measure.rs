@@ -21,7 +21,7 @@ pub(crate) enum Measure {
     Free(i64),
     /// An encoded fixed index, with its name if it has one.
     Fixed(i64, Option<Box<str>>),
-    /// Any index. There is no reason if the read really covers the dimension, as in a sum.
+    /// An unknown index with the reason, or `None` if the whole dimension is read, as in a sum.
     Open(Option<Reason>),
 }
 
