@@ -279,7 +279,7 @@ pub(super) enum Phase {
 /// Arguments of `explain`.
 #[derive(Args, Debug)]
 pub(super) struct ExplainArguments {
-    /// The code or name of a rule, such as S010; omit it to list all rules
+    /// The code or name of a rule, such as S010, or a word of a specification, such as diff; omit it to list all rules
     #[arg(value_name = "CODE")]
     pub code: Option<String>,
     /// Explain every rule (the output is the same as docs/reference/rules.md)

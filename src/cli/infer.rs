@@ -27,7 +27,6 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::{Terminal, confirm, is_interactive};
-use camfort_linter::Reporter;
 
 pub(super) const INFER_EXAMPLES: &str = "\
 Examples:
@@ -157,8 +156,11 @@ impl InferTask {
         let writes_files = matches!(mode, InferMode::InPlace | InferMode::Copy(_));
         let is_digest =
             mode == InferMode::Report && settings.format == Format::Full && !lists_every_specification(arguments);
-        let selection =
-            ReportSelection { specifications: mode == InferMode::Report && !is_digest, reasons: arguments.why };
+        let selection = ReportSelection {
+            specifications: mode == InferMode::Report && !is_digest,
+            weights: arguments.list,
+            reasons: arguments.why,
+        };
         let needs_confirmation = mode == InferMode::InPlace && !arguments.yes && is_interactive();
         let options = &arguments.output_options;
         let contents = Contents::Entries(ListedComputation::NAME);
@@ -229,12 +231,7 @@ impl Task for InferTask {
         _: &FindingFilter<'_, Infer>,
     ) -> FileOutcome<InferenceCounts> {
         let mut result = session.analyse(view);
-        let mut findings = std::mem::take(&mut result.findings);
-        let annotated_computations =
-            result.inference.computations.iter().filter(|computation| !computation.specifications.is_empty());
-        let annotated_spans: Vec<_> = annotated_computations.map(|computation| computation.span).collect();
-        let reporter = Reporter { rules: self.options.stencils.rules, levels: &self.options.stencils.levels };
-        findings.extend(reporter.twin_findings_in(view, &annotated_spans));
+        let findings = std::mem::take(&mut result.findings);
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,

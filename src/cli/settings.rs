@@ -193,7 +193,7 @@ impl Settings {
     }
 
     pub(super) fn check_options(&self) -> CheckOptions {
-        CheckOptions { stencils: self.stencils.clone(), require: self.require }
+        CheckOptions { stencils: self.stencils.clone(), require: self.require, finds_slips: false }
     }
 
     pub(super) fn shape_options(&self) -> ShapeOptions {

@@ -6,9 +6,11 @@
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
+use camfort_math::operator::OperatorSum;
 use camfort_math::region::{DecodedIndex, Direction, Interval, UnionNormalForm};
 use camfort_solve::Solver;
 use camfort_source::Span;
+use camfort_stencil::infer::operator_of;
 use camfort_syntax::{StatementId, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
@@ -109,6 +111,8 @@ pub struct ArrayReads {
     pub followed_dimensions: Vec<FollowedDimension>,
     /// Whether no element is read twice.
     pub read_once: bool,
+    /// The operator that `infer` finds for the reads.
+    pub operator: Option<OperatorSum>,
 }
 
 impl FileComments {
@@ -131,7 +135,7 @@ impl FileComments {
                 attachment.order,
             ),
             region: scopes
-                .denote(&attachment.specification.region, MAX_RANK, &[], attachment.unit, attachment.order)
+                .denote(&attachment.specification.region, MAX_RANK, None, attachment.unit, attachment.order)
                 .ok()
                 .map(|meaning| spec::to_paper_model(&meaning.union)),
             claims: check::check_specification_claims(input, number, attachment, solver)
@@ -160,7 +164,17 @@ fn comment_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> Comm
         Ok(access) => {
             let reads = access.reads.iter().map(|read| (read.statement, read.span, to_paper_model(&read.offsets)));
             let read = array_reads(input, computation, &access.spelling, reads);
-            Some(ArrayReads { read_once: access.read_once, followed_dimensions: followed_dimensions(access), ..read })
+            let index = computation
+                .arrays
+                .iter()
+                .position(|array| array.as_ref().is_ok_and(|other| other.array == access.array));
+            let operator = index.and_then(|index| operator_of(computation, index, access));
+            Some(ArrayReads {
+                read_once: access.read_once,
+                followed_dimensions: followed_dimensions(access),
+                operator,
+                ..read
+            })
         }
         // There are no offsets to specify.
         Err(omission) if omission.reason == Reason::AbsoluteOnly => {
@@ -185,7 +199,7 @@ fn array_reads(
     let (reads, offsets) = reads.map(locate_read).unzip();
     let root_location = input.statement_location(computation.statement);
     let name = spelling.to_ascii_lowercase();
-    ArrayReads { name, root_location, reads, offsets, followed_dimensions: Vec::new(), read_once: true }
+    ArrayReads { name, root_location, reads, offsets, followed_dimensions: Vec::new(), read_once: true, operator: None }
 }
 
 fn followed_dimensions(access: &ArrayAccess) -> Vec<FollowedDimension> {

@@ -228,7 +228,7 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     finding
 }
 
-/// Returns the G008 and G009 findings that no comment suppresses, in source order. A difference that recurs in a file
+/// Returns the findings G008 to G010 that no comment suppresses, in source order. A difference that recurs in a file
 /// is reported once.
 pub(super) fn changed_footprints(
     comparison: &ProgramComparison,

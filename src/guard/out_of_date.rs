@@ -6,9 +6,11 @@
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
+use camfort_math::operator::{OperatorSum, Point, Weights};
 use camfort_math::region::{Budget, Component, IntegerSet, Interval, Scheme, UnionNormalForm};
 use camfort_source::LineColumn;
 use rustc_hash::FxHashMap;
+use std::collections::BTreeSet;
 
 use super::comments::{ArrayReads, CommentClaim, SpecificationComment};
 use super::compare::ProgramComparison;
@@ -115,6 +117,14 @@ fn matched_before_change(
     let specification = &comment.specification;
     let has_layout_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
     let keeps_dimensions = layout.added_dimensions().is_empty() && layout.dropped_dimensions().is_empty();
+    if let Some(operator) = specification.operator() {
+        let (old, new): (Vec<usize>, Vec<usize>) = layout.common_dimensions().into_iter().unzip();
+        let current_weights =
+            read.operator.as_ref().and_then(|current| term_weights(current, layout.rank(), &new, has_shift));
+        return has_layout_rank
+            && current_weights.is_some()
+            && current_weights == term_weights(operator, layout.old_rank, &old, has_shift);
+    }
     // Adding or removing a dimension can change whether two reads are equal.
     if !has_layout_rank || (keeps_dimensions && specification.read_once != read.read_once) {
         return false;
@@ -123,7 +133,7 @@ fn matched_before_change(
     let is_beyond = |scheme: &Scheme<IntegerSet>| {
         scheme.components.iter().skip(layout.old_rank).any(|component| !component.is_unconstrained())
     };
-    if region.schemes().iter().any(is_beyond) {
+    if !specification.region.has_pointed() && region.schemes().iter().any(is_beyond) {
         return false;
     }
     let common_dimensions = layout.common_dimensions();
@@ -155,6 +165,31 @@ fn matched_before_change(
     let is_lower = specification.approximation == Approximation::AtMost || is_inside(&claim, &code);
     let is_upper = specification.approximation == Approximation::AtLeast || is_inside(&code, &claim);
     is_lower && is_upper
+}
+
+/// Returns the weights of each term of an operator in some dimensions (from 0) of an array. If `has_shift` is set, the
+/// offsets count from the lowest one.
+fn term_weights(
+    operator: &OperatorSum,
+    rank: usize,
+    dimensions: &[usize],
+    has_shift: bool,
+) -> Option<BTreeSet<Weights>> {
+    let is_retained = operator.operators().all(|operator| dimensions.contains(&(operator.dimension - 1)));
+    let terms = operator.terms.iter().map(|term| is_retained.then(|| term.weights(rank).ok())?);
+    let terms: Vec<Weights> = terms.collect::<Option<_>>()?;
+    let origin = |dimension| {
+        terms
+            .iter()
+            .filter_map(|weights| weights.extent(dimension))
+            .min()
+            .filter(|_| has_shift)
+            .map_or(0, |(first, _)| first)
+    };
+    let project = |(point, weight): (Point, _)| {
+        (dimensions.iter().map(|&dimension| point[dimension] - origin(dimension)).collect(), weight)
+    };
+    terms.iter().map(|weights| Weights::sum(weights.entries().map(project))).collect()
 }
 
 /// Returns the lowest offset that a stencil region allows in one dimension, ignoring the terms that leave the dimension

@@ -1,9 +1,10 @@
 //! Compares two recorded versions of a program and computes all findings.
 
-use camfort_diagnostics::Finding;
+use camfort_diagnostics::{Finding, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Program;
+use rustc_hash::FxHashSet;
 
 use super::compare::{ProgramComparison, compare};
 use super::findings::{ArrayFindings, changed_footprints, findings_by_array};
@@ -19,7 +20,7 @@ pub struct GuardOutcome {
     pub comparison: ProgramComparison,
     /// The findings about the arrays and uses, grouped by array.
     pub groups: Vec<ArrayFindings>,
-    /// The findings about changed reads and ranges.
+    /// The findings about changed reads, ranges and formulas, and about new stencils that are suspect.
     pub footprints: Vec<Finding>,
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
@@ -48,7 +49,16 @@ pub fn compare_versions(
     let suppressions = &mut recordings.new.suppressions;
     comment_findings.retain(|finding| !suppressions.suppress(finding, None));
     let groups = groups.into_iter().map(|group| group.without_suppressed(suppressions)).collect();
-    let footprint_findings = changed_footprints(&comparison, speller, suppressions);
+    let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
+    let (old_slips, mut locations) = (&recordings.old.slips, FxHashSet::default());
+    for (statement, finding) in &recordings.new.slips {
+        let is_old =
+            old_slips.iter().any(|(old_statement, old)| old_statement == statement && old.message == finding.message);
+        if !suppressions.suppress(finding, None) && !is_old && locations.insert(finding.suspect_location()) {
+            footprint_findings.push(finding.clone());
+        }
+    }
+    sort_findings(&mut footprint_findings);
     let unused_suppressions = suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
     GuardOutcome { comparison, groups, footprints: footprint_findings, comments: comment_findings, unused_suppressions }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::counts::Additive;
-use camfort_diagnostics::{Registry, Rule, Suppressions, paths};
+use camfort_diagnostics::{Finding, Registry, Rule, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
@@ -21,7 +21,7 @@ use super::snapshot::{Snapshot, UnitSnapshot};
 use super::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use camfort_stencil::computations::{self, FileReadSummaries};
 use camfort_stencil::infer::{self, DraftCache, InferenceOptions, Language};
-use camfort_stencil::summarise;
+use camfort_stencil::{slips, summarise};
 
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]
@@ -95,6 +95,8 @@ pub struct RecordedProgram {
     pub spellings: ProgramSpellings,
     /// The `allow` comments in the program's files.
     pub suppressions: Suppressions,
+    /// The suspect stencils in the changed files, each with the text of its statement.
+    pub slips: Vec<(String, Finding)>,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
     /// How much of the program was analysed.
@@ -152,7 +154,9 @@ impl ProgramRecorder<'_> {
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             adapt(file, view, &mut recorded_file.units);
-            (recorded_file, Coverage::new(view))
+            let is_changed = !self.options.paper && recorded_file.units.iter().any(|unit| unit.footprints.is_some());
+            let views = if is_changed { configuration_views(view) } else { Vec::new() };
+            (recorded_file, Coverage::new(view), Vec::from_iter(views.iter().flat_map(slips::file_slips)))
         };
         self.driver.for_each_file(
             &project,
@@ -162,7 +166,8 @@ impl ProgramRecorder<'_> {
             |file, result| {
                 (self.progress)(1);
                 match result {
-                    Ok((RecordedFile { units, spellings, suppressions }, coverage)) => {
+                    Ok((RecordedFile { units, spellings, suppressions }, coverage, slips)) => {
+                        recording.slips.extend(slips);
                         recording.coverage.add(&coverage);
                         all_spellings.extend(spellings);
                         recording.snapshot.units.extend(units);

@@ -40,7 +40,7 @@ pub(super) fn parse_array_specification(texts: &[String], name: &str, rank: usiz
         if !specification.variables.iter().any(|variable| variable.text.eq_ignore_ascii_case(name)) {
             continue;
         }
-        let environment = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
+        let environment = RegionEnvironment::EMPTY;
         let Ok(meaning) = denote(&specification.region, rank, &environment) else { continue };
         match result.regions.is_empty() {
             true => result.read_once = specification.read_once,

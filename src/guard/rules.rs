@@ -13,6 +13,7 @@ pub const ALL: &[&Rule] = &[
     &SPECIFICATION_OUT_OF_DATE,
     &READS_CHANGED,
     &RANGE_CHANGED,
+    &FORMULA_CHANGED,
 ];
 
 /// Builds the source of an example loop, given the array's declaration, the expression that reads the array, and
@@ -247,7 +248,7 @@ pub static READS_CHANGED: Rule = Rule {
     level: Level::Note,
     explanation: "\
 **What it does.** Reports an assignment that reads an array at other offsets than in the base version, or reads another
-array in its place. Reads through scalars count. Signs, weights and the values of scalars are not compared.
+array in its place. Reads through scalars count.
 
 **Why it matters.** The change may be intended. In a refactoring it is usually a slip, and hard to see in the diff.
 
@@ -273,5 +274,22 @@ misses a row, or overwrites a boundary.
 **Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
 must be a revision or a directory.",
     bad_example: Example::Versions { before: OLD_LOOP, after: sections!("1:nx") },
+    ..READS_CHANGED
+};
+
+pub static FORMULA_CHANGED: Rule = Rule {
+    code: "G010",
+    name: "formula-changed",
+    explanation: "\
+**What it does.** Reports an assignment that reads a neighbour, and computes another function of the same elements than
+in the base version. It names the sign, number or scalar that differs, and the old and the new operator if there are
+any. Order, factoring and temporaries do not count, nor does rounding. The rule needs no specification.
+
+**Why it matters.** A sign or a factor is easily lost when a formula is rearranged or ported, and the result still looks
+plausible.
+
+**Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
+must be a revision or a directory.",
+    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) + temp(i-1,j)") },
     ..READS_CHANGED
 };

@@ -231,7 +231,7 @@ impl Renumbering {
             operands.iter().map(|operand| self.renumbered(operand)).collect()
         };
         Ok(match region {
-            Region::Variable(_) => Some(region.clone()),
+            Region::Variable(_) | Region::Pointed | Region::Operator { .. } => Some(region.clone()),
             Region::Constant(constant) => {
                 let new = self.new_dimensions.get(constant.dimension() - 1).ok_or(NoSuchDimension)?;
                 let Some((dimension, followed)) = *new else { return Ok(None) };
@@ -280,12 +280,12 @@ fn with_followed_dimension(constant: RegionConstant, followed_dimension: Followe
     }
 }
 
-/// Returns whether every term of a region has a region variable as a factor. The updated declarations of those
-/// variables then supply `pointed` for the new dimensions.
+/// Returns whether every term of a region has `pointed` without arguments or a region variable as a factor. The
+/// updated declarations of those variables then supply `pointed` for the new dimensions.
 fn has_variable_in_every_term(region: &Region) -> bool {
     match region {
-        Region::Variable(_) => true,
-        Region::Constant(_) => false,
+        Region::Variable(_) | Region::Pointed => true,
+        Region::Constant(_) | Region::Operator { .. } => false,
         Region::Product(factors) => factors.iter().any(has_variable_in_every_term),
         Region::Sum(terms) => terms.iter().all(has_variable_in_every_term),
     }
@@ -295,7 +295,8 @@ fn has_variable_in_every_term(region: &Region) -> bool {
 /// variables sort first.
 fn lowest_dimension(region: &Region) -> usize {
     match region {
-        Region::Variable(_) => 0,
+        Region::Variable(_) | Region::Operator { .. } => 0,
+        Region::Pointed => usize::MAX,
         Region::Constant(constant) => constant.dimension(),
         Region::Sum(operands) | Region::Product(operands) => operands.iter().map(lowest_dimension).min().unwrap_or(0),
     }

@@ -1,15 +1,10 @@
 //! Turns the raw findings of rule families into the findings that a user sees.
 
-use std::collections::BTreeSet;
-
-use camfort_diagnostics::{Finding, Levels, Location, Registry, Rule, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Levels, Registry, Rule, Suppressions, sort_findings};
 use camfort_lint_rules::context::FileContext;
-use camfort_lint_rules::{Family, consequence, replacements, twins};
+use camfort_lint_rules::{Family, consequence, replacements};
 use camfort_project::analysis::Analysis;
 use camfort_project::program::ProgramModel;
-use camfort_project::workspace::{FileView, findings_in_all_branches};
-use camfort_source::Span;
-use camfort_syntax::{Statement, StatementId};
 
 use super::{Lint, flood};
 
@@ -57,22 +52,6 @@ impl Reporter<'_> {
         findings
     }
 
-    /// Returns the findings of the twin rules within the given statements, in all configurations of a file. `infer`
-    /// reports them, because a specification inferred from such a statement would record the mistake as intended.
-    pub fn twin_findings_in(self, view: &FileView<'_>, statements: &[Span]) -> Vec<Finding> {
-        if !self.levels.is_any_on(twins::RULES, view.path()) || !may_have_twin_findings(view, statements) {
-            return Vec::new();
-        }
-        let check = |view: &FileView<'_>| self.findings(&FileContext::new(view), None, &[&twins::Twins], Vec::new());
-        let mut findings = findings_in_all_branches(view, &check);
-        findings.retain(|finding| {
-            let encloses =
-                |&span: &Span| Location::from_span(view.all_texts(), span).encloses(finding.suspect_location());
-            twins::RULES.contains(&finding.rule) && statements.iter().any(encloses)
-        });
-        findings
-    }
-
     /// Runs families on a file, and applies the `allow` comments that are active in its configuration.
     fn unsuppressed_findings(
         self,
@@ -100,21 +79,4 @@ impl Reporter<'_> {
         findings.extend(suppressions.unused_findings(was_run));
         findings
     }
-}
-
-/// Returns whether the twin rules may report one of the given statements, which is rare. Each statement is tested in
-/// the first configuration that compiles it.
-fn may_have_twin_findings(view: &FileView<'_>, statements: &[Span]) -> bool {
-    let mut untested_starts: BTreeSet<u32> = statements.iter().map(|span| span.start).collect();
-    view.configurations().iter().any(|configuration| {
-        let translate = view.all_texts().span_converter(configuration.texts());
-        let mut take = |statement: &Statement| {
-            let Span { start, end } = translate(statement.span);
-            untested_starts.extract_if(start..=end.max(start), |_| true).count() > 0
-        };
-        let all_statements = configuration.tree().statements.iter_enumerated();
-        let statement_ids: Vec<StatementId> =
-            all_statements.filter(|(_, statement)| take(statement)).map(|(id, _)| id).collect();
-        !statement_ids.is_empty() && twins::may_report(configuration, &statement_ids)
-    })
 }

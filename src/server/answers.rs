@@ -17,6 +17,7 @@ use serde::de::DeserializeOwned;
 
 use super::actions::{self, ActionContext};
 use super::background::DiagnosticBoard;
+use super::completion::completions;
 use super::documents::DocumentAnalysis;
 use super::hover::hover;
 use super::lines::PositionMap;
@@ -62,7 +63,13 @@ pub(super) fn answer(
             }
             Ok(actions.into_iter().map(CodeActionResponse::CodeAction).collect::<Vec<_>>())
         }),
-        "textDocument/completion" => respond(request, |_: CompletionParams| Ok(())),
+        "textDocument/completion" => respond(request, |parameters: CompletionParams| {
+            Ok(completions(
+                outcome,
+                &positions,
+                positions.line_column(parameters.text_document_position_params.position),
+            ))
+        }),
         "textDocument/documentSymbol" => respond(request, |_: gen_lsp_types::DocumentSymbolParams| {
             Ok(DocumentSymbolResponse::DocumentSymbolList(symbols::symbols(outcome, &positions)))
         }),

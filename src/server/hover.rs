@@ -61,10 +61,17 @@ fn hovered_item<'o>(
     Some((&computation.location, computation.arrays.iter().collect()))
 }
 
-/// Describes the reads of an array with a sentence, a picture of the stencil and the array's specification.
+/// Describes the reads of an array with a sentence, its weights or a picture of the stencil, and the array's
+/// specification.
 fn array_text(array: &AssistedArray) -> String {
     let mut text = format!("{}\n", reads_sentence(array));
-    if let Some(picture) = picture(array.reads.iter().map(|read| read.offsets.as_slice())) {
+    if !array.weights.is_empty() {
+        let _ = write!(
+            text,
+            "\nIts weights, if every symbolic factor is 1:\n\n```text\n{}\n```\n",
+            array.weights.join("\n")
+        );
+    } else if let Some(picture) = picture(array.reads.iter().map(|read| read.offsets.as_slice())) {
         let _ = write!(text, "\n```text\n{picture}```\n");
     }
     for specification in &array.specifications {

@@ -12,6 +12,7 @@ mod actions;
 mod answers;
 mod background;
 mod comparison;
+mod completion;
 mod diagnostics;
 mod documents;
 mod hover;

@@ -17,7 +17,7 @@ use camfort_syntax::{Tree, UnitId, UnitKind};
 use super::attach::{
     AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, visit_region_variables, whole_span,
 };
-use super::check::{CheckInput, CheckOptions, Require, offsets_text};
+use super::check::{CheckInput, CheckOptions, Require, SlipSearch, offsets_text, weight_grid};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
 use super::infer::{Inference, InferredComputation, LineLayout};
 use super::spec::{Region, SpecificationText};
@@ -110,6 +110,8 @@ pub struct AssistedArray {
     pub read_once: bool,
     /// The inferred specifications, one per line.
     pub specifications: Vec<String>,
+    /// The lines of a grid that shows the weights of the inferred operator. The list is empty if there is none.
+    pub weights: Vec<String>,
     /// The reason why no specification is inferred for the array.
     pub reason: Option<&'static str>,
 }
@@ -178,7 +180,7 @@ impl Analysis for Assist {
     type Outcome = AssistOutcome;
 
     fn new(options: AssistOptions) -> Self {
-        let AssistOptions { check: CheckOptions { stencils, require }, marker, line_length } = options;
+        let AssistOptions { check: CheckOptions { stencils, require, .. }, marker, line_length } = options;
         Assist { stencils: Stencils::new(stencils), require, marker, line_length }
     }
 
@@ -188,7 +190,7 @@ impl Analysis for Assist {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let checked_file = self.stencils.check(&file, context, self.require, None);
+        let checked_file = self.stencils.check(&file, context, self.require, SlipSearch::Nowhere, None);
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
         let mut findings = checked_file.findings;
@@ -263,10 +265,9 @@ fn arrays(
     computation: &Computation,
     inference: Option<&InferredComputation>,
 ) -> Vec<AssistedArray> {
-    let specifications = |name: &str| -> Vec<String> {
+    let lines = |name: &'_ str| {
         let lines = inference.into_iter().flat_map(|inference| &inference.specifications);
-        let lines = lines.filter(|line| line.variables.iter().any(|variable| variable == name));
-        lines.map(|line| line.text.clone()).collect()
+        Vec::from_iter(lines.filter(|line| line.variables.iter().any(|variable| variable == name)))
     };
     let reason = |name: &str| {
         let unspecified_arrays = inference.map_or(&[][..], |inference| &inference.unspecified);
@@ -283,7 +284,12 @@ fn arrays(
                 name: access.spelling.clone(),
                 reads: reads.collect(),
                 read_once: access.read_once,
-                specifications: specifications(&access.spelling),
+                specifications: lines(&access.spelling).into_iter().map(|line| line.text.clone()).collect(),
+                weights: lines(&access.spelling)
+                    .into_iter()
+                    .filter_map(|line| line.weights())
+                    .flat_map(|weights| weight_grid(&weights))
+                    .collect(),
                 reason: reason(&access.spelling),
             }
         }
@@ -292,6 +298,7 @@ fn arrays(
             reads: Vec::new(),
             read_once: false,
             specifications: Vec::new(),
+            weights: Vec::new(),
             reason: Some(undescribed.reason.explanation()),
         },
     };

@@ -10,7 +10,9 @@ use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::builds::{self, OpenMpBuild, Variations};
-use super::check::{self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, describe_as_specified};
+use super::check::{
+    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch, describe_as_specified,
+};
 use super::computations::{self, Computation, FileReadSummaries, SummaryLibrary};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
@@ -58,6 +60,8 @@ impl StencilOptions {
 pub enum AnalysisDepth {
     /// The computations of the program units that hold a specification.
     Specified,
+    /// All computations.
+    Computations,
     /// All computations, with their inferred specifications.
     Inference,
 }
@@ -120,7 +124,9 @@ impl Stencils {
         let paper_mode = self.options.paper;
         if !paper_mode {
             file.view = view.in_any_build();
-            file.specifications = attach::find_specifications(file.view.tree(), file.view.names(), file.modules);
+            if !std::ptr::eq(file.view.tree(), view.tree()) {
+                file.specifications = attach::find_specifications(file.view.tree(), file.view.names(), file.modules);
+            }
         }
         let specified_statements: BTreeSet<_> =
             file.specifications.attached.iter().map(|attachment| attachment.statement).collect();
@@ -128,7 +134,7 @@ impl Stencils {
         let library = if paper_mode { &context.summaries } else { &any_build };
         let find = match depth {
             AnalysisDepth::Specified => computations::specified_computations,
-            AnalysisDepth::Inference => computations::computations,
+            AnalysisDepth::Computations | AnalysisDepth::Inference => computations::computations,
         };
         let analyse = |view: &FileView<'_>, specified_statements: &BTreeSet<_>| {
             find(view.tree(), view.names(), paper_mode, specified_statements, library)
@@ -191,10 +197,12 @@ impl Stencils {
         file: &StencilFile<'_>,
         context: &Context<'_, FileReadSummaries>,
         requirement: Require,
+        slips: SlipSearch,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckedFile {
         let request = CheckRequest {
             require: requirement,
+            slips,
             registry: self.options.rules,
             levels: &self.options.levels,
             is_input_file: &|path| context.project.contains_file(path),

@@ -2,8 +2,9 @@
 //! checked.
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Read [`spec`] (the language),
-//! [`indices`] (the values of subscripts), [`computations`] (the reads of each statement), `builds` (their independence
-//! of macros), [`infer`] and [`check`], in that order. The crates `camfort-guard` and `camfort-survey` build on them.
+//! [`indices`] (the values of subscripts), [`computations`] (the reads of each statement), [`formula`] (their weights),
+//! `builds` (their independence of macros), [`infer`] and [`check`], in that order. The crates `camfort-guard` and
+//! `camfort-survey` build on them.
 //!
 //! The two analyses, [`Infer`] and [`Check`], use each other. `infer` inserts nothing where an existing specification
 //! is wrong, and `check` replaces a wrong specification with the inferred one.
@@ -31,12 +32,14 @@ pub mod check;
 pub mod computations;
 mod counts;
 mod file;
+pub mod formula;
 mod index_record;
 pub mod indices;
 pub mod infer;
 pub mod rules;
 #[cfg(all(test, feature = "schema"))]
 mod schema_tests;
+pub mod slips;
 pub mod spec;
 #[cfg(test)]
 #[path = "../../tests/common/timeout.rs"]

@@ -38,6 +38,9 @@ pub struct Counts {
     /// `(-1) (0) (1)`.
     #[serde(with = "pairs")]
     pub shapes: Histogram<String>,
+    /// The number of array computations with each kind of operator and order of accuracy.
+    #[serde(with = "pairs")]
+    pub operators: Histogram<(String, u32)>,
     /// The number of inferred specifications in each class.
     #[serde(with = "pairs")]
     pub specifications: Histogram<SpecificationClass>,
@@ -61,6 +64,7 @@ impl Counts {
                 increment(&mut counts.dimensionality, row.dimensionality);
                 increment(&mut counts.subscripts, row.reference_count);
                 row.shape.iter().for_each(|shape| increment(&mut counts.shapes, shape.clone()));
+                row.operator.iter().for_each(|operator| increment(&mut counts.operators, operator.clone()));
                 row.specifications.iter().for_each(|&class| increment(&mut counts.specifications, class));
             }
         }
@@ -76,6 +80,7 @@ impl Counts {
         add(&mut self.dimensionality, &other.dimensionality);
         add(&mut self.subscripts, &other.subscripts);
         add(&mut self.shapes, &other.shapes);
+        add(&mut self.operators, &other.operators);
         add(&mut self.specifications, &other.specifications);
         add(&mut self.arrays, &other.arrays);
         add(&mut self.flow_lengths, &other.flow_lengths);
@@ -92,6 +97,7 @@ impl Counts {
             dimensionality: normalised(&self.dimensionality),
             subscripts: normalised(&self.subscripts),
             shapes: shares(&self.shapes, self.computations()),
+            operators: shares(&self.operators, self.computations()),
             specifications: normalised(&self.specifications),
             arrays: normalised(&self.arrays),
             flow_lengths: normalised(&self.flow_lengths),

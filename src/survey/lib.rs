@@ -33,10 +33,11 @@ pub use outcome::{SpecificationClass, SpecificationOutcome};
 pub use pattern::{MAX_POINTS, OffsetVector, parse_offsets};
 pub use size::Sizes;
 
+use camfort_math::operator::{Operator, OperatorSum};
 use camfort_syntax::Tree;
 
-use camfort_stencil::computations::{Reason, SurveyComputation};
-use camfort_stencil::infer::{InsertionPoints, Language};
+use camfort_stencil::computations::{Reason, SurveyComputation, parts_of};
+use camfort_stencil::infer::{InsertionPoints, Language, operator_of};
 
 /// The survey's results for one file.
 #[derive(Clone, Debug, Default)]
@@ -79,6 +80,8 @@ pub struct ArrayRow {
     /// The stencil as a list of offsets, such as `(-1) (0) (1)`, if the reads form a stencil. [`parse_offsets`] parses
     /// the text.
     pub shape: Option<String>,
+    /// The operator that `infer` writes, without its factors and attributes, and its lowest order of accuracy.
+    pub operator: Option<(String, u32)>,
     /// The kind of specification that is inferred, or the reason why there is none.
     pub outcome: SpecificationOutcome,
     /// The classes of the inferred specifications: none, one, or a lower and an upper bound.
@@ -107,11 +110,8 @@ fn assignment(
 ) -> Assignment {
     let computation = &surveyed.computation;
     let (_, start, _) = tree.source.texts.locate(tree.statements[computation.statement].span);
-    let arrays = computation.arrays.iter().zip(&surveyed.reads).map(|(array, reads)| {
-        let spelling = match array {
-            Ok(access) => &access.spelling,
-            Err(undescribed) => &undescribed.spelling,
-        };
+    let arrays = computation.arrays.iter().zip(&surveyed.reads).enumerate().map(|(index, (array, reads))| {
+        let (_, spelling, _) = parts_of(array);
         let other_length = array.as_ref().ok().and_then(|access| access.other_length).map(|_| Reason::SectionLength);
         let obstacle = insertion_points.obstacle(computation, spelling).or(other_length);
         let specifications = match (array, obstacle) {
@@ -126,11 +126,16 @@ fn assignment(
         let is_array = !matches!(array, Err(undescribed) if undescribed.reason == Reason::UndeclaredArray);
         let classes = classify::classify(surveyed.left.as_deref(), reads, is_array);
         ArrayRow {
-            array: spelling.clone(),
+            array: spelling.to_owned(),
             category: classes.category,
             dimensionality: reads.iter().map(|read| read.indices.len()).max().unwrap_or(0) as u32,
             reference_count: classify::reference_count(reads) as u32,
             shape: classes.shape,
+            operator: array
+                .as_ref()
+                .ok()
+                .filter(|_| !paper_mode)
+                .and_then(|access| operator_class(&operator_of(computation, index, access)?)),
             outcome,
             specifications,
         }
@@ -143,4 +148,16 @@ fn assignment(
         flow_length: surveyed.contributing_assignments as u32,
         arrays: arrays.collect(),
     }
+}
+
+/// Returns the distinct terms of an operator without their details, such as `value + diff2`, and its lowest order.
+fn operator_class(sum: &OperatorSum) -> Option<(String, u32)> {
+    let mut terms: Vec<String> = Vec::new();
+    for term in &sum.terms {
+        let mut names: Vec<String> = term.operators.iter().map(Operator::name).collect();
+        names.sort_unstable();
+        let name = if names.is_empty() { "value".to_owned() } else { names.join("*") };
+        terms.extend(Some(name).filter(|name| !terms.contains(name)));
+    }
+    Some((terms.join(" + "), sum.operators().filter_map(Operator::accuracy).min()?))
 }

@@ -146,7 +146,7 @@ impl OperatorCounts {
                 self.actions += u32::from(!matches!(interval.kind(), IntervalKind::Pointed | IntervalKind::Fixed));
                 self.has_hole |= interval.kind() != IntervalKind::Fixed && !interval.contains_zero();
             }
-            Region::Variable(_) => {}
+            Region::Variable(_) | Region::Pointed | Region::Operator { .. } => {}
             Region::Sum(operands) => {
                 self.sums += operands.len() as u32 - 1;
                 operands.iter().for_each(|operand| self.add(operand));

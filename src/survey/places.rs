@@ -43,6 +43,7 @@ impl Occurrence {
             CountClass::FlowLength(self.assignment.flow_length),
         ];
         classes.extend(array.shape.clone().map(CountClass::Shape));
+        classes.extend(array.operator.clone().map(CountClass::Operator));
         classes.extend(array.specifications.iter().copied().map(CountClass::Specification));
         classes
     }
@@ -60,6 +61,7 @@ enum CountClass {
     Dimensionality(u32),
     Subscripts(u32),
     Shape(String),
+    Operator((String, u32)),
     Specification(SpecificationClass),
     Arrays(u32),
     FlowLength(u32),

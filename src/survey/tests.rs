@@ -56,7 +56,7 @@ prop_compose! {
         specifications in prop::collection::vec(specification(), 0..3),
     ) -> ArrayRow {
         let array = "a".to_owned();
-        ArrayRow { array, category, dimensionality, reference_count: subscripts, shape, outcome, specifications }
+        ArrayRow { array, category, dimensionality, reference_count: subscripts, operator: shape.as_ref().map(|_| ("diff".to_owned(), dimensionality)), shape, outcome, specifications }
     }
 }
 

@@ -74,7 +74,7 @@ impl Designator {
     }
 
     /// Returns the indices of the element that an elementwise assignment reads for the origin of `target`.
-    fn indices_for(&self, target: &Designator) -> Vec<SymbolicSubscript> {
+    pub(super) fn indices_for(&self, target: &Designator) -> Vec<SymbolicSubscript> {
         let mut indices = self.indices();
         let is_known = |bounds: &SymbolicSubscript| matches!(bounds, SymbolicSubscript::Section(Some(_), ..));
         for ((dimension, first, stride), (target_dimension, start, step)) in self.triplets().zip(target.triplets()) {

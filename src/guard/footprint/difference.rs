@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_diagnostics::{Finding, Rule};
 use rustc_hash::FxHashSet;
 
+use super::formula::compare_formulas;
 use super::model::{ElementRead, Footprint, FootprintKind, inquiry_atom, range_ends, swept_over_origins};
 use super::pairing::{TargetFootprints, adjacent_union};
 use crate::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
@@ -24,7 +25,7 @@ pub struct FootprintChange {
 }
 
 impl FootprintChange {
-    fn new(
+    pub(super) fn new(
         rule: &'static Rule,
         provenance: &Provenance,
         message: String,
@@ -36,7 +37,7 @@ impl FootprintChange {
         FootprintChange { finding, difference }
     }
 
-    fn with_citations<'p>(mut self, provenances: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
+    pub(super) fn with_citations<'p>(mut self, provenances: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
         let mut locations: BTreeSet<_> = provenances.map(Provenance::location).collect();
         locations.remove(&self.finding.location);
         locations.into_iter().for_each(|location| self.finding.cite(location, label));
@@ -45,7 +46,7 @@ impl FootprintChange {
 }
 
 /// Returns the distinct items in quotes.
-fn quoted_list(items: impl Iterator<Item = String>) -> String {
+pub(super) fn quoted_list(items: impl Iterator<Item = String>) -> String {
     let items: BTreeSet<String> = items.collect();
     let text = items.iter().take(MAX_LISTED).map(|item| format!("'{item}'")).collect::<Vec<_>>().join(", ");
     if items.len() > MAX_LISTED { format!("{text} and {} more", items.len() - MAX_LISTED) } else { text }
@@ -92,7 +93,14 @@ pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetF
         .into_iter()
         .map(|iteration| (iteration, new))
         .chain(peeled_iterations.into_iter().map(|iteration| (old, iteration)));
-    let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), compare_reads(old, new, leftovers)];
+    // A sum that was split into several statements, or joined from them, has no one formula to compare.
+    let is_split = |whole: &Footprint, rest: &[Footprint]| rest.iter().any(|part| part.is_fragment_of(whole));
+    let formula_change =
+        || (!is_split(old, &leftovers.old) && !is_split(new, &leftovers.new)).then(|| compare_formulas(old, new))?;
+    let mut changes = vec![
+        compare_ranges(&old_footprint, &new_footprint),
+        compare_reads(old, new, leftovers).or_else(formula_change),
+    ];
     changes.extend(pairs.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
     // A statement that moved into a branch may have been copied into the other branches too.
     let is_copy = |copy: &&Footprint| {
@@ -163,9 +171,7 @@ fn unmatched_reads(
     let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region_hash).collect::<FxHashSet<_>>();
     let has_same_regions = regions(footprint) == regions(counterpart);
     let key = |read: ElementRead| if has_same_regions { read } else { ElementRead { region_hash: 0, ..read } };
-    let fragments = leftovers
-        .iter()
-        .filter(|fragment| fragment.region_hash == counterpart.region_hash && fragment.range == counterpart.range);
+    let fragments = leftovers.iter().filter(|fragment| fragment.is_fragment_of(counterpart));
     let matched_reads: FxHashSet<_> = fragments
         .chain([counterpart])
         .flat_map(|fragment| fragment.reads_for_comparison(footprint).into_keys())

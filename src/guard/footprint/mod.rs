@@ -1,4 +1,4 @@
-//! G008 and G009: shows what a change did to the reads and ranges of each procedure.
+//! G008 to G010: shows what a change did to the reads, ranges and formulas of each procedure.
 //!
 //! - *footprint*: the range of elements that one assignment writes, and the elements that it reads for each of them;
 //! - *origin*: the index of the written element in one dimension. Reads are relative to the origins, so a footprint
@@ -9,10 +9,12 @@
 //!
 //! Reads are followed through scalars but not through temporary arrays, because the union of several stencils hides a
 //! slip in one of them. Indices are sums over text, since two versions share no symbols and a module may be missing.
-//! Signs, weights and the order of statements are ignored, so equal footprints do not imply equal results.
+//! Conditions, pointwise formulas and the order of statements are ignored, so equal footprints do not imply equal
+//! results.
 
 mod assignment;
 mod difference;
+mod formula;
 mod model;
 mod pairing;
 mod record;

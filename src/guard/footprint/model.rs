@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::formula::FootprintFormula;
 use crate::affine::{SumText, SymbolicSubscript, TextualSum, replace_names};
 use crate::snapshot::{Provenance, subscripts_text};
 
@@ -44,6 +45,8 @@ pub(super) struct Footprint {
     /// The loop of each dimension, if it has one.
     pub loops: Vec<Option<Provenance>>,
     pub reads: BTreeMap<ElementRead, Provenance>,
+    /// The arithmetic of an assignment that reads a neighbour.
+    pub formula: Option<FootprintFormula>,
     /// A hash of the conditions that the range does not express, or 0 if there are none.
     pub region_hash: u64,
     pub location: Provenance,
@@ -74,18 +77,49 @@ impl Footprint {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
         self.range.iter_mut().chain(&mut self.target_subscripts).for_each(|index| *index = change(index));
         self.reads = self.reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
+        self.formula
+            .iter_mut()
+            .flat_map(|formula| &mut formula.elements)
+            .for_each(|element| *element = element.map(change));
+    }
+
+    /// Returns whether some array is read at an offset from an origin, or at two elements.
+    pub(super) fn reads_neighbour(&self) -> bool {
+        let is_shifted = |index: &SymbolicSubscript| matches!(index, SymbolicSubscript::Index(sum) if has_origin(sum) && sum.constant_term() != 0);
+        let (reads, later_reads) = (self.reads.keys(), self.reads.keys().skip(1));
+        reads.clone().any(|read| read.indices.iter().any(is_shifted))
+            || reads.zip(later_reads).any(|(read, next)| read.name == next.name && read.indices != next.indices)
     }
 
     /// Returns the reads for a comparison with `other`. An origin that has a single value in either footprint is
     /// replaced by that value, so that a peeled iteration has the same reads as its loop.
     pub(super) fn reads_for_comparison(&self, other: &Footprint) -> BTreeMap<ElementRead, Provenance> {
+        let values = self.origin_values(other);
+        let sweep = |read: &ElementRead| read.map(|index| swept_over_origins(index, &values));
+        self.reads.iter().map(|(read, provenance)| (sweep(read), provenance.clone())).collect()
+    }
+
+    /// Returns the formula, with its elements in the form of [`Self::reads_for_comparison`].
+    pub(super) fn formula_for_comparison(&self, other: &Footprint) -> Option<FootprintFormula> {
+        let (mut formula, values) = (self.formula.clone()?, self.origin_values(other));
+        formula
+            .elements
+            .iter_mut()
+            .for_each(|element| *element = element.map(|index| swept_over_origins(index, &values)));
+        Some(formula)
+    }
+
+    fn origin_values(&self, other: &Footprint) -> Vec<SymbolicSubscript> {
         let value = |(dimension, (own_range, other_range)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
             let single_index = [own_range, other_range].into_iter().find(|range| is_single_index(range));
             single_index.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))))
         };
-        let values: Vec<_> = self.range.iter().zip(&other.range).enumerate().map(value).collect();
-        let sweep = |read: &ElementRead| read.map(|index| swept_over_origins(index, &values));
-        self.reads.iter().map(|(read, provenance)| (sweep(read), provenance.clone())).collect()
+        self.range.iter().zip(&other.range).enumerate().map(value).collect()
+    }
+
+    /// Returns whether this assignment writes the same elements as another, under the same conditions.
+    pub(super) fn is_fragment_of(&self, other: &Footprint) -> bool {
+        self.region_hash == other.region_hash && self.range == other.range
     }
 
     /// Returns the names of the arrays that are read.
@@ -97,6 +131,10 @@ impl Footprint {
 /// Returns the atom for the origin of a dimension, counted from 0.
 pub(super) fn origin_atom(dimension: usize) -> String {
     format!("$o{dimension}")
+}
+
+pub(super) fn has_origin(sum: &TextualSum) -> bool {
+    sum.atoms().any(|atom| atom.starts_with("$o"))
 }
 
 /// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.

@@ -7,6 +7,7 @@ use std::hash::Hash;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::formula::FootprintFormula;
 use super::model::{Footprint, FootprintKind, contiguous_union};
 use crate::affine::SymbolicSubscript;
 
@@ -55,20 +56,31 @@ impl TargetFootprints {
     }
 
     /// Removes the footprints that are equal in both versions. A condition may be rewritten, but a footprint must not
-    /// move between two regions that both versions have. Returns the pairs whose conditions differ.
+    /// move between two regions that both versions have. Returns the pairs whose formulas or conditions
+    /// differ.
     fn take_unchanged(&mut self) -> Vec<(Footprint, Footprint)> {
-        self.take_equal(&Some);
+        self.take_equal(&Some, true);
+        let mut pairs = self.take_equal(&Some, false);
         let regions = |footprints: &[Footprint]| {
             footprints.iter().map(|footprint| footprint.region_hash).collect::<FxHashSet<_>>()
         };
         let shared_regions = &regions(&self.old) & &regions(&self.new);
-        self.take_equal(&|region| (shared_regions.len() > 1 && shared_regions.contains(&region)).then_some(region))
+        let shared_region = |region| (shared_regions.len() > 1 && shared_regions.contains(&region)).then_some(region);
+        pairs.extend(
+            [true, false].into_iter().flat_map(|compares_formulas| self.take_equal(&shared_region, compares_formulas)),
+        );
+        pairs
     }
 
-    fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>) -> Vec<(Footprint, Footprint)> {
+    fn take_equal(
+        &mut self,
+        region: &dyn Fn(u64) -> Option<u64>,
+        compares_formulas: bool,
+    ) -> Vec<(Footprint, Footprint)> {
         let key = |footprint: &Footprint| {
             let reads = Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys());
-            (region(footprint.region_hash), footprint.range.clone(), reads)
+            let formula = footprint.formula.as_ref().filter(|_| compares_formulas).map(FootprintFormula::fingerprint);
+            (region(footprint.region_hash), footprint.range.clone(), reads, formula)
         };
         let mut candidates: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
         for (position, old) in self.old.drain(..).enumerate() {

@@ -1,17 +1,23 @@
 //! Computes the footprints of the units of a file.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::{FlowPosition, own_statements};
+use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::FileProcedures;
 use camfort_source::limits;
+use camfort_stencil::formula::{ElementId, ElementSite, Formula, Inlining};
+use camfort_stencil::indices::{LowerBounds, ScalarMemo, ValueContext};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Reference, StatementKind, UnitKind};
+use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::assignment::{Designator, EvaluatedAssignment};
+use super::formula::FootprintFormula;
 use super::model::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, origin_atom, plus_scaled, substituted_subscript, swept_range,
 };
@@ -29,6 +35,9 @@ const MAX_INDEX_LENGTH: usize = 1024;
 
 /// An array of a file: the symbol of its first name, and all its names.
 type FileArray = (Option<SymbolId>, String);
+
+/// The formula of an assignment with the sites of its elements, unless it is too large.
+type SitedFormula<'t> = Option<(Formula, IndexVec<ElementId, ElementSite<'t>>)>;
 
 /// Adds the footprints of a file to its units. A statement is taken from the first configuration that compiles it.
 pub(crate) fn record_footprints(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
@@ -65,17 +74,31 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
 
 fn configuration_footprints(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
     let (mut shapes, mut units) = (FxHashMap::default(), Vec::new());
-    for (unit, statements) in own_statements(file.tree).into_iter_enumerated() {
+    let (procedures, lower_bounds) =
+        (&FileProcedures::new(file.tree, file.resolved), &LowerBounds::new(file.tree, file.resolved));
+    for (unit, statements) in procedures.all_statements().iter_enumerated() {
         if statements.is_empty() || file.tree.units[unit].kind == UnitKind::InterfaceBody {
             continue;
         }
         let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked_text(id, Vec::new())).collect();
-        let values = UnitValues::new(file, unit, statements);
+        let values = UnitValues::new(file, unit, statements.clone());
         let footprints =
             UnitFootprints { text_hashes: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
         let mut recorder = UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), footprints };
         values.flow.statements.indices().for_each(|position| recorder.record_statement(position));
-        recorder.record_assignments();
+        let (tree, resolved, flow, memo) = (file.tree, file.resolved, &values.flow, ScalarMemo::default());
+        let changed_by_internal = &BTreeSet::new();
+        let scalars = ValueContext {
+            tree,
+            resolved,
+            flow,
+            paper_mode: false,
+            changed_by_internal,
+            lower_bounds,
+            is_summarising: false,
+            memo,
+        };
+        recorder.record_assignments(&|position| Formula::new(&scalars, procedures, position, Inlining::WithoutReads));
         let footprints = UnitFootprints { constants: values.constants.take(), ..recorder.footprints };
         units.push((unit, recorder.arrays, footprints));
     }
@@ -167,7 +190,7 @@ impl UnitRecorder<'_, '_> {
     }
 
     /// Records the assignments to arrays, and those scalar assignments whose value flows into no other footprint.
-    fn record_assignments(&mut self) {
+    fn record_assignments<'t>(&mut self, formula_at: &dyn Fn(FlowPosition) -> SitedFormula<'t>) {
         let positions = self.values.flow.statements.indices();
         let assignments: BTreeMap<_, _> = positions
             .filter_map(|position| Some((position, EvaluatedAssignment::new(self.values, position)?)))
@@ -178,12 +201,47 @@ impl UnitRecorder<'_, '_> {
         for (&root, EvaluatedAssignment { target, region, .. }) in arrays.into_iter().chain(scalars.into_iter().rev()) {
             if !visited.contains(&root) {
                 let reads = self.reads_through_scalars(&assignments, root, &mut visited);
-                let footprint = self.footprint(&target.name, &target.indices(), region, reads, target.location.clone());
+                let mut footprint =
+                    self.footprint(&target.name, &target.indices(), region, reads, target.location.clone());
+                if footprint.reads_neighbour() {
+                    footprint.formula = self.formula(formula_at(root), target, region);
+                }
                 footprints.insert(root, footprint);
             }
         }
         footprints.retain(|_, footprint| !footprint.range.is_empty() || !footprint.reads.is_empty());
         self.footprints.footprints.extend(footprints.into_values());
+    }
+
+    /// Expresses the elements of a formula through the origins of its assignment, which has the given left side.
+    fn formula(
+        &self,
+        formula: SitedFormula<'_>,
+        target: &Designator,
+        region: &GuardedRegion,
+    ) -> Option<FootprintFormula> {
+        let (values, (formula, sites)) = (self.values, formula?);
+        let origins = solved_for_origins(&target.indices());
+        let element = |site: &ElementSite<'_>| {
+            let array = Designator::new(values, site.position, site.reference)?;
+            let earlier_value = |atom: &str| {
+                let header = values.counters.get(as_counter(atom)?)?.header;
+                let mut loops =
+                    site.distance.iter().map(|&(id, iterations)| (&values.flow.loops.loops[id], iterations));
+                let (carrier, iterations) = loops.find(|(carrier, _)| carrier.first_position == header)?;
+                Some(shifted(&TextualSum::atom(atom.to_owned()), carrier.variables.first()?.change_over(-iterations?)?))
+            };
+            let index =
+                |index| self.without_counters(&substituted_subscript(&index, &earlier_value), &origins, region, None);
+            let indices = array.indices_for(target).into_iter().map(index).collect();
+            Some(ElementRead { name: array.name, indices, region_hash: 0 })
+        };
+        let locations = Arc::new(formula.nodes.iter().map(|node| values.file.provenance(node.span)).collect());
+        Some(FootprintFormula {
+            elements: sites.iter().map(element).collect::<Option<_>>()?,
+            locations,
+            formula: Arc::new(formula),
+        })
     }
 
     /// Returns the reads that flow into the assignment `root`, and adds their statements to `visited`. A scalar that
@@ -236,27 +294,8 @@ impl UnitRecorder<'_, '_> {
     ) -> Footprint {
         let (values, file) = (self.values, self.values.file);
         let origins = solved_for_origins(indices);
-        let counter = |atom: &str| values.counters.get(as_counter(atom)?);
-        let counter_name = |atom: &str| Some(TextualSum::atom(file.text(counter(atom)?.name).to_owned()));
-        let without_counters = |index: &SymbolicSubscript, own_dimension: Option<usize>| {
-            let solution = |atom: &str| {
-                origins.get(atom).filter(|(dimension, _)| Some(*dimension) != own_dimension).map(|(_, sum)| sum.clone())
-            };
-            let mut index = substituted_subscript(index, &solution);
-            // The range of a counter depends only on earlier counters, so the last counter goes first.
-            let mut counter_limit = values.counters.len();
-            while let text = index.to_string()
-                && !limits::exceeds!(text.len(), MAX_INDEX_LENGTH)
-                && let Some(&last) = counters_in(&text).range(..counter_limit).next_back()
-                && let Some(range) = region.range(values, last)
-            {
-                let atom = counter_atom(last);
-                index =
-                    swept_range(&index, &atom, solution(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
-                counter_limit = last;
-            }
-            substituted_subscript(&index, &counter_name)
-        };
+        let without_counters =
+            |index: &SymbolicSubscript, own_dimension| self.without_counters(index, &origins, region, own_dimension);
         let header = |index: &SymbolicSubscript| {
             let counter = values.counters.get(counters_in(&index.to_string()).pop_last()?)?;
             Some(file.provenance(values.statement(counter.header).span))
@@ -269,18 +308,52 @@ impl UnitRecorder<'_, '_> {
             kind: FootprintKind::Assignment,
             target: target.to_owned(),
             range: range.collect(),
-            target_subscripts: indices.iter().map(|index| substituted_subscript(index, &counter_name)).collect(),
+            target_subscripts: indices
+                .iter()
+                .map(|index| substituted_subscript(index, &|atom| values.counter_name(atom)))
+                .collect(),
             loops: indices.iter().map(header).collect(),
             reads: reads.collect(),
+            formula: None,
             region_hash: region.residual_hash,
             location,
         }
     }
+
+    /// Replaces the counters in an index with their solutions in `origins`, except for that of `own_dimension`, and the
+    /// other counters with their ranges.
+    fn without_counters(
+        &self,
+        index: &SymbolicSubscript,
+        origins: &Origins,
+        region: &GuardedRegion,
+        own_dimension: Option<usize>,
+    ) -> SymbolicSubscript {
+        let solution = |atom: &str| {
+            origins.get(atom).filter(|(dimension, _)| Some(*dimension) != own_dimension).map(|(_, sum)| sum.clone())
+        };
+        let mut index = substituted_subscript(index, &solution);
+        // The range of a counter depends only on earlier counters, so the last counter goes first.
+        let mut counter_limit = self.values.counters.len();
+        while let text = index.to_string()
+            && !limits::exceeds!(text.len(), MAX_INDEX_LENGTH)
+            && let Some(&last) = counters_in(&text).range(..counter_limit).next_back()
+            && let Some(range) = region.range(self.values, last)
+        {
+            let atom = counter_atom(last);
+            index = swept_range(&index, &atom, solution(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
+            counter_limit = last;
+        }
+        substituted_subscript(&index, &|atom| self.values.counter_name(atom))
+    }
 }
 
+/// For each atom that a subscript of the left side determines, the dimension of that subscript and the atom's value.
+type Origins = FxHashMap<String, (usize, TextualSum)>;
+
 /// Solves `origin = index` for the atom that varies fastest in each index, which is a counter or an element of an index
-/// list. Returns the dimension and the solution for each such atom.
-fn solved_for_origins(indices: &[SymbolicSubscript]) -> FxHashMap<String, (usize, TextualSum)> {
+/// list.
+fn solved_for_origins(indices: &[SymbolicSubscript]) -> Origins {
     let mut solutions = FxHashMap::default();
     for (dimension, index) in indices.iter().enumerate() {
         let SymbolicSubscript::Index(index) = index else { continue };

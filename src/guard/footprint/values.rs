@@ -118,6 +118,11 @@ impl<'t> UnitValues<'t> {
         }
     }
 
+    /// Returns the variable that an atom stands for, if it is a counter.
+    pub(super) fn counter_name(&self, atom: &str) -> Option<TextualSum> {
+        Some(TextualSum::atom(self.file.text(self.counters.get(as_counter(atom)?)?.name).to_owned()))
+    }
+
     /// Returns the counters of the loops around a position, innermost loop first.
     pub(super) fn active_counters(&self, position: FlowPosition) -> impl Iterator<Item = usize> {
         let loops = &self.flow.loops;

@@ -93,6 +93,7 @@ fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) 
         footprint.target = renamed_text(&footprint.target, names);
         if footprint.kind == FootprintKind::Assignment {
             rename_reads(footprint, |name| Some(renamed_text(name, names)));
+            footprint.formula.iter_mut().filter(|_| !names.is_empty()).for_each(|formula| formula.rename(names));
         }
     }
     unit
@@ -194,6 +195,11 @@ impl UnitVersions<'_, '_> {
         });
         for footprint in &mut footprints {
             footprint.reads.retain(|read, _| avoids_reshaped(&read.text()));
+            // The elements of a reshaped array have other subscripts now, and are identified by their order.
+            let elements = footprint.formula.iter_mut().flat_map(|formula| &mut formula.elements);
+            for (element, number) in elements.filter(|element| !avoids_reshaped(&element.text())).zip(0..) {
+                element.indices = vec![SymbolicSubscript::Index(TextualSum::constant(number))];
+            }
             footprint.substitute(&|atom| inquiries.get(atom).cloned());
             footprint.substitute(&changed_value);
         }

@@ -111,12 +111,12 @@ pub(super) struct FileFragments<'t> {
 }
 
 impl<'t> FileFragments<'t> {
-    /// Builds the fragments for all statements in the selected units of a file.
-    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved, is_selected: &dyn Fn(UnitId) -> bool) -> Self {
+    /// Builds the fragments for all statements of a file.
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
         let mut copies: FxHashMap<&[u8], usize> = FxHashMap::default();
         for ((statement, unit), logical_statement) in tree.unit_of.iter_enumerated().zip(&tree.source.statements) {
-            let Some(unit) = unit.filter(|&unit| is_selected(unit)) else { continue };
+            let Some(unit) = *unit else { continue };
             if !tree.source.texts.is_in_root(logical_statement.span)
                 && matches!(tree.statements[statement].kind, declarative!())
             {

@@ -44,8 +44,7 @@ pub use rules::RULES;
 
 use camfort_diagnostics::{Finding, Rule};
 use camfort_project::workspace::FileView;
-use camfort_syntax::{StatementId, UnitId};
-use rustc_hash::FxHashSet;
+use camfort_syntax::StatementId;
 
 use crate::Family;
 use crate::context::FileContext;
@@ -76,20 +75,11 @@ impl Family for Twins {
         if !may_add_findings(file.view) {
             return Vec::new();
         }
-        with_suspicions(file.view, &|_| true, &|_| true, &|context, suspicions| {
+        with_suspicions(file.view, &|_| true, &|context, suspicions| {
             let accusations = verdict::reported_suspicions(context, suspicions);
             accusations.iter().map(|accusation| report::finding(context, suspicions, accusation)).collect()
         })
     }
-}
-
-/// Returns whether the T rules are likely to report one of the given statements, which must be in ascending order.
-///
-/// This is much quicker than the rules themselves, because it compares only the twins of these statements. It therefore
-/// has less evidence, and accepts a lower score.
-pub fn may_report(view: &FileView<'_>, statements: &[StatementId]) -> bool {
-    let units: FxHashSet<UnitId> = statements.iter().filter_map(|&id| view.tree().unit_of[id]).collect();
-    has_suspect(view, &|unit| units.contains(&unit), statements)
 }
 
 /// Returns whether a configuration needs the full analysis. A further configuration usually adds only a few statements
@@ -97,29 +87,28 @@ pub fn may_report(view: &FileView<'_>, statements: &[StatementId]) -> bool {
 fn may_add_findings(view: &FileView<'_>) -> bool {
     let is_few = |count: usize| MIN_STATEMENTS_PER_ADDITION * count < view.tree().statements.len();
     let few_additions = view.added_statements().filter(|additions| is_few(additions.len()));
-    few_additions.is_none_or(|additions| !additions.is_empty() && has_suspect(view, &|_| true, &additions))
+    few_additions.is_none_or(|additions| !additions.is_empty() && has_suspect(view, &additions))
 }
 
-/// Returns whether one of the statements is suspicious when it is compared with its twins in the selected units.
-fn has_suspect(view: &FileView<'_>, units: &dyn Fn(UnitId) -> bool, statements: &[StatementId]) -> bool {
+/// Returns whether one of the statements is suspicious when it is compared with its twins.
+fn has_suspect(view: &FileView<'_>, statements: &[StatementId]) -> bool {
     let is_selected = |id| statements.binary_search(&id).is_ok();
-    with_suspicions(view, units, &is_selected, &|context, suspicions| {
+    with_suspicions(view, &is_selected, &|context, suspicions| {
         let mut candidates =
             suspicions.suspicions.iter().filter(|suspicion| is_selected(context.site(suspicion.suspect).statement));
         candidates.any(|suspicion| verdict::deserves_full_analysis(context, suspicions, suspicion))
     })
 }
 
-/// Compares the selected statements with their twins in the selected units, and passes the suspicions to `judge`.
+/// Compares the selected statements with their twins, and passes the suspicions to `judge`.
 fn with_suspicions<R>(
     view: &FileView<'_>,
-    units: &dyn Fn(UnitId) -> bool,
     statements: &dyn Fn(StatementId) -> bool,
     judge: &dyn Fn(&TwinContext<'_, '_>, &FileSuspicions) -> R,
 ) -> R {
     let (tree, resolved) = (view.tree(), view.names());
     let _phase = tracing::debug_span!("twins").entered();
-    let file = FileFragments::new(tree, resolved, units);
+    let file = FileFragments::new(tree, resolved);
     let pairs = TwinPairs::new(&file, tree, statements);
     let comparisons = pairs.comparisons();
     let (precedents, usage) = (TwinPrecedents::new(&file, &comparisons), SiteUsage::new(&file));

@@ -73,7 +73,7 @@ impl Interval {
     }
 
     /// Creates the interval of the offsets from `lower` to `upper` along `direction`. `lower` must not exceed `upper`.
-    pub(super) fn from_offsets(direction: Direction, lower: i64, upper: i64) -> Self {
+    pub fn from_offsets(direction: Direction, lower: i64, upper: i64) -> Self {
         Interval {
             direction: Some(direction),
             lower: if lower == 1 { 0 } else { lower },

@@ -22,6 +22,9 @@ const DEPTH_LIMIT: u32 = 64;
 /// The maximum number of arguments of a function (such as MAX) that is evaluated.
 const MAX_ARGUMENTS: usize = 64;
 
+/// The maximum number of elements of a real array that are evaluated. The coefficients of a stencil are fewer.
+const MAX_REAL_ELEMENTS: usize = 32;
+
 /// A constant expression over names of type `N`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Constant<N> {
@@ -59,8 +62,8 @@ pub(super) trait Environment<N> {
     fn text<'a>(&'a self, name: &'a N) -> &'a str;
     /// Returns the value of a scalar integer named constant.
     fn integer_parameter(&self, name: &N) -> Option<i64>;
-    /// Returns the value of a scalar real named constant.
-    fn real_parameter(&self, name: &N) -> Option<f64>;
+    /// Returns the value of a real named constant, or its first elements.
+    fn real_values(&self, name: &N) -> Option<Arc<[f64]>>;
     /// Returns the elements of an integer array constant of rank 1.
     fn elements(&self, name: &N) -> Option<Arc<[i64]>>;
     /// Returns the bounds of each dimension of an array. The list is empty for a scalar.
@@ -93,6 +96,19 @@ impl<N: Clone> Constant<N> {
             }
             Constant::Array(values) => Constant::Array(values.iter().map(|value| value.map(rename)).collect()),
             Constant::Unknown => Constant::Unknown,
+        }
+    }
+
+    /// Replaces each array constructor in a sum or a product with its value that has the given number (from 0).
+    fn element(&self, number: usize) -> Self {
+        match self {
+            Constant::Array(values) => values.get(number).cloned().unwrap_or(Constant::Unknown),
+            Constant::Negate(operand) => Constant::Negate(Box::new(operand.element(number))),
+            Constant::Chain(first, rest) => {
+                let rest = rest.iter().map(|(operation, operand)| (*operation, operand.element(number))).collect();
+                Constant::Chain(Box::new(first.element(number)), rest)
+            }
+            _ => self.clone(),
         }
     }
 }
@@ -250,7 +266,8 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
     }
     match constant {
         Constant::Typed(literal) => literal.real_value,
-        Constant::Name(name) => environment.real_parameter(name),
+        Constant::Name(name) if environment.bounds(name).is_some_and(|bounds| !bounds.is_empty()) => None,
+        Constant::Name(name) => environment.real_values(name)?.first().copied(),
         Constant::Negate(operand) => Some(-evaluate_real(operand, environment)?),
         Constant::Chain(first, rest) => {
             // The operations before the first real operand are integer operations: `1/2*x` is 0.
@@ -271,9 +288,11 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
             }
             value.is_finite().then_some(value)
         }
+        Constant::Call(name, arguments) if environment.is_declared(name) => {
+            environment.real_values(name)?.get(element_number(name, arguments, environment)?).copied()
+        }
         Constant::Call(name, arguments) => {
-            let is_conversion =
-                !environment.is_declared(name) && matches!(environment.text(name), "real" | "dble" | "float");
+            let is_conversion = matches!(environment.text(name), "real" | "dble" | "float");
             evaluate_real(arguments.first().filter(|_| is_conversion)?, environment)
         }
         Constant::Integer(_) | Constant::Array(_) | Constant::Unknown => None,
@@ -289,12 +308,22 @@ pub(super) fn evaluate_elements<N>(constant: &Constant<N>, environment: &impl En
     }
 }
 
+/// Evaluates the first elements of a real array expression such as `[27, -1]/24.0`, up to the first unknown one.
+pub(super) fn evaluate_real_elements<N: Clone>(
+    constant: &Constant<N>,
+    environment: &impl Environment<N>,
+) -> Arc<[f64]> {
+    (0..MAX_REAL_ELEMENTS).map_while(|number| evaluate_real(&constant.element(number), environment)).collect()
+}
+
 fn evaluate_element<N>(name: &N, arguments: &[Constant<N>], environment: &impl Environment<N>) -> Option<i64> {
+    environment.elements(name)?.get(element_number(name, arguments, environment)?).copied()
+}
+
+/// Returns the number (from 0) of the element that a subscript selects in an array of rank 1.
+fn element_number<N>(name: &N, arguments: &[Constant<N>], environment: &impl Environment<N>) -> Option<usize> {
     let [index] = arguments else { return None };
-    let elements = environment.elements(name)?;
-    let lower = environment.bounds(name)?.first()?.lower?;
-    let offset = evaluate(index, environment)?.checked_sub(lower)?;
-    elements.get(usize::try_from(offset).ok()?).copied()
+    usize::try_from(evaluate(index, environment)?.checked_sub(environment.bounds(name)?.first()?.lower?)?).ok()
 }
 
 fn evaluate_intrinsic<N>(

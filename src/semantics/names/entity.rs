@@ -7,7 +7,7 @@ use camfort_syntax::{
     ArraySpec, DimensionSpec, Expression, IntrinsicType, KindSelector, Length, Name, NameTable, TypeSpec, TypeSpecKind,
 };
 
-use super::constant::{Constant, Environment, evaluate, evaluate_elements, evaluate_real};
+use super::constant::{Constant, Environment, evaluate, evaluate_elements, evaluate_real, evaluate_real_elements};
 use super::declared::*;
 use super::symbol::{
     BaseType, Bounds, DerivedTypeTable, InterfaceDummy, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType,
@@ -109,22 +109,22 @@ pub struct EntityProperties {
     pub shape: Option<Shape>,
     /// Elements of an integer array constant.
     pub elements: Option<Arc<[i64]>>,
-    /// The value of a real scalar constant.
-    pub real_value: Option<f64>,
+    /// The value of a real constant, or its first elements.
+    pub real_values: Option<Arc<[f64]>>,
 }
 
 impl EntityProperties {
     /// Returns the properties of an unknown symbol.
     pub fn unknown() -> Self {
-        EntityProperties { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None, real_value: None }
+        EntityProperties { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None, real_values: None }
     }
 }
 
 /// Evaluates the type and shape of a declaration.
-pub(super) fn resolve_properties<N>(declaration: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
+pub(super) fn resolve_properties<N: Clone>(declaration: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
     let mut type_ = declaration.type_.as_ref().map(|type_| resolve_type(type_, resolver));
     let mut shape = declaration.shape.as_ref().map(|shape| resolve_shape(shape, &declaration.attributes, resolver));
-    let (mut elements, mut real_value) = (None, None);
+    let (mut elements, mut real_values) = (None, None);
     let text = |name: &N| resolver.text(name).to_owned();
     let shared_interface = |interface: &Option<Box<DeclaredInterface<N>>>| {
         Some(Arc::new(resolve_interface(interface.as_ref()?, resolver)))
@@ -133,8 +133,10 @@ pub(super) fn resolve_properties<N>(declaration: &Declared<N>, resolver: &impl R
         DeclaredKind::Data => SymbolKind::Variable,
         DeclaredKind::Parameter(value) => {
             let may_be_integer = type_.is_none_or(|type_| type_.is_integer() || type_.base == BaseType::Unknown);
+            let may_be_real = type_.is_none_or(|type_| type_.is_real());
             match &mut shape {
                 Some(shape) => {
+                    real_values = may_be_real.then(|| evaluate_real_elements(value, resolver));
                     elements = evaluate_elements(value, resolver).filter(|_| may_be_integer);
                     imply_upper_bound(shape, elements.as_deref());
                     SymbolKind::Parameter(None)
@@ -142,8 +144,8 @@ pub(super) fn resolve_properties<N>(declaration: &Declared<N>, resolver: &impl R
                 None => {
                     // An implicitly typed constant has no type yet, but is real if its value is.
                     let integer = evaluate(value, resolver).filter(|_| may_be_integer);
-                    let may_be_real = type_.is_none_or(|type_| type_.is_real());
-                    real_value = (integer.is_none() && may_be_real).then(|| evaluate_real(value, resolver)).flatten();
+                    let real = (integer.is_none() && may_be_real).then(|| evaluate_real(value, resolver)).flatten();
+                    real_values = real.map(|real| Arc::from([real]));
                     SymbolKind::Parameter(integer)
                 }
             }
@@ -165,7 +167,7 @@ pub(super) fn resolve_properties<N>(declaration: &Declared<N>, resolver: &impl R
         DeclaredKind::Module => SymbolKind::Module,
         DeclaredKind::ConstructName => SymbolKind::ConstructName,
     };
-    EntityProperties { kind, type_, shape, elements, real_value }
+    EntityProperties { kind, type_, shape, elements, real_values }
 }
 
 /// Sets the upper bound of an implied-shape array (R822) from its value: 3 for `x(*) = [1, 2, 3]`.

@@ -254,7 +254,7 @@ impl Resolution<'_> {
             is_equivalenced: attributes.equivalenced,
             same_as: None,
             elements: properties.elements,
-            real_value: properties.real_value,
+            real_values: properties.real_values,
         });
         self.evidence.push(NameEvidence::default());
         self.resolved.symbols_by_scope[scope].insert(name, id);
@@ -279,7 +279,7 @@ impl Resolution<'_> {
                 symbol.type_ = properties.type_;
                 symbol.shape = properties.shape;
                 symbol.elements = properties.elements;
-                symbol.real_value = properties.real_value;
+                symbol.real_values = properties.real_values;
             }
         }
     }

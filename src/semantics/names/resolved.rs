@@ -501,10 +501,10 @@ impl Environment<Name> for ScopeView<'_> {
         if let SymbolKind::Parameter(value) = kind { *value } else { None }
     }
 
-    fn real_parameter(&self, name: &Name) -> Option<f64> {
+    fn real_values(&self, name: &Name) -> Option<Arc<[f64]>> {
         match self.lookup(*name)? {
-            VisibleEntity::InFile(symbol) => symbol.real_value,
-            VisibleEntity::InModule(export) => export.properties.real_value,
+            VisibleEntity::InFile(symbol) => symbol.real_values.clone(),
+            VisibleEntity::InModule(export) => export.properties.real_values.clone(),
             VisibleEntity::External(_) => None,
         }
     }

@@ -84,8 +84,8 @@ pub struct Symbol {
     pub same_as: Option<SymbolId>,
     /// The elements of a named constant that is an array of integers of rank 1.
     pub elements: Option<Arc<[i64]>>,
-    /// The value of a named constant that is a real scalar, if it can be evaluated.
-    pub real_value: Option<f64>,
+    /// The value of a real named constant, or its first elements if it is an array, as far as they can be evaluated.
+    pub real_values: Option<Arc<[f64]>>,
 }
 
 impl Symbol {

@@ -26,8 +26,8 @@ use camfort_syntax::{ConstructKind, Statement, StatementId, StatementKind, Tree,
 use super::computations::{has_specifiable_operands, statements_on_line};
 use super::rules;
 use super::spec::{
-    OldSpelling, ParsedSpecification, Specification, SpecificationLine, SpecificationText, is_declaration,
-    misspelt_keyword, parse, specification_texts,
+    Approximation, OldSpelling, ParsedSpecification, Region, Specification, SpecificationLine, SpecificationText,
+    SpelledName, is_declaration, misspelt_keyword, parse, specification_texts,
 };
 use position::{comment_texts, statement_below, unit_at};
 use regions::RegionDeclarations;
@@ -110,7 +110,7 @@ fn read_comment(
         result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
         return;
     }
-    let ParsedSpecification { line, old_spellings } = match parse(&text.text) {
+    let ParsedSpecification { mut line, old_spellings } = match parse(&text.text) {
         Ok(parsed) => parsed,
         Err(error) => {
             // An error at the end of the text gets an empty span after the last character.
@@ -119,6 +119,24 @@ fn read_comment(
             return;
         }
     };
+    if let SpecificationLine::Specification(specification) = &mut line
+        && let Some(operator) = specification.operator()
+    {
+        let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
+        if let Err(error) = operator.validate() {
+            return result.findings.push(finding(
+                tree,
+                &rules::MALFORMED_SPECIFICATION,
+                whole_span(&text),
+                error.to_string(),
+            ));
+        } else if operator.to_string() == "value" && scopes.declares("value", unit, order) {
+            // The word is not reserved, so a region variable takes precedence.
+            let offset = text.text.to_ascii_lowercase().windows(5).position(|word| word == b"value").unwrap_or(0);
+            specification.region = Region::Variable(SpelledName { text: "value".to_owned(), offset });
+            specification.approximation = Approximation::Exact;
+        }
+    }
     match line {
         SpecificationLine::Declaration(declaration) => {
             let declared_region = DeclaredRegion { declaration, text, unit, order, old_spellings };

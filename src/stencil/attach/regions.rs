@@ -10,10 +10,11 @@ use camfort_source::{Span, limits};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
 use super::position::{comment_texts, denote_finding, finding, name_span, statement_below, unit_at};
+use crate::computations::ArrayAccess;
 use crate::rules;
 use crate::spec::{
     Denotation, DenoteError, MAX_RANK, OldSpelling, Region, RegionDeclaration, RegionEnvironment, SpecificationLine,
-    SpecificationText, SpelledName, denote, parse, specification_texts,
+    SpecificationText, SpelledName, denote, denote_declaration, parse, specification_texts,
 };
 
 /// The declaration of a region variable.
@@ -75,7 +76,7 @@ pub enum RegionSource<'t> {
 /// Calls `visit` with every region variable that a region mentions. The parser bounds how deep regions nest.
 pub fn visit_region_variables<'r>(region: &'r Region, visit: &mut dyn FnMut(&'r SpelledName)) {
     match region {
-        Region::Constant(_) => {}
+        Region::Constant(_) | Region::Pointed | Region::Operator { .. } => {}
         Region::Variable(variable) => visit(variable),
         Region::Sum(operands) | Region::Product(operands) => {
             operands.iter().for_each(|operand| visit_region_variables(operand, visit));
@@ -94,9 +95,8 @@ pub struct RegionScopes<'t> {
 }
 
 impl<'t> RegionScopes<'t> {
-    /// Evaluates a region expression for an array of the given rank. Variables are looked up in `unit`, among the
-    /// declarations in the first `order` specification comments. `default_dimensions` has the default loop variable of
-    /// each array dimension, as in [`RegionEnvironment`].
+    /// Evaluates a region expression for the reads of an array, or else for any array of the given rank. Variables are
+    /// looked up in `unit`, among the declarations in the first `order` specification comments.
     ///
     /// # Errors
     ///
@@ -105,13 +105,20 @@ impl<'t> RegionScopes<'t> {
         &self,
         region: &Region,
         rank: usize,
-        default_dimensions: &[Option<usize>],
+        access: Option<&ArrayAccess>,
         unit: Option<UnitId>,
         order: usize,
     ) -> Result<Denotation, DenoteError> {
-        let regions = |name: &str| self.variable_denotation(name, unit, order);
-        let constants = |name: &str| self.constant(name, unit);
-        denote(region, rank, &RegionEnvironment { regions: &regions, constants: &constants, default_dimensions })
+        let regions = &|name: &str| self.variable_denotation(name, unit, order);
+        let constants = &|name: &str| self.constant(name, unit);
+        let default_dimensions = access.map_or(&[][..], |access| &access.default_dimensions);
+        let pointed = &access.map(ArrayAccess::pointed_components).unwrap_or_default();
+        denote(region, rank, &RegionEnvironment { regions, constants, default_dimensions, pointed })
+    }
+
+    /// Returns whether a region variable with this lower-case name is in scope.
+    pub(super) fn declares(&self, name: &str, unit: Option<UnitId>, order: usize) -> bool {
+        self.variable_denotation(name, unit, order).is_some()
     }
 
     /// Returns the value of a named constant in a unit.
@@ -139,8 +146,14 @@ impl<'t> RegionScopes<'t> {
             let rule = &rules::REGION_VARIABLE_REDEFINED;
             return Err(Box::new(finding(self.tree, rule, declared_region.name_span(), message)));
         }
-        self.denote(&declaration.region, MAX_RANK, &[], *unit, *order)
-            .map_err(|error| Box::new(denote_finding(self.tree, text, &error)))
+        let regions = &|name: &str| self.variable_denotation(name, *unit, *order);
+        let constants = &|name: &str| self.constant(name, *unit);
+        denote_declaration(
+            &declaration.region,
+            MAX_RANK,
+            &RegionEnvironment { regions, constants, ..RegionEnvironment::EMPTY },
+        )
+        .map_err(|error| Box::new(denote_finding(self.tree, text, &error)))
     }
 
     /// Returns the region variables of this file that are neither used nor exported. `regions` yields the region
@@ -307,8 +320,8 @@ impl<'t> Exports<'t> {
         }
         let regions = |name: &str| variables.get(name)?.clone();
         let constants = |name: &str| self.resolved.constant_in_module(module, name);
-        let environment = RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: &[] };
-        denote(&declaration.region, MAX_RANK, &environment).ok()
+        let environment = RegionEnvironment { regions: &regions, constants: &constants, ..RegionEnvironment::EMPTY };
+        denote_declaration(&declaration.region, MAX_RANK, &environment).ok()
     }
 }
 

@@ -7,6 +7,7 @@ use camfort_source::{Span, is_conditional_line};
 use camfort_syntax::{StatementId, Tree};
 
 use crate::computations::{ArrayAccess, Computation, ComputationId, Offsets, Reason, parts_of};
+use crate::formula::{Obstacle, text_hash};
 
 /// The computations of a file when it is compiled with OpenMP.
 pub(crate) struct OpenMpBuild<'t> {
@@ -54,6 +55,14 @@ impl<'t> OpenMpBuild<'t> {
             let array = spellings.position(|spelling| spelling.eq_ignore_ascii_case(&access.spelling))?;
             Some(has_same_reads(access, &parallel.describe(array, &access.interpretation).ok()?))
         };
+        let fingerprint = |computation: &Computation| {
+            Some(computation.formula.as_ref().ok()?.formula.fingerprint(&|element| element.raw().into(), &text_hash))
+        };
+        if computation.formula.is_ok()
+            && fingerprint(computation) != index.and_then(|index| fingerprint(&self.computations[index]))
+        {
+            computation.formula = Err(Obstacle::DependsOnBuild);
+        }
         let span = self.tree.statements[computation.statement].span;
         computation
             .withdraw(|access| (is_unchanged(access) != Some(true)).then_some((Reason::ConfigurationsDiffer, span)));

@@ -17,6 +17,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::combinations::scope;
 use super::{assigned_names, lower_case, word_ranges};
 use crate::computations::{ArrayAccess, Computation, Reason, RelativeRead, statements_on_line};
+use crate::formula::{Formula, Obstacle};
 
 /// The kind of a piece of text whose meaning depends on the build.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,6 +69,8 @@ pub(crate) struct Variations<'v> {
     symbols: FxHashMap<SymbolId, NameVariation>,
     procedures: FxHashMap<Name, NameVariation>,
     statements: FxHashMap<StatementId, StatementVariation>,
+    /// The sorted spans of the macros and fypp expressions that stand for values.
+    value_texts: Vec<Span>,
     /// Whether the limit on passes was reached, so that any statement may vary.
     is_unfinished: bool,
 }
@@ -85,9 +88,9 @@ impl<'v> Variations<'v> {
             || !symbols.is_empty()
             || tree.source.is_fypp
             || tree.statements.indices().any(|id| has_missing_part(tree, id));
-        let (procedures, statements) = Default::default();
+        let (procedures, statements, value_texts) = Default::default();
         let mut variations =
-            Variations { tree, resolved, macros, symbols, procedures, statements, is_unfinished: false };
+            Variations { tree, resolved, macros, symbols, procedures, statements, value_texts, is_unfinished: false };
         let mut pass_count = 0;
         while has_changed && !limits::reached!(MAX_PASSES, pass_count == MAX_PASSES) {
             (pass_count, has_changed) = (pass_count + 1, false);
@@ -99,7 +102,12 @@ impl<'v> Variations<'v> {
                 }
             }
         }
-        Variations { is_unfinished: has_changed, ..variations }
+        let texts = variations.statements.values().flat_map(|variation| &variation.texts);
+        let mut value_texts: Vec<Span> =
+            texts.filter(|(_, kind)| *kind != VaryingText::Alias).map(|&(span, _)| span).collect();
+        value_texts.sort_unstable();
+        value_texts.dedup_by(|inner, outer| outer.encloses(*inner));
+        Variations { is_unfinished: has_changed, value_texts, ..variations }
     }
 
     /// Returns whether the reads of a procedure may depend on the build.
@@ -118,6 +126,9 @@ impl<'v> Variations<'v> {
             let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
             inner_names?.contains(&name).then_some((Reason::InsideMacro, self.tree.statements[id].span))
         };
+        if computation.formula.as_ref().is_ok_and(|formula| self.affects_weights(&formula.formula)) {
+            computation.formula = Err(Obstacle::DependsOnBuild);
+        }
         computation.withdraw(|access| {
             on_left
                 .or(unfinished)
@@ -125,6 +136,20 @@ impl<'v> Variations<'v> {
                 .or_else(|| in_macro(access))
                 .or_else(|| self.obstacle_in_header(id, access))
         });
+    }
+
+    /// Returns whether a formula uses a value that the build chooses, or a statement in a branch of an included file.
+    fn affects_weights(&self, formula: &Formula) -> bool {
+        let source = &self.tree.source;
+        let root = formula.nodes.last().map(|node| node.span).unwrap_or_default();
+        let mut branches =
+            source.conditionals.iter().filter(|span| !source.texts.is_in_root(**span) && !span.encloses(root));
+        let varies = |span: Span| {
+            let later_texts = &self.value_texts[self.value_texts.partition_point(|text| text.end <= span.start)..];
+            later_texts.first().is_some_and(|&text| overlap(text, Span::new(span.start, span.end.max(span.start + 1))))
+        };
+        let right_sides = formula.used_nodes().filter(|(_, node)| node.is_term).map(|(_, node)| node.span);
+        right_sides.clone().any(varies) || branches.any(|branch| right_sides.clone().any(|span| overlap(*branch, span)))
     }
 
     /// Finds a branch of an included file on which the reads of a statement in that file depend. The configurations of

@@ -7,12 +7,12 @@ use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with_condition};
 use camfort_solve::Solver;
 
-use super::input::{CheckInput, CheckedFile, ClaimFilter, Require};
+use super::input::{CheckInput, CheckedFile, ClaimFilter, Require, SlipSearch};
 use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::Combinations;
 use crate::computations::FileReadSummaries;
-use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
+use crate::{AnalysisDepth, StencilOptions, Stencils, rules, slips};
 
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +20,8 @@ pub struct CheckOptions {
     pub stencils: StencilOptions,
     /// Which computations must have a specification.
     pub require: Require,
+    /// Whether to report the slips that need no specification, as `lint` does, unless their rules are off.
+    pub finds_slips: bool,
 }
 
 /// The result of `check` for one file.
@@ -44,8 +46,13 @@ impl CheckOutcome {
             let translate = view.all_texts().span_converter(configured_view.texts());
             statements.extend(specified_spans(configured_view.tree()).into_iter().map(translate));
         }
-        let read_rules =
-            [&rules::REGION_DIFFERS, &rules::REPEATED_READ, &rules::OTHER_LOOP_VARIABLE, &rules::FIXED_INDEX_DIFFERS];
+        let read_rules = [
+            &rules::REGION_DIFFERS,
+            &rules::REPEATED_READ,
+            &rules::OTHER_LOOP_VARIABLE,
+            &rules::FIXED_INDEX_DIFFERS,
+            &rules::WEIGHTS_DIFFER,
+        ];
         // A failure in a further configuration has no finding yet if it needs the macros of several branches.
         let further_views =
             view.configurations().into_iter().skip(1).filter(|_| self.verdicts.count(Verdict::Fails) > 0);
@@ -71,6 +78,7 @@ impl CheckOutcome {
 pub struct Check {
     stencils: Stencils,
     require: Require,
+    finds_slips: bool,
 }
 
 impl Analysis for Check {
@@ -82,7 +90,7 @@ impl Analysis for Check {
     type Outcome = CheckOutcome;
 
     fn new(options: CheckOptions) -> Self {
-        Check { stencils: Stencils::new(options.stencils), require: options.require }
+        Check { stencils: Stencils::new(options.stencils), require: options.require, finds_slips: options.finds_slips }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -114,12 +122,15 @@ impl Check {
         context: &Context<'_, FileReadSummaries>,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
+        let finds_slips = self.finds_slips && self.stencils.options.levels.is_any_on(&slips::RULES, view.path());
+        let slips = if finds_slips { SlipSearch::Everywhere } else { SlipSearch::Nowhere };
         let depth = match self.require {
             Require::Nontrivial | Require::All => AnalysisDepth::Inference,
+            Require::Nothing if finds_slips => AnalysisDepth::Computations,
             Require::Nothing => AnalysisDepth::Specified,
         };
         let file = self.stencils.analyse_file(view, context, depth);
-        let CheckedFile { findings, verdicts, .. } = self.stencils.check(&file, context, self.require, filter);
+        let CheckedFile { findings, verdicts, .. } = self.stencils.check(&file, context, self.require, slips, filter);
         CheckOutcome { findings, verdicts, is_paper: self.stencils.options.paper }
     }
 

@@ -5,7 +5,8 @@ use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;
 use crate::attach::{AttachedSpecification, denote_finding};
-use crate::computations::{ArrayAccess, Computation, UndescribedArray};
+use crate::computations::{ArrayAccess, Computation, GridFormula, UndescribedArray};
+use crate::formula::Obstacle;
 use crate::spec::{Approximation, Denotation, DenoteError, SpelledName, to_paper_model};
 
 /// The part of a specification that describes one array.
@@ -20,6 +21,12 @@ pub(super) struct Claim<'s> {
     pub computation: &'s Computation,
     /// The array that the name refers to.
     pub array: ComputationArray<'s>,
+}
+
+impl<'s> Claim<'s> {
+    pub(super) fn formula(&self) -> Result<&'s GridFormula, &'s Obstacle> {
+        self.computation.formula_for(self.array.index)
+    }
 }
 
 /// A claim together with its region, evaluated for the rank of the array.
@@ -72,18 +79,17 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
 ///
 /// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
 pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
-    let (rank, default_dimensions) = match claim.array.access {
-        Ok(access) => (access.default_dimensions.len(), access.default_dimensions.as_slice()),
-        Err(undescribed) => (undescribed.classified.first().map_or(0, |read| read.coordinates.len()), &[][..]),
+    let rank = match claim.array.access {
+        Ok(access) => access.default_dimensions.len(),
+        Err(undescribed) => undescribed.classified.first().map_or(0, |read| read.coordinates.len()),
     };
-    match evaluate_region(input, claim.attached, rank, default_dimensions) {
+    match evaluate_region(input, claim.attached, rank, claim.array.access.ok()) {
         Ok(denotation) => Ok(DenotedClaim { claim, denotation }),
         Err(error) => Err(Box::new(denote_finding(input.scopes.tree, &claim.attached.text, &error))),
     }
 }
 
-/// Evaluates the region of a specification for an array of the given rank. `default_dimensions` maps each array
-/// dimension to the dimension of the assignment's left side whose loop variable it uses by default.
+/// Evaluates the region of a specification for the reads of an array, or else for any array of the given rank.
 ///
 /// # Errors
 ///
@@ -92,9 +98,12 @@ pub(super) fn evaluate_region(
     input: CheckInput<'_>,
     attachment: &AttachedSpecification,
     rank: usize,
-    default_dimensions: &[Option<usize>],
+    access: Option<&ArrayAccess>,
 ) -> Result<Denotation, DenoteError> {
     let AttachedSpecification { specification, unit, order, .. } = attachment;
-    let denotation = input.scopes.denote(&specification.region, rank, default_dimensions, *unit, *order)?;
-    Ok(if input.paper { Denotation { union: to_paper_model(&denotation.union), ..denotation } } else { denotation })
+    let mut denotation = input.scopes.denote(&specification.region, rank, access, *unit, *order)?;
+    if input.paper {
+        denotation.union = to_paper_model(&denotation.union);
+    }
+    Ok(denotation)
 }

@@ -44,6 +44,9 @@ fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &m
     if earlier.kind != later.kind {
         return Some(Clash::Contradiction("is specified as a stencil and as an access"));
     }
+    if earlier.operator().or(later.operator()).is_some() {
+        return (earlier.operator() == later.operator()).then_some(Clash::Repetition);
+    }
     if earlier.read_once != later.read_once {
         return Some(Clash::Contradiction("is specified with and without 'readOnce'"));
     }

@@ -1,12 +1,14 @@
 //! Decides whether the reads of one array satisfy the claims that the comments above the statement make about it.
 
+use camfort_math::operator::{Mismatch, OperatorSum};
 use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 use camfort_source::Span;
 
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
-use crate::computations::{ArrayAccess, Reason};
+use crate::computations::{ArrayAccess, GridFormula, Reason};
+use crate::formula::Obstacle;
 use crate::spec::{Approximation, Specification};
 
 /// The way in which the code violates a claim.
@@ -41,6 +43,10 @@ pub(super) enum Violation {
     },
     /// No element is read twice, but the claim lacks `readOnce` (S011).
     MissingReadOnce,
+    /// The weights differ from those of the operator (S030).
+    Weights(Box<Mismatch>),
+    /// The claim is an operator, but the weights are unknown (S018).
+    UnknownWeights(Obstacle),
 }
 
 impl Violation {
@@ -48,8 +54,8 @@ impl Violation {
     pub(super) fn is_fixable_in_code(&self) -> bool {
         use Violation::*;
         match self {
-            Undescribed(..) | Direction { .. } | RepeatedRead | Region { .. } | FixedIndex { .. } => true,
-            Kind | Undecided(_) | MissingReadOnce => false,
+            Undescribed(..) | Direction { .. } | RepeatedRead | Region { .. } | FixedIndex { .. } | Weights(_) => true,
+            Kind | Undecided(_) | MissingReadOnce | UnknownWeights(_) => false,
         }
     }
 
@@ -62,7 +68,9 @@ impl Violation {
             Violation::Region { .. } => 3,
             Violation::Undecided(_) => 4,
             Violation::FixedIndex { .. } => 5,
-            Violation::MissingReadOnce => 6,
+            Violation::Weights(_) => 6,
+            Violation::UnknownWeights(_) => 7,
+            Violation::MissingReadOnce => 8,
         }
     }
 }
@@ -84,12 +92,19 @@ pub(super) fn claim_violation(
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    specification_violation(reads, &claim.claim.attached.specification, &claim.denotation.union, solver)
+    specification_violation(
+        claim.claim.formula(),
+        reads,
+        &claim.claim.attached.specification,
+        &claim.denotation.union,
+        solver,
+    )
 }
 
 /// Returns how the reads violate a specification whose region is already evaluated, or `None` if the specification
-/// holds.
+/// holds. `formula` is that of the computation.
 pub(super) fn specification_violation(
+    formula: Result<&GridFormula, &Obstacle>,
     access: &ArrayAccess,
     specification: &Specification,
     region: &UnionNormalForm<Interval>,
@@ -103,7 +118,22 @@ pub(super) fn specification_violation(
         || specification.approximation == Approximation::AtLeast;
     let open = access.open_subscripts.iter().find(|open| is_affected && is_constrained(open.dimension));
     let other_length = access.other_length.map(|span| Violation::Undescribed(Reason::SectionLength, span));
-    open.map(|open| Violation::Undescribed(open.reason, open.span)).or(violation).or(other_length)
+    open.map(|open| Violation::Undescribed(open.reason, open.span))
+        .or(violation)
+        .or(other_length)
+        .or_else(|| weights_violation(formula, access, specification.operator()?))
+}
+
+/// Returns how the weights of an array differ from an operator, or `None` if they agree.
+pub(super) fn weights_violation(
+    formula: Result<&GridFormula, &Obstacle>,
+    access: &ArrayAccess,
+    operator: &OperatorSum,
+) -> Option<Violation> {
+    match formula.map_err(Obstacle::clone).and_then(|formula| formula.weights(access)?.mismatch(operator)) {
+        Ok(mismatch) => mismatch.map(|mismatch| Violation::Weights(Box::new(mismatch))),
+        Err(obstacle) => Some(Violation::UnknownWeights(obstacle)),
+    }
 }
 
 /// Like [`specification_violation`], but takes an unknown index to be every index.
@@ -130,7 +160,9 @@ fn described_violation(
         {
             Some(Violation::FixedIndex { not_allowed, not_read })
         }
-        None if !specification.read_once && access.read_once => Some(Violation::MissingReadOnce),
+        None if !specification.read_once && access.read_once && specification.operator().is_none() => {
+            Some(Violation::MissingReadOnce)
+        }
         violation => violation,
     }
 }

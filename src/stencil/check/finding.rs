@@ -9,7 +9,7 @@ use super::claim::{Claim, DenotedClaim, arrays};
 use super::conformance::Violation;
 use super::input::CheckInput;
 use super::sets::{self, ComparedSets};
-use super::{doubt, notation};
+use super::{doubt, notation, weights};
 use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
 use crate::computations::{ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, Reason, RelativeRead};
 use crate::index_record::{IndexRecord, index_record};
@@ -70,6 +70,15 @@ pub(super) fn violation_finding(
             (&rules::FIXED_INDEX_DIFFERS, format!("'{name}' is read at a different fixed index than specified"))
         }
         Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
+        Violation::Weights(_) => {
+            (&rules::WEIGHTS_DIFFER, format!("The weights of '{name}' do not match its specification"))
+        }
+        Violation::UnknownWeights(obstacle) => {
+            let mut finding = not_checked_finding(input, &claim.claim, &obstacle.to_string());
+            obstacle.span().into_iter().for_each(|span| mark(input, &mut finding, span, "hides the weights", true));
+            finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
+            return finding;
+        }
         Violation::Undecided(reason) => {
             (&rules::UNDECIDED, format!("The specification of '{name}' could not be decided: {reason}"))
         }
@@ -95,7 +104,11 @@ pub(super) fn violation_finding(
         Violation::MissingReadOnce => {
             mark_specification(input, &mut finding, &claim.claim, "says that some element is read twice");
         }
-        Violation::Undecided(_) | Violation::Undescribed(..) => {
+        Violation::Weights(mismatch) => {
+            mark_specification(input, &mut finding, &claim.claim, "specifies the weights");
+            weights::explain(&mut finding, specification.operator(), mismatch);
+        }
+        Violation::Undecided(_) | Violation::Undescribed(..) | Violation::UnknownWeights(_) => {
             mark_specification(input, &mut finding, &claim.claim, "not verified")
         }
     }

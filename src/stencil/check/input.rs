@@ -24,6 +24,16 @@ pub enum Require {
     All,
 }
 
+/// Which arrays are examined for slips that need no specification (S031 and S032).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum SlipSearch {
+    #[default]
+    Nowhere,
+    /// The arrays without a specification.
+    Unspecified,
+    Everywhere,
+}
+
 /// A predicate that selects which specifications to check, given the location of a computation and the lower-case name
 /// of an array.
 pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> bool + 'o;
@@ -33,6 +43,7 @@ pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> bool + 'o;
 pub struct CheckRequest<'d> {
     /// Which computations must have a specification.
     pub require: Require,
+    pub slips: SlipSearch,
     pub registry: Registry,
     /// The severities of the rules. A rule that is off is neither reported nor fixed.
     pub levels: &'d Levels,

@@ -11,7 +11,6 @@ use crate::attach::AttachedSpecification;
 use crate::computations::{
     ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, parts_of,
 };
-use crate::spec::ComputationKind;
 
 /// New descriptions of arrays, keyed by the computation and the array's position in it.
 pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
@@ -22,11 +21,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
     for (number, attachment) in input.specifications.attached.iter().enumerate().filter(|_| !input.paper) {
         for name in &attachment.specification.variables {
             let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attachment, name) else { continue };
-            let (.., reads) = parts_of(&computation.arrays[array.index]);
-            let has_base = reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some());
-            let has_choice =
-                has_base || computation.left.kind == ComputationKind::Access || !computation.shared_arrays.is_empty();
-            if has_choice && !reads.is_empty() {
+            if computation.has_interpretations(array.index) {
                 groups.entry((computation.id(), array.index)).or_insert((computation, Vec::new())).1.push(attachment);
             }
         }
@@ -47,7 +42,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
 pub(super) fn interpretation(input: CheckInput<'_>, claims: &[&AttachedSpecification], rank: usize) -> Interpretation {
     let mut dimensions = vec![DimensionUse { uses_names: true, ..DimensionUse::default() }; rank];
     let mut has_free_origin = false;
-    for region in claims.iter().flat_map(|attachment| evaluate_region(input, attachment, rank, &[])) {
+    for region in claims.iter().flat_map(|attachment| evaluate_region(input, attachment, rank, None)) {
         for (dimension, component) in
             region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate())
         {

@@ -28,6 +28,7 @@ mod sets;
 #[cfg(test)]
 mod tests;
 mod verdict;
+mod weights;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,15 +43,17 @@ use super::attach::{AttachedSpecification, finding as finding_at, whole_span};
 use super::computations::{ArrayAccess, Computation, ComputationId};
 use super::infer::{Approximation, CoveredArrays, Language, regions_of, specifications_of};
 use super::rules;
+use super::slips::slip_finding;
 use super::spec::SpelledName;
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
 pub use checked_claim::{CheckedClaim, check_specification_claims};
 pub use finding::WitnessRecord;
-pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require};
+pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch};
 pub(crate) use interpret::describe_as_specified;
 pub use notation::offsets_text;
 pub use verdict::{SpecificationVerdicts, Verdict};
+pub(crate) use weights::{weight_grid, weight_table};
 
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use claim::{Claim, DenotedClaim};
@@ -101,6 +104,7 @@ pub fn check(
     findings.extend(comments::comment_findings(input));
     let (inactive_findings, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
     findings.extend(inactive_findings);
+    findings.extend(slip_findings(input, &covered_arrays, request));
     findings.extend(comments::missing_specification_findings(input, &covered_arrays, request.require, &findings));
     let findings = apply_suppressions(input, findings, request);
     let location = |attachment: &AttachedSpecification| {
@@ -117,6 +121,25 @@ pub fn check(
         covered: covered_arrays,
         verdicts,
     }
+}
+
+/// Returns the findings for the stencils that were probably never right.
+fn slip_findings(
+    input: CheckInput<'_>,
+    covered_arrays: &CoveredArrays,
+    request: CheckRequest<'_>,
+) -> Vec<AttributedFinding> {
+    let mut findings = Vec::new();
+    for computation in
+        input.computations.iter().filter(|computation| request.slips != SlipSearch::Nowhere && computation.is_root)
+    {
+        let covered_names = covered_arrays.get(&computation.id()).filter(|_| request.slips == SlipSearch::Unspecified);
+        let arrays = claim::arrays(computation)
+            .filter(|array| !covered_names.is_some_and(|names| names.contains(&array.name())));
+        let slips = arrays.filter_map(|array| slip_finding(input.scopes.tree, computation, array.index));
+        findings.extend(slips.map(|finding| AttributedFinding::for_statement(finding, computation.statement, &[])));
+    }
+    findings
 }
 
 /// Adds repair hints to the findings of each statement. A hint is a code change that would remove all findings of that
@@ -137,10 +160,12 @@ fn add_hints<'s, 'j>(
     let repair_counts = repair::repair_counts(&statement_repairs);
     for repairs in &statement_repairs {
         let hints = repairs.likeliest(&repair_counts);
+        let coefficient_changes = if hints.is_empty() { repairs.coefficient_changes(input) } else { Vec::new() };
         for number in repairs.finding_indices() {
             let finding = &mut findings[number].finding;
             repair::attach_hints(input, &hints, finding);
             finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &repair_counts));
+            repair::attach_coefficient_hints(input, &coefficient_changes, finding);
         }
     }
 }
@@ -289,7 +314,7 @@ impl<'s> Checker<'s, '_> {
                 if group.is_consistent { Verdict::Holds } else { Verdict::Fails }
             }
             Some((violation, index)) => {
-                let inferred_texts = specifications_of(access, self.language(&group));
+                let inferred_texts = self.inferred_texts(&group, first.claim);
                 let finding = finding::violation_finding(
                     self.input,
                     &group.consistent,
@@ -315,7 +340,8 @@ impl<'s> Checker<'s, '_> {
     /// the inferred specification, or removes the claim if another exact claim already holds.
     fn report_unevaluable(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
         let is_exact = |claim: &DenotedClaim<'_>| claim.approximation() == Approximation::Exact;
-        let inferred_texts = specifications_of(access, self.language(group));
+        let Some(&(first, _)) = group.unevaluable.first() else { return };
+        let inferred_texts = self.inferred_texts(group, first);
         let edits = if others_hold && group.consistent.iter().any(is_exact) {
             fix::removal_edits(group.claims_beyond_rank())
         } else {
@@ -404,6 +430,11 @@ impl<'s> Checker<'s, '_> {
         edits
     }
 
+    /// Returns the specifications that `infer` would write for the array of a claim.
+    fn inferred_texts(&self, group: &ClaimGroup<'_>, claim: Claim<'_>) -> Vec<String> {
+        specifications_of(claim.computation, claim.array.index, self.language(group))
+    }
+
     /// Returns the features of the specification language that a replacement for these claims may use. `fixed` regions
     /// are enabled if the claims use them.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
@@ -417,7 +448,10 @@ impl<'s> Checker<'s, '_> {
     /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
     /// one array.
     fn report_loose_bound(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
-        let is_bound = |denoted_claim: &&DenotedClaim<'s>| denoted_claim.approximation() != Approximation::Exact;
+        let is_bound = |denoted_claim: &&DenotedClaim<'s>| {
+            denoted_claim.approximation() != Approximation::Exact
+                && denoted_claim.claim.attached.specification.operator().is_none()
+        };
         let may_report = group.is_consistent && !self.input.paper;
         let Some(first) = group.consistent.iter().find(is_bound).filter(|_| may_report) else { return };
         let language = self.language(group);
@@ -432,7 +466,7 @@ impl<'s> Checker<'s, '_> {
         let message = format!("The reads of '{}' can be specified {manner}", first.claim.variable.text);
         let span = whole_span(&first.claim.attached.text);
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
-        let inferred_texts = specifications_of(access, language);
+        let inferred_texts = self.inferred_texts(group, first.claim);
         finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
         let edits = self.inferred_edits(group, access, &inferred_texts);
         self.report(finding, &first.claim, edits);

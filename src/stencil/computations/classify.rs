@@ -19,6 +19,7 @@ use super::coordinate::{
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{BaseKind, BasedIndex, Reason};
+use crate::formula::ElementId;
 use crate::indices::{Index, IndexAtom, IndexSum, OpaqueKey, are_paired, substitute};
 use crate::spec::ComputationKind;
 
@@ -63,12 +64,13 @@ pub(super) struct Classifier<'a, 't> {
     pub distance: &'a [(LoopId, Option<i64>)],
 }
 
-/// Classifies the reads of one array that flow to a root.
+/// Classifies the reads of one array that flow to a root. `element` returns the place of a read in the formula.
 pub(super) fn classify(
     unit: &UnitContext<'_>,
     root: FlowPosition,
     left: &LeftSide,
     contributions: &[&Contribution],
+    element: &dyn Fn(&Contribution) -> Option<ElementId>,
 ) -> Vec<ClassifiedRead> {
     let (mut reads, mut priming_reads) = (Vec::with_capacity(contributions.len()), Vec::new());
     let root_loop = unit.values.flow.loops.innermost(root).filter(|_| unit.uses_origins);
@@ -77,9 +79,11 @@ pub(super) fn classify(
         let primed_loop = root_loop
             .filter(|&id| !unit.values.begins_in(id, Some(position)) && unit.values.is_overwritten_in(id, position));
         let classifier = Classifier { unit, root, left: Some(left), position, distance };
+        let own_reads =
+            classifier.reads(&contribution.read).map(|read| ClassifiedRead { element: element(contribution), ..read });
         match primed_loop {
-            Some(id) => priming_reads.extend(classifier.reads(&contribution.read).map(|read| (id, distance, read))),
-            None => reads.extend(classifier.reads(&contribution.read)),
+            Some(id) => priming_reads.extend(own_reads.map(|read| (id, distance, read))),
+            None => reads.extend(own_reads),
         }
     }
     // A scalar that carries a neighbour is primed before the loop with the element that the pattern calls for.
@@ -154,6 +158,7 @@ impl Classifier<'_, '_> {
                     is_carried: !self.distance.is_empty(),
                     is_factor: read.is_factor,
                     boundary_subscript,
+                    element: None,
                 });
             }
         }

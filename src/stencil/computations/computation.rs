@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
@@ -10,7 +11,8 @@ use camfort_syntax::{StatementId, UnitId};
 
 use super::coordinate::{ClassifiedRead, LeftSide};
 use super::relative::relate;
-use super::{Interpretation, Reason};
+use super::{GridFormula, Interpretation, Reason};
+use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
 
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
@@ -32,6 +34,8 @@ pub struct RelativeRead {
     pub is_neighbour: bool,
     /// Whether the read was made in an earlier iteration.
     pub is_carried: bool,
+    /// The reference in the computation's formula that makes this read.
+    pub element: Option<ElementId>,
 }
 
 /// A subscript that cannot be described, so that its read is unconstrained in that dimension.
@@ -58,6 +62,8 @@ pub struct ArrayAccess {
     /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
     /// default.
     pub default_dimensions: Vec<Option<usize>>,
+    /// Whether the left side has a moving subscript or a row that no dimension of the array follows.
+    pub skips_left_dimension: bool,
     /// The interpretation of the subscripts that these reads follow from.
     pub interpretation: Interpretation,
     /// The subscripts that cannot be described.
@@ -79,6 +85,23 @@ impl ArrayAccess {
     /// Returns whether some read is of a neighbour.
     pub fn reads_neighbour(&self) -> bool {
         self.reads.iter().any(|read| read.is_neighbour)
+    }
+
+    /// Returns the meaning of `pointed` without arguments in each dimension. A dimension may be free or fixed only if
+    /// the left side has no dimension left for it to follow, so that `a(i,1)` cannot pass for `a(i,j)`.
+    pub fn pointed_components(&self) -> Vec<Component<Interval>> {
+        let component = |(dimension, default): (usize, &Option<usize>)| {
+            let direction =
+                |read: &RelativeRead| read.offsets[dimension].map(|code| DecodedIndex::decode(code).direction());
+            match default.is_none() && !self.skips_left_dimension {
+                true if self.reads.iter().all(|read| direction(read) == Some(None)) => Component::Unconstrained,
+                true if self.reads.iter().any(|read| direction(read) == Some(Some(Direction::Free))) => {
+                    Component::Within(Interval::from_offsets(Direction::Free, 0, 0))
+                }
+                _ => Component::Within(Interval::ORIGIN),
+            }
+        };
+        self.default_dimensions.iter().enumerate().map(component).collect()
     }
 }
 
@@ -139,6 +162,9 @@ pub struct Computation {
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
     pub arrays: Vec<Description>,
+    /// The arithmetic of the assignment. It is recorded only if an array is read at several elements, or the caller
+    /// requested the statement.
+    pub formula: Result<Box<GridFormula>, Obstacle>,
     /// The positions in `arrays` of the arrays that `infer` does not mention, because another specification implies
     /// them. An example is `list` in `i = list(p)`, which only supplies an origin.
     pub implied_arrays: Vec<usize>,
@@ -166,6 +192,22 @@ impl Computation {
                 *description = Err(UndescribedArray { array, spelling, reason, span, classified: Vec::new() });
             }
         }
+    }
+
+    /// Returns the formula that has all reads of the array at a position in `arrays`.
+    ///
+    /// # Errors
+    ///
+    /// The reason why there is none.
+    pub fn formula_for(&self, index: usize) -> Result<&GridFormula, &Obstacle> {
+        if self.shared_arrays.contains_key(&index) { Err(&Obstacle::NoFormula) } else { self.formula.as_deref() }
+    }
+
+    /// Returns whether the description of the array at a position in `arrays` depends on its interpretation.
+    pub fn has_interpretations(&self, index: usize) -> bool {
+        let (.., reads) = parts_of(&self.arrays[index]);
+        let has_base = reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some());
+        !reads.is_empty() && (has_base || self.left.kind == ComputationKind::Access || !self.shared_arrays.is_empty())
     }
 
     /// Describes the array at a position in `arrays` under an interpretation, together with its other reads on the

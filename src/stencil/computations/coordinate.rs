@@ -13,6 +13,7 @@ use camfort_syntax::StatementId;
 
 use super::subscript::{Subscript, SubscriptKind};
 use super::{BaseKind, BasedIndex, Reason};
+use crate::formula::ElementId;
 use crate::indices::{Index, IndexAtom, IndexSum};
 use crate::spec::ComputationKind;
 
@@ -152,6 +153,8 @@ pub struct ClassifiedRead {
     pub is_factor: bool,
     /// The span of a subscript, such as `min(i+1, n)`, whose special value at the array boundary is ignored.
     pub boundary_subscript: Option<Span>,
+    /// The reference in the computation's formula that makes this read.
+    pub element: Option<ElementId>,
 }
 
 impl ClassifiedRead {

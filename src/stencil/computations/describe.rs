@@ -12,12 +12,15 @@ use super::classify::{classify, left_side};
 use super::contribution::{Contribution, Root};
 use super::origins::{GridDimensions, common_parts};
 use super::relative::{relate, relate_as_in_paper};
+use super::roots::has_two_elements;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
+use super::weights::RootFormula;
 use super::{
     ArrayAccess, BaseKind, ClassifiedRead, Computation, Description, Interpretation, LeftSide, Reason, RelativeRead,
     UndescribedArray,
 };
+use crate::formula::{ElementId, Obstacle};
 use crate::indices::Index;
 
 /// The reads of one array that flow to a root. There is at least one.
@@ -75,15 +78,30 @@ fn defined_scalars(unit: &UnitContext<'_>, position: FlowPosition) -> impl Itera
     effects.definitions_at(position).iter().map(|definition| effects.variables.symbol(definition.variable))
 }
 
+/// Returns whether some array may be read at two elements.
+pub(super) fn may_have_operator(by_array: &[ArrayReads<'_>]) -> bool {
+    by_array.iter().filter(|reads| reads.len() > 1).any(|reads| {
+        reads.iter().any(|read| !read.distance.is_empty()) || has_two_elements(reads.iter().map(|read| &*read.read))
+    })
+}
+
 /// Describes the reads of each array relative to the left side of the root. `grids` is needed if the unit uses origins.
 pub(super) fn describe(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     root: &Root,
     by_array: &[ArrayReads<'_>],
+    needs_formula: bool,
 ) -> Computation {
+    let formula = match needs_formula && root.is_assignment {
+        true => RootFormula::new(unit, root).ok_or(Obstacle::TooLarge),
+        false => Err(Obstacle::NoFormula),
+    };
+    let element = |contribution: &Contribution| formula.as_ref().ok()?.element(contribution);
     let mut left = left_side(unit, root);
-    let reads: Vec<_> = by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions)).collect();
+    let reads: Vec<_> =
+        by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions, &element)).collect();
+    let formula = formula.map(|formula| Box::new(formula.on_grid(&left, reads.iter().flatten().map(Vec::as_slice))));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
     let statement = unit.values.flow.statements[root.position];
     // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.
@@ -147,6 +165,7 @@ pub(super) fn describe(
         loops: Vec::new(),
         implied_arrays: implied_arrays.collect(),
         arrays,
+        formula,
         shared_arrays: BTreeMap::new(),
     }
 }
@@ -168,6 +187,7 @@ fn classify_array(
     root: &Root,
     left: &LeftSide,
     contributions: &[&Contribution],
+    element: &dyn Fn(&Contribution) -> Option<ElementId>,
 ) -> Result<Vec<ClassifiedRead>, (Reason, Span)> {
     let first = &contributions[0].read;
     let passed_read = contributions.iter().find(|contribution| contribution.is_passed_to_unknown);
@@ -181,7 +201,7 @@ fn classify_array(
     if let Some(problem) = problems.into_iter().flatten().next() {
         return Err(problem);
     }
-    let reads = classify(unit, root.position, left, contributions);
+    let reads = classify(unit, root.position, left, contributions, element);
     let other_rank =
         reads.iter().find(|read| unit.uses_origins && read.coordinates.len() != reads[0].coordinates.len());
     let other_rank = other_rank.map(|read| (Reason::InconsistentInductionVariables, read.span));

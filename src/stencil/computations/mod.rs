@@ -41,6 +41,7 @@ mod section;
 mod subscript;
 mod summarise;
 mod unit;
+mod weights;
 
 pub use computation::{
     ArrayAccess, Computation, ComputationId, ConstantNames, Description, Offsets, OpenSubscript, RelativeRead,
@@ -62,6 +63,7 @@ pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
 pub use subscript::{ArrayReference, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
+pub use weights::{GridFormula, grid_reads};
 
 use std::collections::BTreeSet;
 
@@ -106,7 +108,7 @@ pub fn loop_computations(
     let is_needed =
         |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
     for_each_unit(tree, resolved, Model::for_loops(paper_mode), library, is_needed, |unit| {
-        let describe = |root: &Root| describe::describe(unit, None, root, &describe::group_by_array(unit, root));
+        let describe = |root: &Root| describe::describe(unit, None, root, &describe::group_by_array(unit, root), false);
         computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), false, describe).0);
     });
     computations.sort_by_key(Computation::id);
@@ -143,7 +145,8 @@ fn computations_of_units(
     for_each_unit(tree, resolved, model, library, is_needed, |unit| {
         let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements);
         if specified_statements.is_empty() {
-            for description in unit_computations.iter_mut().flat_map(|computation| &mut computation.arrays) {
+            let without_formulas = unit_computations.iter_mut().filter(|computation| computation.formula.is_err());
+            for description in without_formulas.flat_map(|computation| &mut computation.arrays) {
                 let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
                 *classified = Vec::new();
             }
@@ -165,10 +168,10 @@ fn unit_computations(
         let loops = unit.values.counters(root.position).filter(|_| !specified_statements.is_empty());
         let loops = loops
             .map(|(id, counter)| (counter.symbol, flow.loops.loops[id].header..=flow.loops.loops[id].last_statement));
-        Computation {
-            loops: loops.collect(),
-            ..describe::describe(unit, grids, root, &describe::group_by_array(unit, root))
-        }
+        let by_array = describe::group_by_array(unit, root);
+        let is_specified = specified_statements.contains(&flow.statements[root.position]);
+        let needs_formula = !paper_mode && (is_specified || describe::may_have_operator(&by_array));
+        Computation { loops: loops.collect(), ..describe::describe(unit, grids, root, &by_array, needs_formula) }
     };
     let mut search = FlowSearch::new(unit);
     let (mut computations, covered_positions) = unit.describe_roots(&mut search, false, describe);

@@ -109,6 +109,7 @@ fn new_access(
         reads: Vec::new(),
         read_once: !has_repeated_read(reads().map(|read| (&read.coordinates, read))),
         default_dimensions: vec![None; parts[0].1[0].coordinates.len()],
+        skips_left_dimension: false,
         interpretation,
         open_subscripts: Vec::new(),
         other_length: subscripts
@@ -123,7 +124,8 @@ fn new_access(
 }
 
 fn relative_read(read: &ClassifiedRead, is_neighbour: bool, offsets: Offsets) -> RelativeRead {
-    RelativeRead { offsets, span: read.span, statement: read.statement, is_neighbour, is_carried: read.is_carried }
+    let ClassifiedRead { span, statement, is_carried, element, .. } = *read;
+    RelativeRead { offsets, span, statement, is_neighbour, is_carried, element }
 }
 
 fn undescribed(access: ArrayAccess, (reason, span): (Reason, Span)) -> UndescribedArray {
@@ -137,7 +139,7 @@ fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -> Descripti
     }
     if access.reads.len() > 1 {
         let mut seen_reads = FxHashSet::default();
-        access.reads.retain(|read| seen_reads.insert((read.offsets.clone(), read.span, read.statement)));
+        access.reads.retain(|read| seen_reads.insert((read.offsets.clone(), read.span, read.statement, read.element)));
     }
     Ok(access)
 }
@@ -154,6 +156,12 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     };
     access.kind = if measures.iter().flatten().any(is_stencil) { ComputationKind::Stencil } else { left.kind };
     access.default_dimensions = default_dimensions(left, &measures, reads.iter().all(|read| read.is_factor));
+    let follows_left = |measures: &&Vec<Measure>| {
+        measures.iter().any(|measure| matches!(measure, Measure::Left(..) | Measure::Row(..)))
+    };
+    let row_count = left.bases().filter(|(_, index)| index.kind == BaseKind::Fixed).count();
+    access.skips_left_dimension =
+        measures.iter().filter(follows_left).count() < left.moving_dimensions().count() + row_count;
     // Different sums may denote the same element away from the boundary.
     let element = |number: usize| -> Vec<Result<(usize, i64), &Coordinate>> {
         let place = |(measures, coordinate): (&Vec<Measure>, _)| match measures[number] {

@@ -244,7 +244,7 @@ fn has_subscripts(expression: &Expression) -> bool {
 }
 
 /// Returns whether two references to one array may have different subscripts.
-fn has_two_elements<'r>(mut references: impl Iterator<Item = &'r ArrayReference>) -> bool {
+pub(super) fn has_two_elements<'r>(mut references: impl Iterator<Item = &'r ArrayReference>) -> bool {
     let mut first_references = FxHashMap::default();
     let is_equal = |(left, right): (&Subscript, &Subscript)| match (&left.kind, &right.kind) {
         (SubscriptKind::Aligned { offset: Ok(left), .. }, SubscriptKind::Aligned { offset: Ok(right), .. }) => {

@@ -14,6 +14,19 @@ use super::iterations::Iterations;
 /// unlisted loop has distance 0.
 pub type Distance = SmallVec<[(LoopId, Option<i64>); 4]>;
 
+/// Returns the sum of two iteration distances, loop by loop.
+pub fn add_distances(left: &[(LoopId, Option<i64>)], right: &[(LoopId, Option<i64>)]) -> Distance {
+    let mut sum = Distance::from_slice(left);
+    for &(id, iterations) in right {
+        match sum.iter_mut().find(|(loop_id, _)| *loop_id == id) {
+            Some((_, total)) => *total = total.zip(iterations).map(|(left, right)| left + right),
+            None => sum.push((id, iterations)),
+        }
+    }
+    sum.sort_unstable();
+    sum
+}
+
 impl ValueContext<'_> {
     /// Returns the iteration distance of the array reads that flow through a definition to a use, if any can.
     ///

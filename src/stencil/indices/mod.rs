@@ -35,7 +35,7 @@ pub use border::MAX_BOUNDARY_WIDTH;
 pub use bounded::{TrackedArray, TrackedArrayKey};
 pub use bounds::{LowerBound, LowerBounds};
 pub use context::ValueContext;
-pub use distance::Distance;
+pub use distance::{Distance, add_distances};
 pub use evaluator::{Bindings, Evaluator};
 pub use index::{Derivation, Index, IndexAtom, IndexSum, OpaqueDependencies, are_paired, computed, scaled_sums};
 pub use memo::ScalarMemo;

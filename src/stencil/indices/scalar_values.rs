@@ -186,7 +186,7 @@ impl<'t> ValueContext<'t> {
     }
 
     /// Returns whether a variable may be defined when the unit is entered.
-    fn has_value_on_entry(&self, symbol: SymbolId) -> bool {
+    pub(crate) fn has_value_on_entry(&self, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         let is_hosted =
             matches!(self.resolved.scope_kind(variable.scope), ScopeKind::Unit(unit) if unit != self.flow.unit);

@@ -46,7 +46,7 @@ impl ValueContext<'_> {
     }
 
     /// Like [`Self::version`], but only the changes that do not name the variable count.
-    pub(super) fn hidden_version(&self, position: FlowPosition, symbol: SymbolId) -> Option<FlowPosition> {
+    pub(crate) fn hidden_version(&self, position: FlowPosition, symbol: SymbolId) -> Option<FlowPosition> {
         let variable = self.resolved.symbol(symbol);
         if variable.is_volatile {
             return Some(position);

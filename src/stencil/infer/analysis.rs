@@ -14,7 +14,7 @@ use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusi
 use super::outcome::{InferOutcome, LineLayout};
 use super::{CommentStyle, Inference, InferenceFilter, branches};
 use crate::builds::Combinations;
-use crate::check::{CheckedFile, Require};
+use crate::check::{CheckedFile, Require, SlipSearch};
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
 
@@ -107,7 +107,7 @@ impl Infer {
         context: &Context<'_, FileReadSummaries>,
     ) -> (Inference, CheckedFile) {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let mut checked_file = self.stencils.check(&file, context, Require::Nothing, None);
+        let mut checked_file = self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None);
         remove_check_only_findings(&mut checked_file);
         let mut inference = file.inference;
         if self.neighbours_only {

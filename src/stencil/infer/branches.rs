@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_math::operator::OperatorSum;
 use camfort_project::workspace::FileView;
 use camfort_source::Span;
 use camfort_syntax::StatementId;
@@ -81,8 +82,15 @@ pub(super) fn annotated_spans(view: &FileView<'_>, configured_view: &FileView<'_
     computations.map(|computation| translate(computation.span)).collect()
 }
 
-/// The specifications that one configuration proposes above one line: for each lower-case array name, their texts.
-type Proposal = BTreeMap<String, Vec<String>>;
+/// The specifications that one configuration proposes above one line, by lower-case array name.
+type Proposal = BTreeMap<String, ArrayProposal>;
+
+#[derive(Default, PartialEq)]
+struct ArrayProposal {
+    /// The texts of the regions, even if an operator replaces them.
+    regions: Vec<String>,
+    operators: Vec<OperatorSum>,
+}
 
 /// Returns the proposals of one configuration, by line of the input file.
 fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Proposal> {
@@ -90,9 +98,13 @@ fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Propo
     for computation in &inference.computations {
         let Some(line) = insertion_line(view, computation) else { continue };
         for specification in &computation.specifications {
-            for name in &specification.variables {
-                let texts = proposals.entry(line).or_default().entry(name.to_ascii_lowercase()).or_default();
-                texts.push(specification.head().to_owned());
+            let operator = specification.operator.as_ref();
+            for region in operator.map_or(std::slice::from_ref(specification), |operator| &operator.regions) {
+                for name in &region.variables {
+                    let proposal = proposals.entry(line).or_default().entry(name.to_ascii_lowercase()).or_default();
+                    proposal.regions.push(region.head().to_owned());
+                    proposal.operators.extend(operator.map(|operator| operator.sum.clone()));
+                }
             }
         }
     }
@@ -128,11 +140,17 @@ fn withdraw_disputed(
             let proposals: Vec<Option<&Proposal>> = voters.map(|(_, proposals)| proposals.get(&line)).collect();
             let is_all_disputed = untested.contains(&computation.span)
                 || paper_mode && proposals.windows(2).any(|pair| pair[0] != pair[1]);
-            computation.withdraw(Reason::ConfigurationsDiffer, |name| {
+            let differ_in = |name: &str, part: fn(&ArrayProposal, &ArrayProposal) -> bool| {
                 let name = name.to_ascii_lowercase();
-                let texts: Vec<_> = proposals.iter().map(|proposal| (*proposal)?.get(&name)).collect();
-                is_all_disputed || texts.windows(2).any(|pair| pair[0] != pair[1])
-            });
+                let arrays: Vec<_> = proposals.iter().map(|proposal| (*proposal)?.get(&name)).collect();
+                arrays
+                    .windows(2)
+                    .any(|pair| pair[0].zip(pair[1]).map_or(pair[0] != pair[1], |(left, right)| part(left, right)))
+            };
+            computation.use_regions(|name| differ_in(name, |left, right| left.operators != right.operators));
+            let regions_differ = |left: &ArrayProposal, right: &ArrayProposal| left.regions != right.regions;
+            computation
+                .withdraw(Reason::ConfigurationsDiffer, |name| is_all_disputed || differ_in(name, regions_differ));
         }
     }
 }

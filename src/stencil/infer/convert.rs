@@ -1,6 +1,6 @@
 //! Converts computations to specifications (paper, section 6.3).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_math::region::{
@@ -12,7 +12,8 @@ use rustc_hash::FxHashMap;
 
 use super::place::InsertionPoints;
 use super::{
-    BoundarySubscript, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, UnspecifiedArray,
+    BoundarySubscript, Inference, InferredComputation, InferredOperator, InferredSpecification, ListedRead, Reason,
+    UnspecifiedArray, operator_of,
 };
 use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray, specifiable_offsets,
@@ -50,18 +51,6 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOption
     }
 }
 
-/// A specification line without its list of arrays.
-#[derive(Clone, Debug)]
-struct SpecificationDraft {
-    /// The text before the array names. Arrays with the same text share a line, whatever their ranks.
-    head: String,
-    kind: ComputationKind,
-    read_once: bool,
-    approximation: Approximation,
-    region: UnionNormalForm<Interval>,
-    constant_names: ConstantNames,
-}
-
 /// The properties of an array's reads that determine its specifications.
 #[derive(PartialEq, Eq, Hash, Debug)]
 struct ReadPattern {
@@ -91,27 +80,36 @@ impl ReadPattern {
         regions_to_write(infer_regions(&self.reads, language))
     }
 
-    /// Returns the specification line, without array names, for each inferred region. An entry is `None` if the
-    /// specification language cannot express the region.
-    fn drafts(&self) -> Vec<Option<SpecificationDraft>> {
+    /// Returns the specification, without arrays, for each inferred region. An entry is `None` if the specification
+    /// language cannot express the region.
+    fn drafts(&self) -> Vec<Option<InferredSpecification>> {
         let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
         let draft = |(approximation, region)| {
-            let prefix = specification_text(kind, read_once, approximation, &region, &name, &[""])?;
-            let constant_names = constant_names.clone();
-            Some(SpecificationDraft { head: prefix, kind, read_once, approximation, region, constant_names })
+            let text = specification_text(kind, read_once, approximation, &region, &name, &[""])?;
+            let (variables, constant_names) = (Vec::new(), constant_names.clone());
+            Some(InferredSpecification {
+                text,
+                variables,
+                kind,
+                read_once,
+                approximation,
+                region,
+                constant_names,
+                operator: None,
+            })
         };
         self.regions().into_iter().map(draft).collect()
     }
 }
 
-/// A cache of the inferred specification lines for each pattern of reads, shared by all threads. The same patterns
-/// recur throughout a code base.
+/// A cache of the inferred specifications for each pattern of reads, shared by all threads. The same patterns recur
+/// throughout a code base.
 #[derive(Debug, Default)]
-pub struct DraftCache(Mutex<FxHashMap<ReadPattern, Arc<[Option<SpecificationDraft>]>>>);
+pub struct DraftCache(Mutex<FxHashMap<ReadPattern, Arc<[Option<InferredSpecification>]>>>);
 
 impl DraftCache {
-    fn drafts(&self, access: &ArrayAccess, language: Language) -> Arc<[Option<SpecificationDraft>]> {
+    fn drafts(&self, access: &ArrayAccess, language: Language) -> Arc<[Option<InferredSpecification>]> {
         let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let pattern = ReadPattern::new(access, language);
         let cached_drafts = lock().get(&pattern).cloned();
@@ -122,6 +120,52 @@ impl DraftCache {
             drafts
         })
     }
+}
+
+/// Returns the specifications of the array at a position in a computation, given the drafts for its reads. An operator
+/// replaces an exact region.
+fn array_lines(
+    computation: &Computation,
+    index: usize,
+    access: &ArrayAccess,
+    drafts: &[Option<InferredSpecification>],
+    language: Language,
+) -> Vec<InferredSpecification> {
+    let with_array = |draft: &InferredSpecification| InferredSpecification {
+        text: draft.text.clone() + &access.spelling,
+        variables: vec![access.spelling.clone()],
+        ..draft.clone()
+    };
+    let mut lines: Vec<_> = drafts.iter().flatten().map(with_array).collect();
+    if let [line] = &mut lines[..]
+        && line.approximation == Approximation::Exact
+        && !(language.paper || language.fixed && line.has_fixed_index())
+        && let Some(sum) = operator_of(computation, index, access)
+    {
+        let (text, regions) = (format!("{} {sum} :: {}", line.kind, access.spelling), vec![line.clone()]);
+        (line.text, line.operator) = (text, Some(InferredOperator { sum, regions }));
+    }
+    lines
+}
+
+/// Merges the specifications that differ only in their arrays, and sorts the result.
+pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<InferredSpecification> {
+    // For arrays of different rank, the region of the highest rank holds for all.
+    lines.sort_by(|left, right| left.head().cmp(right.head()).then(right.region.rank().cmp(&left.region.rank())));
+    lines.dedup_by(|next, first| {
+        let is_same = next.head() == first.head();
+        if let (true, Some(operator), Some(next_operator)) = (is_same, &mut first.operator, &mut next.operator) {
+            operator.regions.append(&mut next_operator.regions);
+        }
+        first.variables.extend(next.variables.extract_if(.., |_| is_same));
+        is_same
+    });
+    for line in &mut lines {
+        line.variables.sort_by_cached_key(|name| (name.to_ascii_lowercase(), name.clone()));
+        line.text = format!("{} :: {}", line.head(), line.variables.join(", "));
+    }
+    lines.sort_by_cached_key(InferredSpecification::sort_key);
+    lines
 }
 
 fn infer_computation(
@@ -146,9 +190,9 @@ fn infer_computation(
         parts: parts(tree, computation),
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
-    let mut lines = BTreeMap::new();
+    let mut lines = Vec::new();
     let arrays = computation.arrays.iter().enumerate();
-    for (_, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
+    for (index, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
         let access = match array {
             Ok(access) => access,
             Err(undescribed) => {
@@ -175,13 +219,11 @@ fn infer_computation(
             let boundary_subscript =
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
             inferred.boundary_subscripts.extend(boundary_subscript);
-            drafts.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
+            lines.extend(array_lines(computation, index, access, &drafts, options.language));
         }
     }
-    let specifications = lines.into_values().map(|(line, variables)| specification(line, variables));
-    inferred.specifications =
-        specifications.filter(|specification| !(options.nontrivial && specification.is_trivial())).collect();
-    inferred.specifications.sort_by_cached_key(InferredSpecification::sort_key);
+    lines.retain(|line| !(options.nontrivial && line.is_trivial()));
+    inferred.specifications = merged_lines(lines);
     inferred
 }
 
@@ -192,15 +234,6 @@ fn parts(tree: &Tree, computation: &Computation) -> Vec<Span> {
         reads.filter(|pair| pair[0].statement == pair[1].statement && pair[0].statement != computation.statement);
     let statements: BTreeSet<_> = pairs.map(|pair| pair[0].statement).collect();
     statements.into_iter().map(|statement| tree.statements[statement].span).collect()
-}
-
-fn add_line(lines: &mut BTreeMap<String, (SpecificationDraft, Vec<String>)>, line: &SpecificationDraft, array: &str) {
-    let (shared_draft, variables) = lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
-    variables.push(array.to_owned());
-    // For arrays of different rank, the region of the highest rank holds for all.
-    if line.region.rank() > shared_draft.region.rank() {
-        *shared_draft = line.clone();
-    }
 }
 
 /// Converts the offsets of a read to a `SubscriptScheme`, the form that region inference takes.
@@ -228,10 +261,12 @@ fn regions_to_write(regions: InferredRegions) -> Vec<(Approximation, UnionNormal
     }
 }
 
-/// Returns the inferred specifications of one array, one per line.
-pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String> {
-    let drafts = ReadPattern::new(access.inferred.as_deref().unwrap_or(access), language).drafts();
-    drafts.into_iter().flatten().map(|line| line.head + &access.spelling).collect()
+/// Returns the inferred specifications of the array at a position in a computation, one per line.
+pub fn specifications_of(computation: &Computation, index: usize, language: Language) -> Vec<String> {
+    let Ok(access) = &computation.arrays[index] else { return Vec::new() };
+    let access = access.inferred.as_deref().unwrap_or(access);
+    let lines = array_lines(computation, index, access, &ReadPattern::new(access, language).drafts(), language);
+    lines.into_iter().map(|line| line.text).collect()
 }
 
 /// Returns the span of the read to report when an array gets no specification: the first read with only absolute
@@ -239,13 +274,6 @@ pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String
 fn blamed_read(access: &ArrayAccess) -> Option<Span> {
     let is_absolute = |read: &&RelativeRead| read.offsets.iter().all(Option::is_none);
     access.reads.iter().find(is_absolute).or(access.reads.first()).map(|read| read.span)
-}
-
-fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> InferredSpecification {
-    variables.sort_by_cached_key(|name| (name.to_ascii_lowercase(), name.clone()));
-    let SpecificationDraft { head, kind, read_once, approximation, region, constant_names } = line;
-    let text = head + &variables.join(", ");
-    InferredSpecification { text, variables, kind, read_once, approximation, region, constant_names }
 }
 
 /// Returns the reads of a computation, array by array.

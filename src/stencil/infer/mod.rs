@@ -9,6 +9,7 @@ mod describe;
 mod included;
 mod insertions;
 mod narrowing;
+mod operator;
 mod outcome;
 mod place;
 mod report;
@@ -21,6 +22,7 @@ pub use describe::describe_reads;
 pub use included::IncludedInsertions;
 pub use insertions::{CommentStyle, CoveredArrays, InsertionPoint, insertion_point, insertions, without_covered};
 pub use narrowing::InferenceFilter;
+pub use operator::operator_of;
 pub use outcome::InferOutcome;
 pub(crate) use outcome::LineLayout;
 pub use place::{InsertionPoints, is_included_or_expanded};
@@ -30,6 +32,7 @@ pub use super::computations::Reason;
 use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
 pub use super::spec::{Approximation, ComputationKind};
+use camfort_math::operator::{OperatorSum, Weights};
 use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
@@ -89,6 +92,22 @@ impl InferredComputation {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
     }
 
+    /// Replaces the operators of some arrays with their regions.
+    fn use_regions(&mut self, is_selected: impl Fn(&str) -> bool) {
+        let mut lines = std::mem::take(&mut self.specifications);
+        let mut regions = Vec::new();
+        for line in &mut lines {
+            let Some(operator) = &mut line.operator else { continue };
+            regions.extend(operator.regions.extract_if(.., |region| {
+                line.variables.contains(&region.variables[0]) && is_selected(&region.variables[0])
+            }));
+            line.variables.retain(|name| !is_selected(name));
+        }
+        lines.retain(|line| !line.variables.is_empty());
+        lines.append(&mut regions);
+        self.specifications = convert::merged_lines(lines);
+    }
+
     /// Removes the specifications of some arrays, and records these arrays as unspecified for the given reason.
     fn withdraw(&mut self, reason: Reason, is_withdrawn: impl Fn(&str) -> bool) {
         let span = self.span;
@@ -132,11 +151,22 @@ pub struct InferredSpecification {
     pub read_once: bool,
     /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
-    /// The region that the text denotes, in union normal form. If the specified arrays differ in rank, the region has
+    /// The region that is read, in union normal form. If the specified arrays differ in rank, the region has
     /// the highest of those ranks.
     pub region: UnionNormalForm<Interval>,
     /// The names of the constants that the region uses as fixed indices.
     pub constant_names: ConstantNames,
+    /// The operator that the text states in place of the region.
+    pub operator: Option<InferredOperator>,
+}
+
+/// An inferred operator.
+#[derive(Clone, Debug)]
+pub struct InferredOperator {
+    pub sum: OperatorSum,
+    /// The specification with a region for each array. It is written if the preprocessor configurations agree only on
+    /// that region.
+    regions: Vec<InferredSpecification>,
 }
 
 impl InferredSpecification {
@@ -149,6 +179,17 @@ impl InferredSpecification {
     pub(super) fn sort_key(&self) -> (String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());
         (first, self.approximation, self.kind)
+    }
+
+    /// Returns the weights of the operator if every symbolic factor is 1, or `None` for a region.
+    pub fn weights(&self) -> Option<Weights> {
+        let terms = self.operator.as_ref()?.sum.terms.iter().filter_map(|term| term.weights(self.region.rank()).ok());
+        Weights::sum(terms.flat_map(|weights| Vec::from_iter(weights.entries())))
+    }
+
+    fn has_fixed_index(&self) -> bool {
+        let mut components = self.region.schemes().iter().flat_map(|scheme| &scheme.components);
+        components.any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()))
     }
 
     /// Returns whether every region constant in the specification is `pointed`.

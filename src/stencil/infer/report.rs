@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use camfort_diagnostics::render::json::{SpanRecord, path_text};
 use camfort_diagnostics::render::quotation::{position_text, quoted};
 use camfort_diagnostics::{Entry, Location, Palette};
+use camfort_math::operator::{OperatorSum, Term};
 use camfort_source::{SourceTexts, Span};
 use serde::Serialize;
 
@@ -12,6 +13,7 @@ use super::{
     Approximation, BoundarySubscript, ComputationKind, InferredComputation, ListedRead, UnspecifiedArray,
     without_covered,
 };
+use crate::check::weight_grid;
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
 
 /// Which details of each computation the human-readable formats show.
@@ -19,6 +21,8 @@ use crate::index_record::{IndexRecord, RangeRecord, range_records};
 pub struct ReportSelection {
     /// Whether to show the specifications.
     pub specifications: bool,
+    /// Whether to show the weights of their operators.
+    pub weights: bool,
     /// Whether to show the arrays that get no specification, each with its reason.
     pub reasons: bool,
 }
@@ -67,7 +71,12 @@ impl Entry for ListedComputation<'_> {
         let Palette { faint, good, .. } = palette;
         let mut lines = Vec::new();
         let specifications = self.texts();
-        lines.extend(specifications.iter().map(|text| format!("{faint}={faint:#} {good}{text}{good:#}")));
+        for specification in self.computation.specifications.iter().filter(|_| self.selection.specifications) {
+            let Some(text) = without_covered(specification, self.covered) else { continue };
+            lines.push(format!("{faint}={faint:#} {good}{text}{good:#}"));
+            let grid = specification.weights().filter(|_| self.selection.weights).map(|weights| weight_grid(&weights));
+            lines.extend(grid.into_iter().flatten().map(|row| format!("{faint}    {row}{faint:#}")));
+        }
         let subscripts = self.computation.boundary_subscripts.iter().filter(|_| !specifications.is_empty());
         let subscripts = subscripts.filter(|subscript| !self.is_covered(&subscript.variable));
         lines.extend(subscripts.map(|subscript| format!("{faint}= {}{faint:#}", boundary_text(texts, subscript))));
@@ -196,6 +205,9 @@ impl<'i> ComputationRecord<'i> {
                 Approximation::AtMost => "atMost",
             },
             region: line.region.schemes().iter().map(|scheme| range_records(scheme, &line.constant_names)).collect(),
+            operator: line.operator.as_ref().map(|operator| {
+                operator.sum.terms.iter().map(|term| TermRecord::new(term, line.region.rank())).collect()
+            }),
         });
         let unspecified = unspecified.iter().map(|array| UnspecifiedRecord {
             variable: &array.variable,
@@ -249,6 +261,28 @@ struct SpecificationRecord<'i> {
     approximation: &'static str,
     #[cfg_attr(feature = "schema", schemars(length(min = 1)))]
     region: Vec<Vec<RangeRecord>>,
+    /// The terms of the operator that the text states in place of the region, or null.
+    operator: Option<Vec<TermRecord>>,
+}
+
+/// One term of an operator.
+#[derive(Serialize, Debug)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "TermRecord"))]
+struct TermRecord {
+    /// The term with its factor, such as `-1/2*diff(dim=1)`.
+    text: String,
+    /// The offsets that have a weight, with one number for each dimension.
+    offsets: Vec<Vec<i64>>,
+    /// The weight of each of these offsets as an exact fraction, such as `-2/3`.
+    weights: Vec<String>,
+}
+
+impl TermRecord {
+    fn new(term: &Term, rank: usize) -> Self {
+        let weights = term.weights(rank).unwrap_or_default();
+        let (offsets, weights) = weights.entries().map(|(point, weight)| (point.to_vec(), weight.to_string())).unzip();
+        TermRecord { text: OperatorSum { terms: vec![term.clone()] }.to_string(), offsets, weights }
+    }
 }
 
 /// An array without a specification.

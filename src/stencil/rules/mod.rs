@@ -2,10 +2,12 @@
 
 mod conformity;
 mod direction;
+mod operators;
 mod specification;
 
 pub use conformity::*;
 pub use direction::*;
+pub use operators::*;
 pub use specification::*;
 
 use camfort_diagnostics::Rule;
@@ -36,6 +38,9 @@ pub const ALL: &[&Rule] = &[
     &OTHER_LOOP_VARIABLE,
     &FIXED_INDEX_DIFFERS,
     &BOUND_NOT_TIGHT,
+    &WEIGHTS_DIFFER,
+    &NEAR_OPERATOR,
+    &BROKEN_SYMMETRY,
 ];
 
 /// A Fortran loop with a valid specification. Several rules use it as their example of correct code.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_math::operator::{OperatorSum, Term};
 use camfort_math::region::{
     Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, UnionNormalForm, shortest_cover,
 };
@@ -20,7 +21,11 @@ const MAX_PRODUCTS: usize = 2048;
 pub struct Denotation {
     /// The set of index vectors that the expression denotes.
     pub union: UnionNormalForm<Interval>,
-    /// Number of products when the expression is written out as a sum of products.
+    /// The products that have `pointed` without arguments as a factor, before it is applied. They are not yet part of
+    /// `union`, which can be so only in a declaration.
+    open_products: Vec<IntervalScheme>,
+    /// Number of products when the expression is written out as a sum of products. It is 0 if `pointed` occurs without
+    /// arguments, because no sum of products means the same for every array.
     pub product_count: u64,
     /// The spellings of the named constants that are used as fixed indices, keyed by dimension (from 1) and encoded
     /// index.
@@ -28,6 +33,10 @@ pub struct Denotation {
 }
 
 impl Denotation {
+    fn new(union: UnionNormalForm<Interval>, product_count: u64) -> Self {
+        Denotation { union, open_products: Vec::new(), product_count, names: BTreeMap::new() }
+    }
+
     /// Returns the name of a fixed index, given its dimension (from 1) and its encoding.
     pub fn index_name(&self, dimension: usize, code: i64) -> Option<String> {
         self.names.get(&(dimension, code)).cloned()
@@ -46,9 +55,16 @@ pub struct RegionEnvironment<'m> {
     /// For each dimension of the array, the dimension of the left side (from 1) whose loop variable is the default,
     /// used when a region constant has no `along` attribute. Dimensions beyond the end of the slice have no default.
     pub default_dimensions: &'m [Option<usize>],
+    /// For each dimension of the array, the meaning of `pointed` without arguments. Beyond the end of the slice, it is
+    /// offset 0 from the default loop variable.
+    pub pointed: &'m [Component<Interval>],
 }
 
 impl RegionEnvironment<'_> {
+    /// The environment without names and without an array.
+    pub const EMPTY: RegionEnvironment<'static> =
+        RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[], pointed: &[] };
+
     /// Removes a redundant `along` from an interval in `dimension` (from 0). It is redundant if it names the dimension
     /// of the left side that is already the default there.
     fn without_redundant_along(&self, interval: &Interval, dimension: usize) -> Interval {
@@ -84,31 +100,67 @@ pub enum DenoteError {
 ///
 /// When a region variable is not in scope, a dimension exceeds the rank, or the expression is too large.
 pub fn denote(region: &Region, rank: usize, environment: &RegionEnvironment<'_>) -> Result<Denotation, DenoteError> {
+    let Denotation { union, open_products, product_count, names } = denote_declaration(region, rank, environment)?;
+    if open_products.is_empty() {
+        return Ok(Denotation { names, ..Denotation::new(union, product_count) });
+    }
+    let complete = |mut product: IntervalScheme| {
+        for (dimension, component) in
+            product.components.iter_mut().enumerate().filter(|(_, component)| component.is_unconstrained())
+        {
+            *component = environment.pointed.get(dimension).copied().unwrap_or(Component::Within(Interval::ORIGIN));
+        }
+        product
+    };
+    let products = open_products.into_iter().map(complete).chain(union.schemes().iter().cloned());
+    Ok(Denotation { names, ..Denotation::new(UnionNormalForm::new(rank, products).drop_subsumed(), 0) })
+}
+
+/// Like [`denote`], but `pointed` without arguments stays open, because the result may become a factor of a product.
+///
+/// # Errors
+///
+/// As for [`denote`].
+pub fn denote_declaration(
+    region: &Region,
+    rank: usize,
+    environment: &RegionEnvironment<'_>,
+) -> Result<Denotation, DenoteError> {
+    let open = |open_products| Denotation { open_products, ..Denotation::new(UnionNormalForm::empty(rank), 1) };
     match region {
         Region::Constant(constant) => denote_constant(constant, rank, environment),
+        Region::Pointed => Ok(open(vec![Scheme::new(vec![Component::Unconstrained; rank])])),
+        Region::Operator { sum, dimension_offset } => match sum.operators().map(|operator| operator.dimension).max() {
+            Some(dimension) if dimension > rank => {
+                Err(DenoteError::InvalidDimension { dimension, rank, offset: *dimension_offset })
+            }
+            _ => {
+                sum.terms.iter().map(|term| points_of(sum, term, rank, environment)).collect::<Result<_, _>>().map(open)
+            }
+        },
         Region::Variable(name) => {
             let denotation =
                 (environment.regions)(&name.key()).ok_or_else(|| DenoteError::UnknownVariable(name.clone()))?;
             restrict(denotation, rank, name, environment)
         }
         Region::Sum(operands) => {
-            let mut schemes = Vec::new();
-            let mut sum = Denotation { union: UnionNormalForm::empty(rank), product_count: 0, names: BTreeMap::new() };
+            let (mut sum, mut schemes) = (Denotation::new(UnionNormalForm::empty(rank), 0), Vec::new());
             for operand in operands {
-                let denotation = denote(operand, rank, environment)?;
+                let denotation = denote_declaration(operand, rank, environment)?;
                 sum.product_count = sum.product_count.saturating_add(denotation.product_count);
                 sum.names.extend(denotation.names);
+                sum.open_products = distinct_products([sum.open_products, denotation.open_products].concat())?;
                 schemes.extend(denotation.union.schemes().iter().cloned());
                 schemes = limit_products(rank, schemes)?;
             }
             Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..sum })
         }
         Region::Product(operands) => {
-            let mut product =
-                Denotation { union: UnionNormalForm::unconstrained(rank), product_count: 1, names: BTreeMap::new() };
+            let mut product = Denotation::new(UnionNormalForm::unconstrained(rank), 1);
             for operand in operands {
-                let next = denote(operand, rank, environment)?;
+                let next = denote_declaration(operand, rank, environment)?;
                 product.product_count = product.product_count.saturating_mul(next.product_count);
+                product.open_products = open_intersection(&product, &next)?;
                 product.names.extend(next.names);
                 let schemes = intersect(&product.union, &next.union)?;
                 product.union = UnionNormalForm::new(rank, schemes).drop_subsumed();
@@ -118,10 +170,49 @@ pub fn denote(region: &Region, rank: usize, environment: &RegionEnvironment<'_>)
     }
 }
 
+/// Returns the points of one term of an operator, in the dimensions that any term names.
+fn points_of(
+    sum: &OperatorSum,
+    term: &Term,
+    rank: usize,
+    environment: &RegionEnvironment<'_>,
+) -> Result<IntervalScheme, DenoteError> {
+    let component = |dimension: usize| {
+        let Some(direction) = sum.direction(dimension + 1) else { return Ok(Component::Unconstrained) };
+        let operator = term.operators.iter().find(|operator| operator.dimension == dimension + 1);
+        let (first, last) =
+            operator.map_or(Ok((0, 0)), |operator| operator.extent()).map_err(|_| DenoteError::TooLarge)?;
+        Ok(Component::Within(
+            environment.without_redundant_along(&Interval::from_offsets(direction, first, last), dimension),
+        ))
+    };
+    (0..rank).map(component).collect::<Result<_, _>>().map(Scheme::new)
+}
+
+/// Returns the products of two regions that have `pointed` without arguments as a factor.
+fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<IntervalScheme>, DenoteError> {
+    let mut products = Vec::new();
+    let all_right = [right.union.schemes(), &right.open_products].concat();
+    for (lefts, rights) in [(&left.open_products[..], &all_right), (left.union.schemes(), &right.open_products)] {
+        for left in lefts.iter().filter(|_| !rights.is_empty()) {
+            products.extend(rights.iter().filter_map(|right| left.intersection(right)));
+            products = distinct_products(products)?;
+        }
+    }
+    Ok(products)
+}
+
+/// Removes duplicates from open products. One of them cannot absorb another, because it will get more factors.
+fn distinct_products(mut products: Vec<IntervalScheme>) -> Result<Vec<IntervalScheme>, DenoteError> {
+    products.sort();
+    products.dedup();
+    if products.len() > MAX_PRODUCTS { Err(DenoteError::TooLarge) } else { Ok(products) }
+}
+
 /// Returns the shortest region expression that denotes the same set as `denotation`. Returns `None` if the original
 /// expression, once expanded to a sum of products, is already minimal, or if the set is empty.
 pub fn shorter_region(denotation: &Denotation) -> Option<Region> {
-    let cover = shortest_cover(&denotation.union)?;
+    let cover = shortest_cover(Some(&denotation.union).filter(|_| denotation.product_count > 1)?)?;
     let is_shorter = (cover.schemes().len() as u64) < denotation.product_count;
     is_shorter.then(|| union_to_region(&cover, &|dimension, code| denotation.index_name(dimension, code))).flatten()
 }
@@ -151,7 +242,7 @@ fn denote_constant(
     let component =
         |position| if position + 1 == dimension { Component::Within(interval) } else { Component::Unconstrained };
     let scheme = Scheme::new((0..rank).map(component).collect());
-    Ok(Denotation { union: UnionNormalForm::new(rank, [scheme]), product_count: 1, names })
+    Ok(Denotation { names, ..Denotation::new(UnionNormalForm::new(rank, [scheme]), 1) })
 }
 
 /// Adapts the region of a region variable to the rank and default loop variables of one array. Fails if the region
@@ -164,8 +255,8 @@ fn restrict(
 ) -> Result<Denotation, DenoteError> {
     let last_constrained =
         |scheme: &IntervalScheme| scheme.components.iter().rposition(|component| !component.is_unconstrained());
-    let required_rank =
-        denotation.union.schemes().iter().filter_map(last_constrained).max().map_or(0, |dimension| dimension + 1);
+    let products = denotation.union.schemes().iter().chain(&denotation.open_products);
+    let required_rank = products.filter_map(last_constrained).max().map_or(0, |dimension| dimension + 1);
     if required_rank > rank {
         return Err(DenoteError::InvalidDimension { dimension: required_rank, rank, offset: name.offset });
     }
@@ -178,7 +269,8 @@ fn restrict(
         Scheme::new(along_usual.collect())
     };
     let schemes = denotation.union.schemes().iter().map(to_rank);
-    Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..denotation })
+    let open_products = denotation.open_products.iter().map(to_rank).collect();
+    Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), open_products, ..denotation })
 }
 
 fn intersect(
@@ -219,7 +311,7 @@ mod tests {
     }
 
     fn meaning(text: &str, rank: usize) -> Result<Denotation, DenoteError> {
-        let empty_environment = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
+        let empty_environment = RegionEnvironment::EMPTY;
         let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), MAX_RANK, &empty_environment).expect("valid");
         let turned_text = "pointed(along=2, dim=1)*fixed(at=Wall, dim=2)";
         let turned_region = denote(&region(turned_text), MAX_RANK, &empty_environment).expect("valid");
@@ -232,7 +324,12 @@ mod tests {
         denote(
             &region(text),
             rank,
-            &RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: &[Some(1), Some(2)] },
+            &RegionEnvironment {
+                regions: &regions,
+                constants: &constants,
+                default_dimensions: &[Some(1), Some(2)],
+                pointed: &[],
+            },
         )
     }
 
@@ -264,6 +361,7 @@ mod tests {
                 regions: &|_| Some(meaning("pointed(along=2, dim=1) + pointed(dim=1)", 2).expect("valid")),
                 constants: &|_| None,
                 default_dimensions: &[Some(2), Some(1)],
+                pointed: &[],
             },
         );
         assert_eq!(denotation.expect("valid").union, union("pointed(dim=1)"));

@@ -8,6 +8,8 @@
 mod attribute;
 mod comment;
 mod denote;
+mod glossary;
+mod operator;
 mod paper;
 mod parse;
 mod print;
@@ -19,7 +21,8 @@ pub use comment::{
     CommentText, Marker, SpecificationText, is_declaration, is_intended_specification, misspelt_keyword, recognise,
     specification_texts,
 };
-pub use denote::{Denotation, DenoteError, MAX_RANK, RegionEnvironment, denote, shorter_region};
+pub use denote::{Denotation, DenoteError, MAX_RANK, RegionEnvironment, denote, denote_declaration, shorter_region};
+pub use glossary::{WORDS, Word, WordKind, word_page};
 pub use paper::to_paper_model;
 pub use parse::{MAX_NESTING, OldSpelling, ParsedSpecification, SyntaxError, parse};
 pub use print::specification_text;

@@ -17,6 +17,7 @@ use nom::{IResult, Parser};
 use super::attribute::RegionAttribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
 use super::attribute::{Attributes, CONSTANT_FORMS, ConstantForm};
 use super::comment::is_word_byte;
+use super::operator::{is_operator, operator_sum};
 use super::tree::{
     Approximation, ComputationKind, Region, RegionDeclaration, Specification, SpecificationLine, SpelledName, flatten,
     shifted_name,
@@ -67,12 +68,12 @@ pub fn parse(text: &[u8]) -> Result<ParsedSpecification, SyntaxError> {
     }
 }
 
-type Remaining<'a> = &'a [u8];
-type Parse<'a, T> = IResult<Remaining<'a>, T, ParseFailure>;
+pub(super) type Remaining<'a> = &'a [u8];
+pub(super) type Parse<'a, T> = IResult<Remaining<'a>, T, ParseFailure>;
 
 /// The position of a parse failure, as the number of remaining bytes, and the text that was expected.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct ParseFailure {
+pub(super) struct ParseFailure {
     remaining: usize,
     expected: String,
 }
@@ -91,7 +92,7 @@ fn failure(input: Remaining<'_>, expected: &str) -> ParseFailure {
     ParseFailure { remaining: input.len(), expected: expected.to_owned() }
 }
 
-fn fail<'a, T>(input: Remaining<'a>, expected: &str) -> Parse<'a, T> {
+pub(super) fn fail<'a, T>(input: Remaining<'a>, expected: &str) -> Parse<'a, T> {
     Err(nom::Err::Failure(failure(input, expected)))
 }
 
@@ -118,17 +119,17 @@ fn syntax_error(text: &[u8], failure: ParseFailure) -> SyntaxError {
     SyntaxError { offset, length, expected: failure.expected, found: found_text }
 }
 
-fn blanks(input: Remaining<'_>) -> Parse<'_, ()> {
+pub(super) fn blanks(input: Remaining<'_>) -> Parse<'_, ()> {
     take_while(|byte| byte == b' ' || byte == b'\t').map(|_| ()).parse(input)
 }
 
 /// Parses a punctuation sign after optional blanks.
-fn sign<'a>(sign: &'static str) -> impl Parser<Remaining<'a>, Output = (), Error = ParseFailure> {
+pub(super) fn sign<'a>(sign: &'static str) -> impl Parser<Remaining<'a>, Output = (), Error = ParseFailure> {
     preceded(blanks, tag(sign)).map(|_| ())
 }
 
 /// Skips blanks and parses a word, which is returned with its position.
-fn word(input: Remaining<'_>) -> Parse<'_, Remaining<'_>> {
+pub(super) fn word(input: Remaining<'_>) -> Parse<'_, Remaining<'_>> {
     let starts_word = verify(take_while1(is_word_byte), |word: &[u8]| !word[0].is_ascii_digit());
     preceded(blanks, recognize(starts_word)).parse(input)
 }
@@ -143,6 +144,8 @@ struct RegionContext {
     depth: usize,
     /// Whether the region is in an `access` specification, where attributes cannot refer to the left side.
     in_access: bool,
+    /// Whether an operator could be written in place of the region.
+    allows_operators: bool,
 }
 
 struct SpecificationParser {
@@ -178,17 +181,23 @@ impl SpecificationParser {
         }
         let name = self.name(start, name);
         let (input, ()) = expect(sign("="), "'='", input)?;
-        let (input, region) = self.sum(input, RegionContext { depth: 0, in_access: false })?;
+        let (input, region) = self.sum(input, RegionContext { depth: 0, in_access: false, allows_operators: false })?;
         let (input, ()) = end(input, "'+', '*' or the end of the line")?;
         Ok((input, SpecificationLine::Declaration(RegionDeclaration { name, region })))
     }
 
-    /// specification-declaration = kind { modifier [","] } region "::" variable { [","] variable }
+    /// specification-declaration = kind ( { modifier [","] } region | operator-sum ) "::" variable { [","] variable }
     fn specification<'a>(&self, kind: ComputationKind, input: Remaining<'a>) -> Parse<'a, SpecificationLine> {
-        let (input, (read_once, approximation)) = modifiers(input)?;
         let in_access = kind == ComputationKind::Access;
-        let (input, region) = self.sum(input, RegionContext { depth: 0, in_access })?;
-        let (input, ()) = expect(sign("::"), "'+', '*' or '::'", input)?;
+        let (input, (read_once, approximation), region) = if is_operator(input) {
+            let (input, (sum, highest_dimension)) = operator_sum(input, in_access)?;
+            let operator = Region::Operator { sum, dimension_offset: self.offset(highest_dimension) };
+            (expect(sign("::"), "'+', '-' or '::'", input)?.0, (false, Approximation::AtMost), operator)
+        } else {
+            let (input, modifiers) = modifiers(input)?;
+            let (input, region) = self.sum(input, RegionContext { depth: 0, in_access, allows_operators: true })?;
+            (expect(sign("::"), "'+', '*' or '::'", input)?.0, modifiers, region)
+        };
         let (mut input, first) = self.variable(input)?;
         let mut variables = vec![first];
         loop {
@@ -236,7 +245,7 @@ impl SpecificationParser {
         combine(rest, first, other_factors, Region::Product)
     }
 
-    /// factor = "(" region ")" | constant | region-variable
+    /// factor = "(" region ")" | "pointed" | constant | region-variable
     fn factor<'a>(&self, input: Remaining<'a>, context: RegionContext) -> Parse<'a, Region> {
         let (start, ()) = blanks(input)?;
         if start.first() == Some(&b'(') {
@@ -248,6 +257,9 @@ impl SpecificationParser {
             return delimited(sign("("), |input| self.sum(input, nested_context), close).parse(start);
         }
         let (rest, name) = expect(word, "a region", start)?;
+        if name.eq_ignore_ascii_case(b"pointed") && peek(sign("(")).parse(rest).is_err() {
+            return Ok((rest, Region::Pointed));
+        }
         if let Some(form) = CONSTANT_FORMS.iter().find(|form| name.eq_ignore_ascii_case(form.keyword.as_bytes())) {
             if let Some(new_spelling) = form.replacement_keyword {
                 self.record_old_spelling(start, form.keyword, new_spelling);
@@ -259,7 +271,9 @@ impl SpecificationParser {
         }
         if peek(sign("(")).parse(rest).is_ok() {
             let current_forms = CONSTANT_FORMS.iter().filter(|form| form.replacement_keyword.is_none());
-            return fail(start, &join_items(current_forms.map(|form| format!("'{}'", form.keyword)), "or"));
+            let operators = ["interp", "diff"].into_iter().filter(|_| context.allows_operators);
+            let keywords = current_forms.map(|form| form.keyword).chain(operators);
+            return fail(start, &join_items(keywords.map(|keyword| format!("'{keyword}'")), "or"));
         }
         Ok((rest, Region::Variable(self.name(start, name))))
     }
@@ -378,7 +392,7 @@ impl SpecificationParser {
 }
 
 /// Joins items for a message, as in `a, b or c`. `last` is the word before the last item.
-fn join_items(items: impl Iterator<Item = String>, last: &str) -> String {
+pub(super) fn join_items(items: impl Iterator<Item = String>, last: &str) -> String {
     let items: Vec<String> = items.collect();
     match items.split_last() {
         Some((end, [])) => end.clone(),
@@ -389,7 +403,7 @@ fn join_items(items: impl Iterator<Item = String>, last: &str) -> String {
 
 /// Runs a parser that must succeed. If it fails, the error points to the first non-blank character and uses `expected`
 /// to describe the missing text.
-fn expect<'a, T>(
+pub(super) fn expect<'a, T>(
     mut parser: impl Parser<Remaining<'a>, Output = T, Error = ParseFailure>,
     expected: &str,
     input: Remaining<'a>,
@@ -427,7 +441,7 @@ fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
 }
 
 /// Parses an integer from 1 to `maximum`.
-fn number(start: Remaining<'_>, maximum: i64) -> Parse<'_, i64> {
+pub(super) fn number(start: Remaining<'_>, maximum: i64) -> Parse<'_, i64> {
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(start)?;
     match value_of(digits) {
         Some(value) if (1..=maximum).contains(&value) => Ok((rest, value)),
@@ -438,7 +452,7 @@ fn number(start: Remaining<'_>, maximum: i64) -> Parse<'_, i64> {
 }
 
 /// Parses an optionally signed integer in the range of fixed indices and offsets.
-fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64> {
+pub(super) fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64> {
     let (after_sign, sign) = opt(alt((tag("+"), tag("-")))).parse(start)?;
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(after_sign)?;
     let sign = if sign == Some(b"-") { -1 } else { 1 };

@@ -76,6 +76,8 @@ impl Display for Region {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
             Region::Constant(constant) => constant.fmt(f),
+            Region::Pointed => f.write_str("pointed"),
+            Region::Operator { sum, .. } => sum.fmt(f),
             Region::Variable(name) => f.write_str(&name.text),
             Region::Sum(operands) => write_operation(f, operands, " + ", |operand| matches!(operand, Region::Sum(_))),
             Region::Product(operands) => {
@@ -113,6 +115,7 @@ impl Display for Specification {
             f.write_str("readOnce, ")?;
         }
         f.write_str(match self.approximation {
+            _ if self.operator().is_some() => "",
             Approximation::Exact => "",
             Approximation::AtLeast => "atLeast, ",
             Approximation::AtMost => "atMost, ",

@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use camfort_math::operator::OperatorSum;
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, UnionNormalForm, split};
 
 /// Whether a specification describes a stencil or an access.
@@ -110,6 +111,14 @@ impl RegionConstant {
 pub enum Region {
     /// `pointed(…)`, `forward(…)`, `backward(…)`, `centered(…)`, `shifted(…)`, `fixed(…)`.
     Constant(RegionConstant),
+    /// `pointed` without arguments: offset 0 in every dimension that its product does not name.
+    Pointed,
+    /// An operator, which is always a whole specification. As a region, it is the points of its terms.
+    Operator {
+        sum: OperatorSum,
+        /// The offset of the number of the highest dimension in the specification's text.
+        dimension_offset: usize,
+    },
     /// A region variable.
     Variable(SpelledName),
     /// The union of regions, written with `+`.
@@ -122,9 +131,18 @@ impl Region {
     /// Returns whether the expression mentions a region variable.
     pub fn has_variables(&self) -> bool {
         match self {
-            Region::Constant(_) => false,
+            Region::Constant(_) | Region::Pointed | Region::Operator { .. } => false,
             Region::Variable(_) => true,
             Region::Sum(operands) | Region::Product(operands) => operands.iter().any(Region::has_variables),
+        }
+    }
+
+    /// Returns whether the expression has `pointed` without arguments.
+    pub fn has_pointed(&self) -> bool {
+        match self {
+            Region::Constant(_) | Region::Variable(_) | Region::Operator { .. } => false,
+            Region::Pointed => true,
+            Region::Sum(operands) | Region::Product(operands) => operands.iter().any(Region::has_pointed),
         }
     }
 }
@@ -136,12 +154,20 @@ pub struct Specification {
     pub kind: ComputationKind,
     /// Whether `readOnce` is given.
     pub read_once: bool,
-    /// Whether the specification is exact, an upper bound or a lower bound.
+    /// Whether the specification is exact, an upper bound or a lower bound. The points of an operator are an upper
+    /// bound, because some of them may have the weight 0.
     pub approximation: Approximation,
     /// The region expression, which describes the offsets at which the arrays are read.
     pub region: Region,
     /// The names of the specified arrays. There is at least one.
     pub variables: Vec<SpelledName>,
+}
+
+impl Specification {
+    /// Returns the operator, if the specification has one in place of a region.
+    pub fn operator(&self) -> Option<&OperatorSum> {
+        if let Region::Operator { sum, .. } = &self.region { Some(sum) } else { None }
+    }
 }
 
 /// The declaration of a region variable: `region :: name = region`.

@@ -25,7 +25,7 @@ impl ComputationRow<'_> {
 /// The name of a column, and the function that returns its field in a row, or `None` for an unknown value.
 type Column = (&'static str, fn(ComputationRow<'_>) -> Option<String>);
 
-const COLUMNS: [Column; 27] = [
+const COLUMNS: [Column; 29] = [
     ("package", |row| Some(row.file.package.clone())),
     ("path", |row| Some(row.file.path.clone())),
     ("line", |row| Some(row.assignment.line.to_string())),
@@ -53,6 +53,8 @@ const COLUMNS: [Column; 27] = [
     ("nonpointed", |row| Some(row.specification()?.has_hole.to_string())),
     ("products", |row| Some(row.specification()?.products.to_string())),
     ("sums", |row| Some(row.specification()?.sums.to_string())),
+    ("operator", |row| Some(row.array.operator.as_ref()?.0.clone())),
+    ("order", |row| Some(row.array.operator.as_ref()?.1.to_string())),
 ];
 
 /// Writes one row per array computation as comma-separated values, after a heading line. All methods fail if the output

@@ -162,6 +162,7 @@ impl StudyTables {
         let mut tables = category_tables(&counts.categories);
         tables.extend(numeric_tables(counts));
         tables.push(shape_table(counts));
+        tables.push(operator_table(counts));
         tables.push(outcome_table(counts));
         tables.extend(specification_tables(counts));
         let Counts { sizes, assignments, .. } = *counts;
@@ -374,6 +375,14 @@ fn shape_table(counts: &Counts) -> Table {
     rows.push(TableRow::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
     let title = "Most frequent shapes (offsets that are read; * is any index)";
     table(SHAPES_TABLE, title, TableTotal::Computations, &["shape"], rows)
+}
+
+fn operator_table(counts: &Counts) -> Table {
+    let row = |((name, order), &count): (&(String, u32), _)| TableRow::new(&[name, &order.to_string()], "", count);
+    let mut rows = sorted_by_count(counts.operators.iter().map(row).collect());
+    let rest = counts.computations().saturating_sub(counts.operators.values().sum());
+    rows.push(TableRow::new(&["none", "-"], "one element, or weights without a name", rest));
+    table("operators", "Operators and their orders of accuracy", TableTotal::Computations, &["operator", "order"], rows)
 }
 
 fn outcome_table(counts: &Counts) -> Table {

@@ -308,8 +308,8 @@ impl Environment<String> for ModuleView<'_> {
         self.tables.find(self.module, name, true).constant()
     }
 
-    fn real_parameter(&self, name: &String) -> Option<f64> {
-        self.symbol(name)?.properties.real_value
+    fn real_values(&self, name: &String) -> Option<Arc<[f64]>> {
+        self.symbol(name)?.properties.real_values.clone()
     }
 
     fn elements(&self, name: &String) -> Option<Arc<[i64]>> {

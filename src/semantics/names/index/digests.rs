@@ -82,7 +82,8 @@ impl ModuleIndex {
 
 impl Hash for EntityProperties {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let EntityProperties { kind, type_, shape, elements, real_value } = self;
-        (kind, type_, shape, elements, real_value.map(f64::to_bits)).hash(hasher);
+        let EntityProperties { kind, type_, shape, elements, real_values } = self;
+        let real_bits = real_values.iter().flat_map(|values| values.iter().map(|value| value.to_bits()));
+        (kind, type_, shape, elements, Vec::from_iter(real_bits)).hash(hasher);
     }
 }

@@ -12,6 +12,7 @@
 mod based;
 mod bounds;
 mod change;
+mod coefficient;
 mod confirmed;
 mod convention;
 mod definition;
@@ -26,10 +27,13 @@ use camfort_source::{Span, limits};
 use super::input::CheckInput;
 use super::notation;
 use crate::computations::{ClassifiedRead, Coordinate, WrittenForm, WrittenSubscript};
+use crate::formula::TokenEdit;
+use crate::rules;
 use change::{Change, ChangeSite, Mistake};
 use order::Disorder;
 use world::{ArrayId, conforms};
 
+pub(super) use coefficient::attach_coefficient_hints;
 pub(super) use confirmed::ConfirmedReads;
 pub(super) use convention::Conventions;
 pub(super) use world::{CheckedGroup, CheckedStatement};
@@ -85,6 +89,11 @@ impl<'j, 's> Repairs<'j, 's> {
             }
         }
         Repairs { checked: statement, candidates }
+    }
+
+    /// Returns the signs and numbers whose change would repair the statement.
+    pub(super) fn coefficient_changes(&self, input: CheckInput<'_>) -> Vec<TokenEdit> {
+        coefficient::repairs(input, self.checked)
     }
 
     pub(super) fn finding_indices(&self) -> impl Iterator<Item = usize> {
@@ -196,6 +205,10 @@ pub(super) fn attach_hints(input: CheckInput<'_>, hints: &[&Change], finding: &m
         // Either of two identical references may be the wrong one.
         if !alternatives.contains(&alternative) {
             alternatives.push(alternative);
+        }
+        if finding.rule == &rules::WEIGHTS_DIFFER {
+            let verb = if hints.len() == 1 { "should" } else { "may have to" };
+            finding.blame(location.clone(), format!("{verb} be '{}'", change.replacement));
         }
         finding.suggestions.push(Suggestion { location, replacement: change.replacement.clone() });
     }

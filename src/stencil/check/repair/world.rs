@@ -135,7 +135,7 @@ pub(super) fn conforms(
             None if changed_computation.left.is_some() => statement.reads(array),
             None => return group.finding.is_none(),
         };
-        statement.is_changeable(array) && specifications_hold(input, left, &group.claims, reads)
+        statement.is_changeable(array) && specifications_hold(input, statement.computation, left, &group.claims, reads)
     })
 }
 
@@ -161,12 +161,8 @@ pub(super) fn suspect_spans(input: CheckInput<'_>, statement: &CheckedStatement<
     for attachment in claims {
         let specification = &attachment.specification;
         if specification.approximation != Approximation::AtLeast
-            && let Ok(denotation) = claim::evaluate_region(
-                input,
-                attachment,
-                relation.default_dimensions.len(),
-                &relation.default_dimensions,
-            )
+            && let Ok(denotation) =
+                claim::evaluate_region(input, attachment, relation.default_dimensions.len(), Some(&relation))
         {
             let outside_indices = ComparedSets::new(&relation.reads, &denotation.union).reads_outside();
             let offending_spans: BTreeSet<Span> =
@@ -207,6 +203,7 @@ fn relative_reads(
 /// Whether specifications hold for the given reads of an array.
 fn specifications_hold(
     input: CheckInput<'_>,
+    computation: &Computation,
     left: &LeftSide,
     claims: &[&AttachedSpecification],
     reads: &[ClassifiedRead],
@@ -214,9 +211,16 @@ fn specifications_hold(
     let Some(relation) = relative_reads(input, left, claims, reads) else { return false };
     let rank = relation.default_dimensions.len();
     claims.iter().all(|attachment| {
-        claim::evaluate_region(input, attachment, rank, &relation.default_dimensions).is_ok_and(|denotation| {
+        claim::evaluate_region(input, attachment, rank, Some(&relation)).is_ok_and(|denotation| {
             let solver = &mut Native::default();
-            specification_violation(&relation, &attachment.specification, &denotation.union, solver).is_none()
+            specification_violation(
+                computation.formula.as_deref(),
+                &relation,
+                &attachment.specification,
+                &denotation.union,
+                solver,
+            )
+            .is_none()
         })
     })
 }

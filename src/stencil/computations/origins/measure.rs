@@ -131,7 +131,7 @@ fn fixed_index(read: &ClassifiedRead, dimension: usize, usage: &DimensionUse) ->
 ///
 /// Two constants must be close. The value of a named constant may differ between builds, so they must also have the
 /// same name, or none, unless `ignores_names` is set.
-pub(super) fn origin_on_left(
+pub(crate) fn origin_on_left(
     left: &LeftSide,
     read: &ClassifiedRead,
     dimension: usize,

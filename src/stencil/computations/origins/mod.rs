@@ -12,7 +12,7 @@ mod choice;
 mod measure;
 
 pub(super) use choice::{GridDimensions, common_parts, is_shifted};
-pub(super) use measure::{Measure, measure};
+pub(super) use measure::{Measure, measure, origin_on_left};
 
 use super::coordinate::encode_fixed_index;
 use super::{AbsoluteIndex, Coordinate, Reason};
@@ -42,6 +42,12 @@ pub struct DimensionUse {
 }
 
 impl Interpretation {
+    /// Returns the interpretation of an operator, or of `pointed` without arguments, for an array of the given rank.
+    pub fn all_offsets(rank: usize) -> Self {
+        let usage = DimensionUse { uses_offsets: true, uses_names: true, ..DimensionUse::default() };
+        Interpretation { dimensions: vec![usage; rank], has_free_origin: false }
+    }
+
     /// Returns the use of a dimension (from 0).
     pub fn dimension(&self, dimension: usize) -> &DimensionUse {
         static UNUSED: DimensionUse =

@@ -6,7 +6,7 @@ use camfort_semantics::flow::LoopId;
 use rustc_hash::FxHashMap;
 
 use crate::computations::contribution::SharedDistance;
-use crate::indices::Distance;
+use crate::indices::add_distances;
 
 /// The index of an iteration distance in [`Distances`]. Index 0 means the same iteration.
 pub(super) type DistanceId = u32;
@@ -49,22 +49,9 @@ impl Distances {
         if let Some(&cached_sum) = self.sums.get(&(left, right)) {
             return cached_sum;
         }
-        let sum = add(&self.all[left as usize], &self.all[right as usize]);
+        let sum = add_distances(&self.all[left as usize], &self.all[right as usize]);
         let id = self.intern(&sum);
         self.sums.insert((left, right), id);
         id
     }
-}
-
-/// Returns the sum of two iteration distances, loop by loop.
-pub(super) fn add(left: &[(LoopId, Option<i64>)], right: &[(LoopId, Option<i64>)]) -> Distance {
-    let mut sum = Distance::from_slice(left);
-    for &(id, iterations) in right {
-        match sum.iter_mut().find(|(loop_id, _)| *loop_id == id) {
-            Some((_, total)) => *total = total.zip(iterations).map(|(left, right)| left + right),
-            None => sum.push((id, iterations)),
-        }
-    }
-    sum.sort_unstable();
-    sum
 }

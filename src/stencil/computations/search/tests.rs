@@ -17,11 +17,11 @@ use proptest::sample::select;
 use proptest::test_runner::TestRunner;
 
 use crate::computations::called::{CallReads, SubroutineCall};
-use crate::computations::search::distances::add;
 use crate::computations::search::reaching::collect_unvisited_inputs;
 use crate::computations::search::*;
 use crate::computations::{Model, NoLibrary, for_each_unit};
 use crate::indices::Distance;
+use crate::indices::add_distances;
 
 /// The maximum number of statements that the oracle visits for one root.
 const MAX_STEPS: usize = 3_000;
@@ -363,7 +363,7 @@ impl<'a, 't> AllPaths<'a, 't> {
             let is_history =
                 hop.may_be_history && self.path.iter().any(|&(_, variable)| variable == Some(hop.variable));
             if !is_history && !self.path.iter().any(|&(node, _)| node == hop.node) {
-                self.follow(hop.node, Some(hop.variable), &add(distance, &hop_distance))?;
+                self.follow(hop.node, Some(hop.variable), &add_distances(distance, &hop_distance))?;
             }
         }
         self.path.pop();

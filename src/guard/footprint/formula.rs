@@ -1,0 +1,191 @@
+//! G010: compares the arithmetic of two assignments that read the same elements.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use camfort_math::operator::{OperatorSum, Point, Rational, number_text};
+use camfort_stencil::formula::{
+    ArrayWeights, ElementId, Formula, GridRead, Node, NodeId, Operation, Sample, text_hash,
+};
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
+
+use super::difference::{FootprintChange, quoted_list};
+use super::model::{ElementRead, Footprint, has_origin};
+use crate::affine::{SymbolicSubscript, renamed_text};
+use crate::rules::FORMULA_CHANGED;
+use crate::snapshot::Provenance;
+
+/// The maximum number of replacements of one name or number by another that are tried.
+const MAX_REPLACEMENTS: usize = 64;
+/// The maximum number of arrays whose operators a finding shows.
+const MAX_OPERATORS: usize = 2;
+
+/// The formula of an assignment, with its elements in terms of the origins.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct FootprintFormula {
+    pub formula: Arc<Formula>,
+    pub elements: IndexVec<ElementId, ElementRead>,
+    pub locations: Arc<IndexVec<NodeId, Provenance>>,
+}
+
+impl FootprintFormula {
+    /// Returns a number that is equal for formulas that compute the same function of the same elements.
+    pub(super) fn fingerprint(&self) -> u64 {
+        self.fingerprint_of(&self.formula)
+    }
+
+    fn fingerprint_of(&self, formula: &Formula) -> u64 {
+        let hashes: IndexVec<ElementId, u64> = self.elements.iter().map(|element| text_hash(&element.text())).collect();
+        formula.fingerprint(&|element| hashes[element], &text_hash)
+    }
+
+    /// Renames the arrays and the scalars.
+    pub(super) fn rename(&mut self, names: &FxHashMap<String, String>) {
+        self.elements.iter_mut().for_each(|element| element.name = renamed_text(&element.name, names));
+        for node in Arc::make_mut(&mut self.formula).nodes.iter_mut() {
+            if let Operation::Symbol(name) | Operation::Opaque(name, _) = &mut node.operation {
+                *name = renamed_text(name, names).into();
+            }
+        }
+    }
+
+    /// Returns the text of a number, a scalar, an array or a function.
+    fn label(&self, node: &Node) -> Option<String> {
+        match &node.operation {
+            Operation::Number => Some(number_text(node.coefficient * node.coefficient.numer().signum())),
+            Operation::Symbol(name) | Operation::Opaque(name, _) => Some(name.to_string()),
+            Operation::Element(element) => Some(self.elements[*element].name.clone()),
+            Operation::Sum(_) | Operation::Product(_) | Operation::Constant(..) => None,
+        }
+    }
+
+    /// Returns the nodes that have each label.
+    fn nodes_by_label(&self) -> BTreeMap<String, Vec<NodeId>> {
+        let mut nodes: BTreeMap<String, Vec<NodeId>> = BTreeMap::new();
+        for (id, node) in self.formula.used_nodes() {
+            self.label(node).into_iter().for_each(|label| nodes.entry(label).or_default().push(id));
+        }
+        nodes
+    }
+
+    /// Returns the name of the first array in a node.
+    fn first_array(&self, id: NodeId) -> Option<&str> {
+        let (mut pending, mut seen) = (vec![id], BTreeSet::new());
+        while let Some(id) = pending.pop() {
+            match &self.formula.nodes[id].operation {
+                Operation::Element(element) => return Some(&self.elements[*element].name),
+                operation => {
+                    pending.extend(operation.operands().into_iter().rev().filter(|&operand| seen.insert(operand)))
+                }
+            }
+        }
+        None
+    }
+
+    /// Returns the operator of an array, if it has one.
+    fn operator(&self, array: &str) -> Option<OperatorSum> {
+        let offset = |index: &SymbolicSubscript| match index {
+            SymbolicSubscript::Index(sum) if has_origin(sum) => sum.constant_term(),
+            _ => 0,
+        };
+        let mut fields = BTreeMap::new();
+        let sample = |element: &ElementRead| {
+            let field = element.map(|index| {
+                index.map(&|sum| if has_origin(sum) { sum.clone().with_constant(0) } else { sum.clone() })
+            });
+            let next = fields.len();
+            Sample {
+                field: *fields.entry(field).or_insert(next),
+                offsets: element.indices.iter().map(offset).collect(),
+            }
+        };
+        let samples: IndexVec<ElementId, Sample> = self.elements.iter().map(sample).collect();
+        let read = |(element, Sample { field, offsets }): (ElementId, &Sample)| GridRead {
+            element,
+            offsets: offsets.clone(),
+            fixed_indices: Point::from_slice(&[*field as i64]),
+        };
+        let reads: Vec<GridRead> =
+            samples.iter_enumerated().filter(|(id, _)| self.elements[*id].name == array).map(read).collect();
+        let has_one_rank = reads.iter().all(|read| read.offsets.len() == reads[0].offsets.len());
+        ArrayWeights::new(&self.formula, &samples, Some(reads).filter(|_| has_one_rank)?).ok()?.operator()
+    }
+}
+
+/// Compares the formulas of two assignments. Other offsets are not reported here, but as changed reads.
+pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
+    let (old_formula, new_formula) = (old.formula_for_comparison(new)?, new.formula_for_comparison(old)?);
+    let [old_elements, new_elements] =
+        [&old_formula, &new_formula].map(|formula| BTreeSet::from_iter(&formula.elements));
+    if old_formula.fingerprint() == new_formula.fingerprint()
+        || !(old_elements.is_subset(&new_elements) || new_elements.is_subset(&old_elements))
+    {
+        return None;
+    }
+    let (node, difference) = smallest_difference(&old_formula, &new_formula);
+    let provenance = node.map_or(&new.location, |node| &new_formula.locations[node]);
+    let message = format!("The formula of '{}' changed", new.target);
+    let mut change = FootprintChange::new(&FORMULA_CHANGED, provenance, message, difference.clone(), vec![difference]);
+    let arrays: BTreeSet<&str> = old_elements.iter().map(|element| element.name.as_str()).collect();
+    let operator_change = |array: &str| {
+        let (old_operator, new_operator) =
+            (old.formula.as_ref()?.operator(array)?, new.formula.as_ref()?.operator(array));
+        let new_text = new_operator.as_ref().map_or("no operator".to_owned(), OperatorSum::to_string);
+        (Some(&old_operator) != new_operator.as_ref()).then(|| format!("'{array}' was {old_operator}, now {new_text}"))
+    };
+    arrays
+        .into_iter()
+        .filter_map(operator_change)
+        .take(MAX_OPERATORS)
+        .for_each(|remark| change.finding.add_remark(remark));
+    let is_elsewhere = provenance.location().start.line < new.location.location().start.line;
+    Some(change.with_citations([&new.location].into_iter().filter(|_| is_elsewhere), "the value is used here"))
+}
+
+/// Describes the difference between two formulas, by one sign or one replacement if that explains all of it. Also
+/// returns the node of the new formula that differs, if there is one.
+fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Option<NodeId>, String) {
+    let old_fingerprint = old.fingerprint();
+    let restores = |formula: &Formula| new.fingerprint_of(formula) == old_fingerprint;
+    if let Some(change) = new
+        .formula
+        .sign_changes()
+        .find(|change| restores(&new.formula.with_coefficient(change.node, change.coefficient)))
+    {
+        let term = match new.first_array(change.node).filter(|_| change.node != new.formula.nodes.last_idx()) {
+            Some(array) => format!("the term in '{array}'"),
+            None if change.node == new.formula.nodes.last_idx() => "the right side".to_owned(),
+            None => "a term".to_owned(),
+        };
+        return (Some(change.node), format!("the sign of {term} changed"));
+    }
+    let (old_nodes, new_nodes) = (old.nodes_by_label(), new.nodes_by_label());
+    let surplus = |own: &'_ BTreeMap<String, Vec<NodeId>>, other: &BTreeMap<String, Vec<NodeId>>| {
+        let is_more = |(label, nodes): &(&String, &Vec<NodeId>)| nodes.len() > other.get(*label).map_or(0, Vec::len);
+        Vec::from_iter(own.iter().filter(is_more).map(|(label, _)| label.clone()))
+    };
+    let (lost, gained) = (surplus(&old_nodes, &new_nodes), surplus(&new_nodes, &old_nodes));
+    let pairs = lost.iter().flat_map(|lost| gained.iter().map(move |gained| (lost, gained)));
+    let replacements = pairs.flat_map(|(lost, gained)| new_nodes[gained].iter().map(move |&node| (lost, gained, node)));
+    for (lost, gained, node) in replacements.take(MAX_REPLACEMENTS) {
+        let (old_node, mut formula) = (&old.formula.nodes[old_nodes[lost][0]], Formula::clone(&new.formula));
+        let sign = |node: &Node| Rational::from(if node.coefficient < Rational::ZERO { -1 } else { 1 });
+        let new_node = &mut formula.nodes[node];
+        (new_node.coefficient, new_node.operation) =
+            (old_node.coefficient * sign(old_node) * sign(new_node), old_node.operation.clone());
+        if matches!(old_node.operation, Operation::Number | Operation::Symbol(_)) && restores(&formula) {
+            return (Some(node), format!("'{gained}' in place of '{lost}'"));
+        }
+    }
+    let clauses =
+        [("now with", &gained), ("no longer with", &lost)].into_iter().filter(|(_, labels)| !labels.is_empty());
+    let clauses: Vec<String> =
+        clauses.map(|(prefix, labels)| format!("{prefix} {}", quoted_list(labels.iter().cloned()))).collect();
+    let text = if clauses.is_empty() {
+        "the same operands are combined in another way".to_owned()
+    } else {
+        clauses.join("; ")
+    };
+    (gained.iter().filter(|label| !old_nodes.contains_key(*label)).map(|label| new_nodes[label][0]).max(), text)
+}

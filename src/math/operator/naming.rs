@@ -1,0 +1,110 @@
+//! Finds the operators that have given weights.
+//!
+//! In one dimension, the moments of the weights give the derivative, its factor and its position. In several, the
+//! weights may be a tensor product, or a sum over the dimensions.
+
+use std::collections::BTreeSet;
+
+use super::{CheckedArithmetic, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
+
+impl OperatorSum {
+    /// Returns the name of the groups of an array's weights, if each group has one. There is no name if one operator
+    /// would occur twice, because no reader could tell which term is which.
+    pub fn from_groups(groups: &[WeightGroup]) -> Option<Self> {
+        let mut terms: Vec<Term> = Vec::new();
+        let required_groups = groups.iter().filter(|group| !group.is_optional);
+        for weights in BTreeSet::from_iter(required_groups.map(|group| &group.weights)) {
+            for term in OperatorSum::from_weights(weights)?.terms {
+                terms.push(Some(term).filter(|term| terms.iter().all(|other| other.operators != term.operators))?);
+            }
+        }
+        let sum = OperatorSum::sorted(terms);
+        (!sum.terms.is_empty() && sum.validate().is_ok()).then_some(sum)
+    }
+
+    /// Returns the name of some weights, if they have one. A single shifted element has none.
+    pub fn from_weights(weights: &Weights) -> Option<Self> {
+        let dimensions = weights.shifted_dimensions();
+        if weights.is_empty() || weights.len() == 1 && !dimensions.is_empty() {
+            return None;
+        }
+        tensor_product(weights, &dimensions).or_else(|| sum_over_axes(weights, &dimensions)).map(OperatorSum::sorted)
+    }
+
+    /// Puts `value` first, and orders the other terms by their derivatives and then by their dimensions.
+    fn sorted(mut terms: Vec<Term>) -> Self {
+        terms.sort_by_cached_key(|Term { operators, .. }| {
+            (operators.iter().map(|operator| operator.derivative).sum::<u32>(), operators.len(), operators.clone())
+        });
+        OperatorSum { terms }
+    }
+}
+
+impl Term {
+    /// Returns the single operator that has the weights of points on one line, which runs along a dimension (from 0).
+    /// The position must be a multiple of 1/2, or of 1/3 or 1/4 for an interpolation: any two weights are an
+    /// interpolation to some position.
+    pub fn from_line(line: &Weights, dimension: usize) -> Option<Term> {
+        let (derivative, factor, at) = line.leading_term(dimension)?;
+        if *at.denom() > if derivative == 0 { 4 } else { 2 } {
+            return None;
+        }
+        let points = line.extent(dimension);
+        let has_weights = |operator: &Operator| {
+            let weights = operator.weights().into_iter().flatten().filter(|(_, weight)| *weight != Rational::ZERO);
+            let scaled = weights.map(|(offset, weight)| (offset, weight.times(factor)));
+            scaled.eq(line.entries().map(|(point, weight)| (point[dimension], Some(weight))))
+        };
+        let operators = [false, true].map(|has_cells| Operator {
+            points,
+            has_cells,
+            ..Operator::new(derivative, dimension + 1, at)
+        });
+        Some(Term { factor, operators: vec![operators.into_iter().find(has_weights)?.abbreviated()] })
+    }
+}
+
+/// Returns the weights on the line through a point, along a dimension, with the offset 0 in all other dimensions.
+fn line_through(weights: &Weights, point: &Point, dimension: usize) -> Option<Weights> {
+    let on_axis = |(mut other, weight): (Point, Rational)| {
+        let is_on_line = (0..point.len()).all(|index| index == dimension || other[index] == point[index]);
+        (0..point.len()).filter(|&index| index != dimension).for_each(|index| other[index] = 0);
+        is_on_line.then_some((other, weight))
+    };
+    Weights::sum(weights.entries().filter_map(on_axis))
+}
+
+/// Names weights that are a product of one line for each dimension.
+fn tensor_product(weights: &Weights, dimensions: &[usize]) -> Option<Vec<Term>> {
+    let (pivot, pivot_weight) = weights.entries().next()?;
+    let mut terms = vec![Term { factor: pivot_weight, operators: Vec::new() }];
+    for &dimension in dimensions {
+        let line = line_through(weights, &pivot, dimension)?;
+        let factors =
+            Term::from_line(&line, dimension).map(|term| vec![term]).or_else(|| sum_over_axes(&line, &[dimension]))?;
+        let product = |term: &Term, next: &Term| {
+            let factor = term.factor.times(next.factor)?.over(pivot_weight)?;
+            Some(Term { factor, operators: [&term.operators[..], &next.operators].concat() })
+        };
+        terms = terms.iter().flat_map(|term| factors.iter().map(|next| product(term, next))).collect::<Option<_>>()?;
+    }
+    let term_weights: Vec<Weights> = terms.iter().map(|term| term.weights(pivot.len()).ok()).collect::<Option<_>>()?;
+    (Weights::sum(term_weights.iter().flat_map(Weights::entries))? == *weights).then_some(terms)
+}
+
+/// Names weights that are a multiple of `value` plus one derivative for each dimension.
+fn sum_over_axes(weights: &Weights, dimensions: &[usize]) -> Option<Vec<Term>> {
+    let is_on_axis = |(point, _): (Point, Rational)| point.iter().filter(|offset| **offset != 0).count() <= 1;
+    if !weights.entries().all(is_on_axis) {
+        return None;
+    }
+    let centre: Point = weights.entries().next()?.0.iter().map(|_| 0).collect();
+    let value = Term { factor: weights.total()?, operators: Vec::new() };
+    let mut terms = Vec::from_iter(Some(value).filter(|value| value.factor != Rational::ZERO));
+    for &dimension in dimensions {
+        let line = line_through(weights, &centre, dimension)?;
+        let without_value = Weights::sum(line.entries().chain([(centre.clone(), -line.total()?)]))?;
+        terms.push(Term::from_line(&without_value, dimension)?);
+    }
+    Some(terms)
+}

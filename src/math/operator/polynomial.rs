@@ -1,0 +1,177 @@
+//! Polynomials with rational coefficients, in which variables may have negative exponents.
+//!
+//! A monomial may have one *infinitesimal* factor. A product of two infinitesimals is zero, so a polynomial is also the
+//! first-order Taylor expansion of a function.
+
+use camfort_source::limits;
+use smallvec::{SmallVec, smallvec};
+
+use super::{CheckedArithmetic, Rational};
+
+/// The maximum number of terms in a polynomial.
+const MAX_TERMS: usize = 256;
+/// The maximum magnitude of an exponent.
+const MAX_EXPONENT: u32 = 64;
+
+/// The number of a variable or of an infinitesimal.
+pub type Variable = u32;
+
+/// A product of powers of variables, and of at most one infinitesimal.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Monomial {
+    pub infinitesimal: Option<Variable>,
+    /// The variables in ascending order, each with an exponent other than 0.
+    powers: SmallVec<[(Variable, i32); 6]>,
+}
+
+impl Monomial {
+    pub fn variables(&self) -> impl Iterator<Item = Variable> {
+        self.powers.iter().map(|&(variable, _)| variable)
+    }
+
+    /// Returns the monomial without its infinitesimal.
+    pub fn finite_part(&self) -> Monomial {
+        Monomial { infinitesimal: None, powers: self.powers.clone() }
+    }
+
+    /// Returns whether `other` has all factors of this monomial, in its numerator and in its denominator.
+    pub fn divides(&self, other: &Monomial) -> bool {
+        let is_within = |&(variable, exponent): &(Variable, i32)| {
+            other.exponent(variable).signum() == exponent.signum() && other.exponent(variable).abs() >= exponent.abs()
+        };
+        self.infinitesimal.is_none_or(|own| other.infinitesimal == Some(own)) && self.powers.iter().all(is_within)
+    }
+
+    fn exponent(&self, variable: Variable) -> i32 {
+        self.powers.iter().find(|(own, _)| *own == variable).map_or(0, |&(_, exponent)| exponent)
+    }
+
+    fn times_power(mut self, (variable, exponent): (Variable, i32)) -> Option<Monomial> {
+        match self.powers.binary_search_by_key(&variable, |&(own, _)| own) {
+            Ok(index) if self.powers[index].1 == -exponent => drop(self.powers.remove(index)),
+            Ok(index) if limits::exceeds!((self.powers[index].1 + exponent).unsigned_abs(), MAX_EXPONENT) => {
+                return None;
+            }
+            Ok(index) => self.powers[index].1 += exponent,
+            Err(index) => self.powers.insert(index, (variable, exponent)),
+        }
+        Some(self)
+    }
+}
+
+/// A sum of distinct monomials in ascending order, each with a coefficient other than 0. The operations return `None`
+/// if the result is too large.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub struct Polynomial(Vec<(Monomial, Rational)>);
+
+impl Polynomial {
+    pub fn constant(value: Rational) -> Self {
+        Polynomial(Vec::from_iter((value != Rational::ZERO).then(|| (Monomial::default(), value))))
+    }
+
+    pub fn variable(variable: Variable) -> Self {
+        Polynomial(vec![(Monomial { infinitesimal: None, powers: smallvec![(variable, 1)] }, Rational::ONE)])
+    }
+
+    /// Returns `variable * (1 + c₁ε₁ + c₂ε₂ + …)`, for the infinitesimals ε with their coefficients c.
+    pub fn perturbed(variable: Variable, changes: impl Iterator<Item = (Variable, Rational)>) -> Option<Self> {
+        let changes = changes.map(|(infinitesimal, coefficient)| (Some(infinitesimal), coefficient));
+        let term = |(infinitesimal, factor)| (Monomial { infinitesimal, powers: smallvec![(variable, 1)] }, factor);
+        Polynomial::from_terms([(None, Rational::ONE)].into_iter().chain(changes).map(term).collect())
+    }
+
+    fn from_terms(mut terms: Vec<(Monomial, Rational)>) -> Option<Self> {
+        terms.sort_unstable_by(|left, right| left.0.cmp(&right.0));
+        let mut sum: Vec<(Monomial, Rational)> = Vec::with_capacity(terms.len());
+        for (monomial, coefficient) in terms {
+            match sum.last_mut() {
+                Some((last, total)) if *last == monomial => *total = total.plus(coefficient)?,
+                _ => sum.push((monomial, coefficient)),
+            }
+        }
+        sum.retain(|(_, coefficient)| *coefficient != Rational::ZERO);
+        (!limits::exceeds!(sum.len(), MAX_TERMS)).then_some(Polynomial(sum))
+    }
+
+    pub fn terms(&self) -> &[(Monomial, Rational)] {
+        &self.0
+    }
+
+    pub fn plus(mut self, other: &Polynomial) -> Option<Self> {
+        self.0.extend_from_slice(&other.0);
+        Polynomial::from_terms(self.0)
+    }
+
+    pub fn scaled(mut self, factor: Rational) -> Option<Self> {
+        for (_, coefficient) in &mut self.0 {
+            *coefficient = coefficient.times(factor)?;
+        }
+        Some(if factor == Rational::ZERO { Polynomial::default() } else { self })
+    }
+
+    pub fn times(&self, other: &Polynomial) -> Option<Self> {
+        if limits::exceeds!(self.0.len() * other.0.len(), 16 * MAX_TERMS) {
+            return None;
+        }
+        let mut terms = Vec::new();
+        for (left, left_coefficient) in &self.0 {
+            for (right, coefficient) in
+                other.0.iter().filter(|(right, _)| right.infinitesimal.and(left.infinitesimal).is_none())
+            {
+                let start = Monomial { infinitesimal: left.infinitesimal.or(right.infinitesimal), ..left.clone() };
+                let product = right.powers.iter().copied().try_fold(start, Monomial::times_power)?;
+                terms.push((product, left_coefficient.times(*coefficient)?));
+            }
+        }
+        Polynomial::from_terms(terms)
+    }
+
+    /// Returns a power. A negative exponent needs a polynomial with exactly one finite term.
+    pub fn power(&self, exponent: i32) -> Option<Self> {
+        let base = if exponent < 0 { self.reciprocal()? } else { self.clone() };
+        match exponent.unsigned_abs() {
+            0 => Some(Polynomial::constant(Rational::ONE)),
+            count => (1..count).try_fold(base.clone(), |product, _| product.times(&base)),
+        }
+    }
+
+    /// Returns `1/m - e/m²` for a monomial `m` plus infinitesimal terms `e`.
+    fn reciprocal(&self) -> Option<Self> {
+        let ([(monomial, coefficient)], changes) = self.0.split_at(self.finite_count()) else { return None };
+        let powers = monomial.powers.iter().map(|&(variable, exponent)| (variable, -exponent)).collect();
+        let inverse = Polynomial(vec![(Monomial { infinitesimal: None, powers }, coefficient.recip())]);
+        Polynomial(changes.to_vec()).times(&inverse)?.times(&inverse)?.scaled(-Rational::ONE)?.plus(&inverse)
+    }
+
+    /// Returns the number of terms without an infinitesimal. They come first.
+    pub fn finite_count(&self) -> usize {
+        self.0.partition_point(|(monomial, _)| monomial.infinitesimal.is_none())
+    }
+
+    /// Returns the terms of the lowest order. If these are infinitesimal, each infinitesimal becomes the variable with
+    /// the same number.
+    pub fn leading_part(&self) -> Option<Self> {
+        let as_finite = |(monomial, coefficient): &(Monomial, Rational)| {
+            Some((monomial.finite_part().times_power((monomial.infinitesimal?, 1))?, *coefficient))
+        };
+        match self.finite_count() {
+            0 => Polynomial::from_terms(self.0.iter().map(as_finite).collect::<Option<_>>()?),
+            count => Some(Polynomial(self.0[..count].to_vec())),
+        }
+    }
+
+    /// Replaces a variable with a value, except in the denominators in which the value has no reciprocal.
+    pub fn substituted(&self, variable: Variable, value: &Polynomial) -> Option<Self> {
+        let mut terms = Vec::new();
+        for (monomial, coefficient) in &self.0 {
+            let exponent = monomial.exponent(variable);
+            if exponent == 0 || exponent < 0 && value.finite_count() != 1 {
+                terms.push((monomial.clone(), *coefficient));
+            } else {
+                let rest = Polynomial(vec![(monomial.clone().times_power((variable, -exponent))?, *coefficient)]);
+                terms.extend(rest.times(&value.power(exponent)?)?.0);
+            }
+        }
+        Polynomial::from_terms(terms)
+    }
+}

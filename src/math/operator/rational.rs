@@ -1,0 +1,99 @@
+//! Rational numbers of bounded size, and their relation to decimal numbers.
+
+use num_rational::Ratio;
+use num_traits::{CheckedAdd, CheckedMul};
+
+/// An exact fraction.
+pub type Rational = Ratio<i128>;
+
+/// The bound on numerators and denominators. It leaves room for changes of sign.
+const MAX_MAGNITUDE: u128 = 1 << 120;
+/// The number of significant digits from which a decimal number may be a rounded fraction.
+const MIN_ROUNDED_DIGITS: i32 = 6;
+/// The number of digits that survive a few operations in double precision.
+const MAX_RELIABLE_DIGITS: i32 = 14;
+/// The largest denominator of a rounded fraction.
+const MAX_DENOMINATOR: f64 = 1e7;
+
+/// Arithmetic that returns `None` for a result that is too large or undefined.
+pub trait CheckedArithmetic: Sized {
+    fn plus(self, other: Self) -> Option<Self>;
+    fn times(self, other: Self) -> Option<Self>;
+    fn over(self, other: Self) -> Option<Self>;
+    fn power(self, exponent: i32) -> Option<Self>;
+}
+
+impl CheckedArithmetic for Rational {
+    fn plus(self, other: Self) -> Option<Self> {
+        self.checked_add(&other).filter(is_bounded)
+    }
+
+    fn times(self, other: Self) -> Option<Self> {
+        if other == Rational::ONE { Some(self) } else { self.checked_mul(&other).filter(is_bounded) }
+    }
+
+    fn over(self, other: Self) -> Option<Self> {
+        self.times((other != Rational::ZERO).then(|| other.recip())?)
+    }
+
+    fn power(self, exponent: i32) -> Option<Self> {
+        let step = if exponent < 0 { Rational::over } else { Rational::times };
+        (0..exponent.unsigned_abs()).try_fold(Rational::ONE, |product, _| step(product, self))
+    }
+}
+
+fn is_bounded(number: &Rational) -> bool {
+    number.numer().unsigned_abs() < MAX_MAGNITUDE && number.denom().unsigned_abs() < MAX_MAGNITUDE
+}
+
+/// Returns the fraction that a floating-point constant stands for: 1/4 for 0.25, and 1/12 for 0.0833333.
+///
+/// A number with fewer than six significant digits is exact. A longer one must equal a fraction to its last digit, and
+/// that fraction must be so simple that a coincidence has a chance of about 1 %. Returns `None` for other numbers, such
+/// as π, and for very small and very large numbers.
+pub fn simple_rational(value: f64) -> Option<Rational> {
+    if value.fract() == 0.0 {
+        return (value.abs() < 1e12).then(|| Rational::from(value as i128));
+    }
+    let text = format!("{:e}", value.abs());
+    let (mantissa, exponent) = text.split_once('e')?;
+    let (digits, exponent) = (mantissa.replace('.', ""), exponent.parse::<i32>().ok().filter(|power| *power >= -6)?);
+    let (digit_count, sign) = (digits.len() as i32, value.signum() as i128);
+    if digit_count < MIN_ROUNDED_DIGITS {
+        return Rational::from(10)
+            .power(exponent + 1 - digit_count)?
+            .times((sign * digits.parse::<i128>().ok()?).into());
+    }
+    let last_place = 10_f64.powi(exponent + 1 - digit_count.min(MAX_RELIABLE_DIGITS));
+    // The convergents of the continued fraction are the best approximations for the size of their denominators.
+    let (mut rest, mut previous, mut current) = (value.abs(), (0.0, 1.0), (1.0, 0.0));
+    loop {
+        let whole = rest.floor();
+        (previous, current) = (current, (whole * current.0 + previous.0, whole * current.1 + previous.1));
+        let (numerator, denominator): (f64, f64) = current;
+        if denominator > MAX_DENOMINATOR || 100.0 * denominator * denominator * last_place > 1.0 {
+            return None;
+        } else if (value.abs() - numerator / denominator).abs() < 0.99 * last_place {
+            return Some(Rational::new(sign * numerator as i128, denominator as i128));
+        }
+        rest = 1.0 / (rest - whole);
+    }
+}
+
+/// Formats a number as an exact decimal with at most nine places, if there is one.
+pub fn decimal_text(number: Rational) -> Option<String> {
+    let places = (0..=9).find(|&places| 10_i128.pow(places) % number.denom() == 0)?;
+    let scale = 10_u128.pow(places);
+    let digits = number.times(Rational::from(scale.cast_signed()))?.numer().unsigned_abs();
+    let (sign, places) = (if number < Rational::ZERO { "-" } else { "" }, places as usize);
+    Some(match places {
+        0 => format!("{sign}{digits}"),
+        _ => format!("{sign}{}.{:0places$}", digits / scale, digits % scale),
+    })
+}
+
+/// Formats a number as a fraction, or as a decimal if that is shorter: `1/4`, but `0.61`.
+pub fn number_text(number: Rational) -> String {
+    let fraction = number.to_string();
+    decimal_text(number).filter(|decimal| decimal.len() < fraction.len()).unwrap_or(fraction)
+}

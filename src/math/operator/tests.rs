@@ -1,0 +1,146 @@
+//! Tests of the weights against published tables, and of their names.
+
+use proptest::prelude::*;
+use smallvec::smallvec;
+
+use super::*;
+
+fn numbers(text: &str) -> Vec<Rational> {
+    text.split_whitespace().map(|number| number.parse().expect("a fraction")).collect()
+}
+
+fn weights_of(operator: &Operator) -> Vec<Rational> {
+    operator.weights().expect("a valid operator").into_iter().map(|(_, weight)| weight).collect()
+}
+
+/// Returns the weights of rows of a grid, whose first number is at the offsets `first`.
+fn grid(first: [i64; 2], rows: &[&str]) -> Weights {
+    let row = |(row, j)| numbers(row).into_iter().zip(first[0]..).map(move |(weight, i)| (smallvec![i, j], weight));
+    Weights::sum(rows.iter().copied().zip(first[1]..).flat_map(row)).expect("small numbers")
+}
+
+/// The rows are from tables 1 to 4 of Fornberg (1988): derivative, order of accuracy, and weights.
+#[test]
+fn weights_are_those_of_fornbergs_tables() {
+    let centred = [
+        (1, 2, "-1/2 0 1/2"),
+        (1, 4, "1/12 -2/3 0 2/3 -1/12"),
+        (1, 6, "-1/60 3/20 -3/4 0 3/4 -3/20 1/60"),
+        (1, 8, "1/280 -4/105 1/5 -4/5 0 4/5 -1/5 4/105 -1/280"),
+        (2, 2, "1 -2 1"),
+        (2, 4, "-1/12 4/3 -5/2 4/3 -1/12"),
+        (2, 8, "-1/560 8/315 -1/5 8/5 -205/72 8/5 -1/5 8/315 -1/560"),
+        (3, 2, "-1/2 1 0 -1 1/2"),
+        (3, 6, "-7/240 3/10 -169/120 61/30 0 -61/30 169/120 -3/10 7/240"),
+        (4, 4, "-1/6 2 -13/2 28/3 -13/2 2 -1/6"),
+    ];
+    let half_way = [
+        (0, 2, "1/2 1/2"),
+        (0, 4, "-1/16 9/16 9/16 -1/16"),
+        (0, 8, "-5/2048 49/2048 -245/2048 1225/2048 1225/2048 -245/2048 49/2048 -5/2048"),
+        (1, 4, "1/24 -9/8 9/8 -1/24"),
+        (1, 8, "5/7168 -49/5120 245/3072 -1225/1024 1225/1024 -245/3072 49/5120 -5/7168"),
+        (2, 2, "1/2 -1/2 -1/2 1/2"),
+        (3, 4, "1/8 -13/8 17/4 -17/4 13/8 -1/8"),
+    ];
+    let one_sided = [
+        (1, 1, "-1 1"),
+        (1, 2, "-3/2 2 -1/2"),
+        (1, 4, "-25/12 4 -3 4/3 -1/4"),
+        (1, 8, "-761/280 8 -14 56/3 -35/2 56/5 -14/3 8/7 -1/8"),
+        (2, 2, "2 -5 4 -1"),
+        (4, 2, "3 -14 26 -24 11 -2"),
+    ];
+    let one_sided_half_way = [(0, 3, "3/8 3/4 -1/8"), (1, 3, "-23/24 7/8 1/8 -1/24"), (2, 2, "3/2 -7/2 5/2 -1/2")];
+    let tables =
+        [(&centred[..], 0, false), (&half_way, 1, false), (&one_sided, 0, true), (&one_sided_half_way, 1, true)];
+    for (table, halves, is_one_sided) in tables {
+        for &(derivative, order, row) in table {
+            let points = is_one_sided.then(|| (0, numbers(row).len() as i64 - 1));
+            let operator =
+                Operator { order: Some(order), points, ..Operator::new(derivative, 1, Rational::new(halves, 2)) };
+            assert_eq!(weights_of(&operator), numbers(row), "{operator}");
+        }
+    }
+}
+
+#[test]
+fn cell_averages_have_their_own_weights() {
+    let face =
+        |derivative| Operator { order: Some(4), has_cells: true, ..Operator::new(derivative, 1, Rational::new(1, 2)) };
+    assert_eq!(weights_of(&face(0)), numbers("-1/12 7/12 7/12 -1/12"));
+    assert_eq!(weights_of(&face(1)), numbers("1/12 -5/4 5/4 -1/12"));
+    let upwind = Operator { order: Some(5), points: Some((-2, 2)), ..face(0) };
+    assert_eq!(weights_of(&upwind), numbers("1/30 -13/60 47/60 9/20 -1/20"));
+}
+
+#[test]
+fn impossible_operators_have_a_reason() {
+    let diff = Operator::new(1, 1, Rational::ZERO);
+    let error = |operator: Operator| operator.weights().expect_err("impossible").to_string();
+    let stated = Operator { order: Some(4), points: Some((0, 2)), ..diff };
+    assert_eq!(error(stated), "The operator has order 2 on these points, not 4");
+    assert!(error(Operator { points: Some((1, 1)), ..diff }).contains("at least 2 points"));
+    assert!(error(Operator { at: Rational::new(1, 3), ..diff }).contains("symmetric about 1/3"));
+    let huge = [
+        Operator { order: Some(u32::MAX), ..diff },
+        Operator { derivative: u32::MAX, ..diff },
+        Operator { points: Some((i64::MIN, i64::MAX)), ..diff },
+        Operator { at: Rational::new(1, i64::MAX.into()), points: Some((0, 9)), ..diff },
+    ];
+    assert!(huge.into_iter().all(|operator| operator.weights() == Err(OperatorError::TooLarge)));
+}
+
+#[test]
+fn weights_have_the_names_that_an_author_would_use() {
+    for (first, rows, name) in [
+        ([0, 0], &["1/2 1/2"][..], "interp(dim=1, at=1/2)"),
+        ([0, -1], &["1", "-1"], "-diff(dim=2, at=-1/2)"),
+        ([0, 0], &["-3/2 2 -1/2"], "diff(dim=1, order=2, points=0..2)"),
+        ([-1, 0], &["-1/12 7/12 7/12 -1/12"], "interp(dim=1, at=1/2, order=4, cells)"),
+        ([-1, 0], &["1/4 1/2 1/4"], "value + 1/4*diff2(dim=1)"),
+        ([-1, -1], &["0 1 0", "1 -4 1", "0 1 0"], "diff2(dim=1) + diff2(dim=2)"),
+        ([0, 0], &["-1/2 1/2", "-1/2 1/2"], "diff(dim=1, at=1/2)*interp(dim=2, at=1/2)"),
+        ([0, 1], &["-61/100 61/100"], "0.61*diff(dim=1, at=1/2)*interp(dim=2, at=1)"),
+        ([1, 0], &["1"], ""),
+        ([-2, 0], &["-1 0 0 0 1"], ""),
+        ([0, 0], &["1 0", "0 -1"], ""),
+    ] {
+        let sum = OperatorSum::from_weights(&grid(first, rows));
+        assert_eq!(sum.map(|sum| sum.to_string()).unwrap_or_default(), name);
+    }
+}
+
+#[test]
+fn every_group_and_every_term_needs_a_counterpart() {
+    let group = |row| WeightGroup { weights: grid([-1, 0], &[row]), names: Vec::new(), is_optional: false };
+    let sum = OperatorSum::from_groups(&[group("0 1 0"), group("1 -2 1")]).expect("a name");
+    let holds = |groups: &[WeightGroup]| sum.mismatch(2, groups) == Ok(None);
+    assert!(holds(&[group("1 -1 1")]) && holds(&[group("1 -2 1"), group("0 1 0"), group("1 -2 1")]));
+    assert!(!holds(&[group("1 -2 1")]) && !holds(&[group("0 1 0"), group("1 -2 1"), group("-1 2 -1")]));
+    assert!(!holds(&[group("0 1 0"), group("1 -1 1")]));
+    assert!(holds(&[group("1 -1 1"), WeightGroup { is_optional: true, ..group("-1 1 -1") }]));
+}
+
+#[test]
+fn rounded_decimals_are_simple_fractions() {
+    let fraction = |value| simple_rational(value).map(|number| number.to_string()).unwrap_or_default();
+    let simple = [0.083333333, -0.666666, 2.0 / 3.0, 0.1 * 3.0, 1.171875, 0.3333, 9.81, 86400.0];
+    assert_eq!(simple.map(fraction), ["1/12", "-2/3", "2/3", "3/10", "75/64", "3333/10000", "981/100", "86400"]);
+    let other = [0.083833333, std::f64::consts::PI, 9.80665, 1e-20, 1e30, f64::NAN, f64::INFINITY];
+    assert_eq!(other.map(fraction), [""; 7]);
+}
+
+proptest! {
+    #[test]
+    fn a_name_has_the_weights_that_it_was_found_for(
+        derivative in 0..4_u32, halves in -3..4_i128, first in -4..1_i64, extra in 1..5_i64, has_cells: bool,
+    ) {
+        let points = Some((first, first + i64::from(derivative) + extra));
+        let operator = Operator { points, has_cells, ..Operator::new(derivative, 2, Rational::new(halves, 2)) };
+        let weights = Term { factor: Rational::new(-3, 2), operators: vec![operator] }.weights(2).expect("valid");
+        prop_assume!(weights.len() > 1);
+        let sum = OperatorSum::from_weights(&weights).expect("a name");
+        prop_assert_eq!(sum.mismatch(2, &[WeightGroup { weights, names: Vec::new(), is_optional: false }]), Ok(None));
+    }
+}

@@ -1,0 +1,90 @@
+//! The weights of a stencil, and their moments.
+
+use std::collections::BTreeMap;
+
+use smallvec::SmallVec;
+
+use super::{CheckedArithmetic, MAX_POINTS, Rational};
+
+/// An offset in each dimension.
+pub type Point = SmallVec<[i64; 4]>;
+
+/// A weight for each of finitely many points of one rank. All other points have the weight 0.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Weights(BTreeMap<Point, Rational>);
+
+impl Weights {
+    /// Adds up the weights of equal points.
+    pub fn sum(entries: impl IntoIterator<Item = (Point, Rational)>) -> Option<Self> {
+        let mut weights: BTreeMap<Point, Rational> = BTreeMap::new();
+        for (point, weight) in entries {
+            let total = weights.entry(point).or_default();
+            *total = total.plus(weight)?;
+        }
+        weights.retain(|_, weight| *weight != Rational::ZERO);
+        Some(Weights(weights))
+    }
+
+    /// Returns the points whose weights are not 0, in ascending order.
+    pub fn entries(&self) -> impl Iterator<Item = (Point, Rational)> + Clone {
+        self.0.iter().map(|(point, weight)| (point.clone(), *weight))
+    }
+
+    pub fn get(&self, point: &[i64]) -> Rational {
+        self.0.get(point).copied().unwrap_or_default()
+    }
+
+    /// Returns the number of weights that are not 0.
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn minus(&self, other: &Weights) -> Option<Self> {
+        Weights::sum(self.entries().chain(other.entries().map(|(point, weight)| (point, -weight))))
+    }
+
+    /// Returns the number by which `other` must be multiplied to give these weights, if there is one.
+    pub fn ratio_to(&self, other: &Weights) -> Option<Rational> {
+        let ratio = self.0.values().next()?.over(*other.0.values().next()?)?;
+        let is_scaled = |(point, weight): (&Point, &Rational)| weight.times(ratio) == Some(self.get(point));
+        (self.len() == other.len() && other.0.iter().all(is_scaled)).then_some(ratio)
+    }
+
+    /// Returns the dimensions (from 0) in which some point with a weight has an offset other than 0.
+    pub fn shifted_dimensions(&self) -> Vec<usize> {
+        let rank = self.0.keys().next().map_or(0, Point::len);
+        (0..rank).filter(|&dimension| self.0.keys().any(|point| point[dimension] != 0)).collect()
+    }
+
+    /// Returns the least and the greatest offset with a weight in a dimension (from 0).
+    pub fn extent(&self, dimension: usize) -> Option<(i64, i64)> {
+        let offsets = self.0.keys().map(|point| point[dimension]);
+        offsets.clone().min().zip(offsets.max())
+    }
+
+    pub fn total(&self) -> Option<Rational> {
+        self.0.values().try_fold(Rational::ZERO, |total, weight| total.plus(*weight))
+    }
+
+    /// Returns the coefficient of the `k`th derivative when the weighted sum is expanded in a Taylor series about the
+    /// position `at` in a dimension (from 0). It is the `k`th moment, divided by `k!`.
+    pub fn taylor_coefficient(&self, dimension: usize, at: Rational, k: u32) -> Option<Rational> {
+        let moment = self.0.iter().try_fold(Rational::ZERO, |moment, (point, weight)| {
+            moment.plus(Rational::from(i128::from(point[dimension])).plus(-at)?.power(k.cast_signed())?.times(*weight)?)
+        })?;
+        (2..=k).try_fold(moment, |quotient, divisor| quotient.over(i128::from(divisor).into()))
+    }
+
+    /// Returns the derivative that the weights approximate in a dimension (from 0), its factor, and the position at
+    /// which the approximation has at least order 2.
+    pub fn leading_term(&self, dimension: usize) -> Option<(u32, Rational, Rational)> {
+        let coefficient = |k| self.taylor_coefficient(dimension, Rational::ZERO, k);
+        let derivative = (0..MAX_POINTS).find(|&k| coefficient(k) != Some(Rational::ZERO))?;
+        let factor = coefficient(derivative)?;
+        Some((derivative, factor, coefficient(derivative + 1)?.over(factor)?))
+    }
+}

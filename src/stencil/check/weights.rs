@@ -1,0 +1,137 @@
+//! Explains how the weights of the code differ from those of an operator.
+
+use std::collections::BTreeSet;
+
+use camfort_diagnostics::Finding;
+use camfort_math::operator::{
+    CheckedArithmetic, MAX_POINTS, Mismatch, OperatorSum, Point, Rational, Term, WeightGroup, Weights,
+};
+
+/// The maximum number of offsets in a table of weights. Of more, only those that differ are shown.
+const MAX_COLUMNS: usize = 13;
+
+/// The maximum number of groups in a table of weights.
+const MAX_GROUPS: usize = 4;
+
+/// Completes an S030 finding with both sets of weights and a sentence on what the code computes instead.
+pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, mismatch: &Mismatch) {
+    let Mismatch { terms, specified, groups, actual } = mismatch;
+    if !terms.is_empty() && operator.is_some_and(|operator| operator.terms.len() > terms.len()) {
+        finding.add_remark(format!("The other terms agree, so this concerns {}", OperatorSum { terms: terms.clone() }));
+    }
+    let label = |group: &WeightGroup| {
+        let own_names = group.names.iter().filter(|name| !groups.iter().all(|other| other.names.contains(name)));
+        own_names.fold("code".to_owned(), |label, name| format!("{label}, with {name}"))
+    };
+    let labels: Vec<String> = groups.iter().take(MAX_GROUPS).map(label).collect();
+    let mut rows = vec![("specified", specified)];
+    rows.extend(labels.iter().zip(groups).map(|(label, group)| (label.as_str(), &group.weights)));
+    rows.extend(groups.is_empty().then_some(("code", actual)));
+    weight_table(&rows).into_iter().for_each(|row| finding.add_remark(row));
+    finding.add_remark(diagnosis(mismatch));
+}
+
+/// Returns the rows of an aligned table: the offsets in the dimensions that have any, and then each set of weights.
+pub(crate) fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
+    let mut points: BTreeSet<Point> =
+        rows.iter().flat_map(|(_, weights)| weights.entries()).map(|(point, _)| point).collect();
+    let dimensions: BTreeSet<usize> = rows.iter().flat_map(|(_, weights)| weights.shifted_dimensions()).collect();
+    if points.len() > MAX_COLUMNS && rows.len() > 1 {
+        points.retain(|point| rows.iter().any(|(_, weights)| weights.get(point) != rows[0].1.get(point)));
+    }
+    let offset_text =
+        |point: &Point| match Vec::from_iter(dimensions.iter().map(|&dimension| signed(point[dimension])))[..] {
+            [] => "0".to_owned(),
+            [ref offset] => offset.clone(),
+            ref offsets => format!("({})", offsets.join(",")),
+        };
+    let numbers: Vec<String> = dimensions.iter().map(|dimension| (dimension + 1).to_string()).collect();
+    let heading = if numbers.is_empty() { "offset".to_owned() } else { format!("offset in dim {}", numbers.join(",")) };
+    let mut lines: Vec<String> =
+        [heading.as_str()].into_iter().chain(rows.iter().map(|(label, _)| *label)).map(str::to_owned).collect();
+    let width = lines.iter().map(String::len).max().unwrap_or(0);
+    lines.iter_mut().for_each(|line| *line = format!("{line:width$}"));
+    for point in points.iter().take(MAX_COLUMNS) {
+        let cells: Vec<String> = [offset_text(point)]
+            .into_iter()
+            .chain(rows.iter().map(|(_, weights)| weights.get(point).to_string()))
+            .collect();
+        let width = cells.iter().map(String::len).max().unwrap_or(0);
+        lines.iter_mut().zip(cells).for_each(|(line, cell)| *line += &format!("  {cell:>width$}"));
+    }
+    lines.iter_mut().filter(|_| points.len() > MAX_COLUMNS).for_each(|line| *line += "  …");
+    lines
+}
+
+/// Returns the lines of a picture of some weights. In two dimensions, the first runs to the right and the second
+/// upwards.
+pub(crate) fn weight_grid(weights: &Weights) -> Vec<String> {
+    let [across, up] = weights.shifted_dimensions()[..] else { return weight_table(&[("weight", weights)]) };
+    let offsets = |dimension| weights.extent(dimension).into_iter().flat_map(|(first, last)| first..=last);
+    let cell = |column: i64, row: i64| {
+        let mut entries = weights.entries().filter(|(point, _)| (point[across], point[up]) == (column, row));
+        entries.next().map_or("·".to_owned(), |(_, weight)| weight.to_string())
+    };
+    let width = weights.entries().map(|(_, weight)| weight.to_string().len()).max().unwrap_or(0).max(2);
+    let line = |label: String, cell: &dyn Fn(i64) -> String| {
+        offsets(across).fold(format!("{label:9}"), |line, column| format!("{line}  {:>width$}", cell(column)))
+    };
+    let rows =
+        offsets(up).rev().map(|row| line(format!("dim {}: {:>2}", up + 1, signed(row)), &|column| cell(column, row)));
+    rows.chain([line(format!("dim {}:", across + 1), &signed)]).collect()
+}
+
+fn signed(offset: i64) -> String {
+    if offset > 0 { format!("+{offset}") } else { offset.to_string() }
+}
+
+/// Returns a sentence on what the code computes in place of the unmatched terms.
+fn diagnosis(Mismatch { terms, specified, groups, actual }: &Mismatch) -> String {
+    let computed = || OperatorSum::from_weights(actual).map(|sum| format!("The code computes {sum}"));
+    let sentence = match actual.ratio_to(specified) {
+        _ if groups.is_empty() => Some("The code has no term with these weights".to_owned()),
+        _ if terms.is_empty() => Some("The code has a further term, with another symbolic factor".to_owned()),
+        Some(ratio) if ratio == Rational::ONE => {
+            Some("The weights agree only if different symbolic factors are equal".to_owned())
+        }
+        _ if groups.len() > terms.len() => {
+            Some("The code has several terms, with different symbolic factors".to_owned())
+        }
+        Some(ratio) if ratio == -Rational::ONE => Some("The sign is reversed".to_owned()),
+        Some(ratio) => Some(format!("The code computes {ratio} times the specified value")),
+        None => consistency_fault(terms, specified, actual).or_else(computed),
+    };
+    sentence.unwrap_or_else(|| "The weights of the code belong to no operator".to_owned())
+}
+
+/// Describes the first term of the Taylor series in which the weights fail to be the specified operator.
+fn consistency_fault(terms: &[Term], specified: &Weights, actual: &Weights) -> Option<String> {
+    let (total, specified_total) = (actual.total()?, specified.total()?);
+    if total != specified_total {
+        let consequence = match specified_total == Rational::ZERO {
+            true => "so this is not a derivative".to_owned(),
+            false => format!("not to {specified_total}"),
+        };
+        return Some(format!("The weights add up to {total}, {consequence}"));
+    }
+    let [Term { operators, .. }] = terms else { return None };
+    let [operator] = &operators[..] else { return None };
+    let dimension = Some(operator.dimension - 1).filter(|&dimension| actual.shifted_dimensions() == [dimension])?;
+    let coefficients = |k| {
+        Some((
+            k,
+            actual.taylor_coefficient(dimension, operator.at, k)?,
+            specified.taylor_coefficient(dimension, operator.at, k)?,
+        ))
+    };
+    let (k, found, wanted) = (0..MAX_POINTS).map_while(coefficients).find(|(_, found, wanted)| found != wanted)?;
+    let (name, order) = (operator.name(), operator.accuracy()?);
+    match k.checked_sub(operator.derivative) {
+        None => Some(format!("The weights include {found} times the derivative of order {k}, which should cancel")),
+        Some(0) => Some(format!("The code approximates {} times the specified '{name}'", found.over(wanted)?)),
+        Some(actual_order) if actual_order < order => {
+            Some(format!("The code computes '{name}' of order {actual_order}, not {order}"))
+        }
+        Some(_) => None,
+    }
+}

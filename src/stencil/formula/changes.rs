@@ -1,0 +1,133 @@
+//! Changes of one sign or one number in a formula, and their form in the source.
+
+use camfort_math::operator::{CheckedArithmetic, Rational, Weights, decimal_text};
+use camfort_source::{Prescanned, Span, limits};
+
+use super::{Formula, NodeId, Operation};
+
+/// The maximum number of nodes in a formula for which changes are tried. The time is quadratic in that number.
+const MAX_NODES: usize = 400;
+
+/// A new coefficient for one node of a formula.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct CoefficientChange {
+    pub node: NodeId,
+    pub coefficient: Rational,
+}
+
+/// A change of a formula as the user would make it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TokenEdit {
+    /// The sign or the number, or else the term that needs a sign.
+    pub span: Span,
+    /// The text that replaces the span, unless there is no simple one.
+    pub replacement: Option<String>,
+    /// The label of the span: `should be '-'`.
+    pub label: String,
+    /// The change as a clause: `'6' is changed to '8'`.
+    pub clause: String,
+}
+
+impl Formula {
+    /// Returns the reversal of each sign, the innermost first.
+    pub fn sign_changes(&self) -> impl Iterator<Item = CoefficientChange> {
+        let is_small = !limits::exceeds!(self.nodes.len(), MAX_NODES);
+        let terms = self.used_nodes().filter(move |(_, node)| is_small && node.is_term);
+        terms.map(|(node, term)| CoefficientChange { node, coefficient: -term.coefficient })
+    }
+
+    /// Returns the changes of one sign or number after which the weights are right. `error` returns the amount by which
+    /// the weights of a formula are wrong.
+    pub fn repairs(&self, error: impl Fn(&Formula) -> Option<Weights>) -> Vec<CoefficientChange> {
+        let error_after = |change: &CoefficientChange| error(&self.with_coefficient(change.node, change.coefficient));
+        let mut changes: Vec<CoefficientChange> = self.sign_changes().collect();
+        let Some((point, old_error)) =
+            error(self).and_then(|weights| weights.entries().next()).filter(|_| !changes.is_empty())
+        else {
+            return Vec::new();
+        };
+        for (node, number) in self.used_nodes().filter(|(_, node)| node.operation == Operation::Number) {
+            // The error is nearly always a linear function of the number or of its reciprocal, which two values fix.
+            let solutions = || {
+                let doubled = CoefficientChange { node, coefficient: number.coefficient.times(2.into())? };
+                let ratio = old_error.over(error_after(&doubled)?.get(&point).plus(-old_error)?)?;
+                let divisor = Rational::ONE.plus(ratio.over(2.into())?)?;
+                Some([number.coefficient.times(Rational::ONE.plus(-ratio)?), number.coefficient.over(divisor)])
+            };
+            let has_same_sign = |value: &Rational| value.numer().signum() == number.coefficient.numer().signum();
+            let values = solutions().into_iter().flatten().flatten().filter(has_same_sign);
+            changes.extend(values.map(|coefficient| CoefficientChange { node, coefficient }));
+        }
+        changes.dedup();
+        changes.retain(|change| error_after(change).is_some_and(|weights| weights.is_empty()));
+        changes
+    }
+
+    /// Returns the edit that makes a change. Returns `None` if there is none, as for a fraction in place of an integer.
+    pub fn edit(&self, change: CoefficientChange, source: &Prescanned) -> Option<TokenEdit> {
+        let node = &self.nodes[change.node];
+        let statement = source.statements.iter().find(|statement| statement.span.encloses(node.span))?;
+        let text = String::from_utf8_lossy(source.texts.bytes(node.span)).into_owned();
+        let name =
+            if text.len() <= 40 && !text.contains('\n') { format!("'{text}'") } else { "the marked term".to_owned() };
+        if change.coefficient != -node.coefficient {
+            return number_edit(node.span, &text, change.coefficient * change.coefficient.numer().signum());
+        }
+        let characters = (statement.start as usize..statement.end as usize)
+            .map(|index| (source.cooked[index], source.origins[index]));
+        let mut before: Vec<(u8, u32)> = characters.take_while(|&(_, origin)| origin != node.span.start).collect();
+        before.retain(|(byte, _)| !byte.is_ascii_whitespace());
+        let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
+        let is_written = |sign: u8, origin: u32| source.texts.bytes(Span::new(origin, origin + 1)) == [sign];
+        let edit = |span, replacement: Option<String>, label: &str, clause| {
+            Some(TokenEdit { span, replacement, label: label.to_owned(), clause })
+        };
+        match before[..] {
+            [.., (b'=' | b'(' | b',', _), (b'-', origin)] if !is_sum && is_written(b'-', origin) => edit(
+                Span::new(origin, origin + 1),
+                Some(String::new()),
+                "should not be here",
+                format!("the '-' before {name} is removed"),
+            ),
+            [.., (sign @ (b'+' | b'-'), origin)] if !is_sum && is_written(sign, origin) => {
+                let (old, new) = if sign == b'+' { ('+', '-') } else { ('-', '+') };
+                let clause = format!("the '{old}' before {name} is changed to '{new}'");
+                edit(Span::new(origin, origin + 1), Some(new.to_string()), &format!("should be '{new}'"), clause)
+            }
+            _ => {
+                let negation = if is_sum { format!("-({text})") } else { format!("-{text}") };
+                let replacement = (!statement.from_macro && !text.contains('\n')).then_some(negation);
+                edit(node.span, replacement, "should have the opposite sign", format!("{name} is negated"))
+            }
+        }
+    }
+}
+
+/// Returns the edit that gives a literal or a named constant another magnitude. A literal keeps its kind.
+fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
+    let (mantissa, suffix) = text
+        .split_at(text.find(|character: char| !character.is_ascii_digit() && character != '.').unwrap_or(text.len()));
+    let is_real = mantissa.contains('.') || suffix.starts_with(|character: char| character.is_ascii_alphabetic());
+    if !is_real && !value.is_integer() {
+        return None;
+    }
+    let has_scale =
+        suffix.split('_').next().is_some_and(|exponent| exponent.contains(|digit| ('1'..='9').contains(&digit)));
+    let point = if !value.is_integer() || !mantissa.contains('.') {
+        ""
+    } else if mantissa.ends_with('.') {
+        "."
+    } else {
+        ".0"
+    };
+    let replacement = decimal_text(value)
+        .filter(|_| !mantissa.is_empty() && !has_scale)
+        .map(|digits| format!("{digits}{point}{suffix}"));
+    let new_text = replacement.as_ref().map_or(value.to_string(), |replacement| format!("'{replacement}'"));
+    Some(TokenEdit {
+        span,
+        replacement,
+        label: format!("should be {new_text}"),
+        clause: format!("'{text}' is changed to {new_text}"),
+    })
+}

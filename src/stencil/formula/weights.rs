@@ -1,0 +1,173 @@
+//! Groups the weights of one array by their symbolic factors, and compares them with operators.
+//!
+//! A *reading* chooses the constants that stand for their definitions. The others are symbolic factors. A specification
+//! holds if it holds in some reading, because each reading is a true description of the code.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_math::operator::{Mismatch, Monomial, OperatorSum, Point, Polynomial, Rational, WeightGroup, Weights};
+use camfort_source::limits;
+use oxc_index::IndexSlice;
+
+use super::derivatives::Derivatives;
+use super::{ElementId, Formula, Obstacle, Sample};
+
+/// The maximum number of constants for which every reading is tried.
+const MAX_CONSTANTS: usize = 8;
+
+/// One read of the array whose weights are wanted.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct GridRead {
+    pub element: ElementId,
+    /// The offsets from the assigned element, with 0 for a fixed index.
+    pub offsets: Point,
+    /// The fixed indices in any encoding. Reads with different fixed indices are never in one group.
+    pub fixed_indices: Point,
+}
+
+/// The weight that one reference contributes to a group.
+#[derive(Clone, Debug)]
+pub struct Occurrence {
+    pub element: ElementId,
+    pub offsets: Point,
+    pub weight: Rational,
+}
+
+/// The terms of a group as they are written, before equal offsets are merged.
+#[derive(Clone, Debug)]
+pub struct WrittenGroup {
+    pub occurrences: Vec<Occurrence>,
+    /// The fields in the symbolic factor.
+    pub fields: Vec<usize>,
+    pub merged: WeightGroup,
+}
+
+/// The weights of one array in one formula.
+pub struct ArrayWeights {
+    reads: Vec<GridRead>,
+    derivatives: Derivatives,
+}
+
+impl ArrayWeights {
+    /// Computes the weights of an array, given its reads. There is at least one.
+    ///
+    /// # Errors
+    ///
+    /// The reason why the array has no weights.
+    pub fn new(
+        formula: &Formula,
+        samples: &IndexSlice<ElementId, [Sample]>,
+        reads: Vec<GridRead>,
+    ) -> Result<Self, Obstacle> {
+        let derivatives =
+            Derivatives::new(formula, samples, |element| reads.iter().any(|read| read.element == element))?;
+        Ok(ArrayWeights { reads, derivatives })
+    }
+
+    /// Returns the number of readings that are tried.
+    pub fn reading_count(&self) -> usize {
+        let count = self.derivatives.constants.len();
+        if count > MAX_CONSTANTS { 2 } else { 1 << count }
+    }
+
+    /// Returns the groups in each reading that is not too large, with the fewest definitions first.
+    pub fn readings(&self) -> impl Iterator<Item = Vec<WrittenGroup>> {
+        let count = self.derivatives.constants.len();
+        let mut sets: Vec<u64> = match limits::exceeds!(count, MAX_CONSTANTS) {
+            true => vec![0, u64::MAX],
+            false => (0..1 << count).collect(),
+        };
+        sets.sort_by_key(|set| set.count_ones());
+        sets.into_iter().filter_map(|set| self.groups(|index| set & (1 << index.min(63)) != 0))
+    }
+
+    /// Returns the groups when the constants that `is_defined` selects by their indices stand for their definitions.
+    fn groups(&self, is_defined: impl Fn(usize) -> bool) -> Option<Vec<WrittenGroup>> {
+        let mut by_factor: BTreeMap<(&Point, Monomial), Vec<Occurrence>> = BTreeMap::new();
+        for GridRead { element, offsets, fixed_indices } in &self.reads {
+            let constants = self.derivatives.constants.iter().enumerate().filter(|&(index, _)| is_defined(index));
+            let mut derivative: Polynomial = self.derivatives.by_element.get(element)?.clone();
+            for (_, (variable, value)) in constants {
+                derivative = derivative.substituted(*variable, value)?;
+            }
+            for (monomial, weight) in derivative.terms() {
+                let occurrence = Occurrence { element: *element, offsets: offsets.clone(), weight: *weight };
+                by_factor.entry((fixed_indices, monomial.clone())).or_default().push(occurrence);
+            }
+        }
+        // Finite factors come first, so that it is known whether the finite part of a factor with a slope has weights.
+        let mut groups: Vec<((&Point, Monomial), Vec<Occurrence>, Weights)> = Vec::new();
+        for (factor, occurrences) in by_factor {
+            let is_finite_part = |((indices, monomial), ..): &((&Point, Monomial), _, _)| {
+                *indices == factor.0 && *monomial == factor.1.finite_part()
+            };
+            if factor.1.infinitesimal.is_none() || !groups.iter().any(is_finite_part) {
+                let weights =
+                    Weights::sum(occurrences.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)))?;
+                groups.extend((!weights.is_empty()).then_some((factor, occurrences, weights)));
+            }
+        }
+        let written_group = |(factor, occurrences, weights): &((&Point, Monomial), Vec<Occurrence>, Weights)| {
+            let is_optional = groups.iter().any(|(other, _, other_weights)| {
+                other != factor
+                    && other.0 == factor.0
+                    && other.1.divides(&factor.1)
+                    && weights.ratio_to(other_weights).is_some()
+            });
+            let fields =
+                factor.1.variables().filter_map(|variable| self.derivatives.fields.get(&variable).copied()).collect();
+            let names =
+                factor.1.variables().filter_map(|variable| self.derivatives.names.get(&variable).cloned()).collect();
+            let merged = WeightGroup { weights: weights.clone(), names, is_optional };
+            WrittenGroup { occurrences: occurrences.clone(), fields, merged }
+        };
+        Some(groups.iter().map(written_group).collect())
+    }
+
+    /// Returns the operator that describes the weights, if each group has a name and each reference has a weight, so
+    /// that a slip in any subscript changes the operator. A reading in which all factors are 1 or -1 is preferred.
+    pub fn operator(&self) -> Option<OperatorSum> {
+        let mut first = None;
+        for groups in self.readings().take_while(|_| self.derivatives.has_sum) {
+            let weighted: BTreeSet<ElementId> =
+                groups.iter().flat_map(|group| &group.occurrences).map(|occurrence| occurrence.element).collect();
+            let Some(sum) = OperatorSum::from_groups(&merged(groups)).filter(|_| weighted.len() == self.reads.len())
+            else {
+                continue;
+            };
+            if sum.terms.iter().all(|term| term.factor == Rational::ONE || term.factor == -Rational::ONE) {
+                return Some(sum);
+            }
+            first.get_or_insert(sum);
+        }
+        first
+    }
+
+    /// Compares the weights with an operator. Returns `None` if they agree in some reading, and otherwise the
+    /// difference in the reading that comes closest.
+    ///
+    /// # Errors
+    ///
+    /// If a number gets too large.
+    pub fn mismatch(&self, operator: &OperatorSum) -> Result<Option<Mismatch>, Obstacle> {
+        let mut mismatches = Vec::new();
+        for groups in self.readings() {
+            let Some(mismatch) =
+                operator.mismatch(self.reads[0].offsets.len(), &merged(groups)).map_err(|_| Obstacle::TooLarge)?
+            else {
+                return Ok(None);
+            };
+            mismatches.push(mismatch);
+        }
+        let distance = |mismatch: &Mismatch| {
+            let difference =
+                mismatch.actual.minus(&mismatch.specified).map_or(usize::MAX, |difference| difference.len());
+            (mismatch.groups.len(), difference)
+        };
+        mismatches.into_iter().rev().min_by_key(distance).map(Some).ok_or(Obstacle::TooLarge)
+    }
+}
+
+fn merged(groups: Vec<WrittenGroup>) -> Vec<WeightGroup> {
+    groups.into_iter().map(|group| group.merged).collect()
+}

@@ -1,0 +1,109 @@
+//! The words of the specification language, for `explain` and for completion in editors.
+
+/// A word of the language.
+#[derive(Clone, Copy, Debug)]
+pub struct Word {
+    pub word: &'static str,
+    /// A typical use, such as `diff(dim=1)`.
+    pub usage: &'static str,
+    /// The meaning, in Markdown.
+    pub meaning: &'static str,
+    pub kind: WordKind,
+}
+
+/// The place of a word in a specification.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WordKind {
+    Keyword,
+    Modifier,
+    Region,
+    Operator,
+    /// An attribute of regions, and perhaps of operators too.
+    Attribute,
+    OperatorAttribute,
+}
+
+const fn word(kind: WordKind, word: &'static str, usage: &'static str, meaning: &'static str) -> Word {
+    Word { word, usage, meaning, kind }
+}
+
+use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, Region};
+
+/// All words of the language.
+#[rustfmt::skip]
+pub const WORDS: [Word; 25] = [
+    word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns."),
+    word(Keyword, "access", "access", "Like `stencil`, for a condition, a CALL, or an assignment whose left side does not move with a loop."),
+    word(Keyword, "region", "region :: name =", "Gives a region a name, for the rest of the program unit and for the users of a module."),
+    word(Modifier, "readOnce", "readOnce,", "No element is read twice. Without this word, a region states that some element is."),
+    word(Modifier, "atMost", "atMost,", "The code reads no element outside the region, but may omit some."),
+    word(Modifier, "atLeast", "atLeast,", "The code reads every element of the region, and may read others."),
+    word(Region, "pointed", "pointed", "Offset 0: `a(i,j)` for `b(i,j)`. With `dim=`, it concerns that dimension. Without arguments, it concerns every dimension that its product does not name."),
+    word(Region, "forward", "forward(depth=1, dim=1)", "The offsets from 0 to `depth`: `a(i)` and `a(i+1)`."),
+    word(Region, "backward", "backward(depth=1, dim=1)", "The offsets from `-depth` to 0: `a(i-1)` and `a(i)`."),
+    word(Region, "centered", "centered(depth=1, dim=1)", "The offsets from `-depth` to `depth`: `a(i-1)`, `a(i)` and `a(i+1)`."),
+    word(Region, "shifted", "shifted(by=2, dim=1)", "The offset `by`, and `depth` further ones away from 0: `a(i+2)`."),
+    word(Region, "fixed", "fixed(at=1, dim=1)", "An index that does not move with the loops: `a(1)`. Without `at=`, any such index."),
+    word(Operator, "value", "value", "The element at offset 0, with the weight 1."),
+    word(Operator, "interp", "interp(dim=1, at=1/2)", "The value at the offset `at`: `0.5*(h(i) + h(i+1))`."),
+    word(Operator, "diff", "diff(dim=1)", "The first derivative at the offset `at`: `(q(i+1) - q(i-1))/(2*dx)`."),
+    word(Operator, "diff2", "diff2(dim=1)", "The second derivative: `(q(i-1) - 2*q(i) + q(i+1))/dx**2`. `diff3` is the third, and so on."),
+    word(Attribute, "dim", "dim=", "The dimension of the array, from 1."),
+    word(Attribute, "depth", "depth=", "The number of neighbours on each side that the region covers."),
+    word(Attribute, "nonpointed", "nonpointed", "Offset 0 is not read."),
+    word(Attribute, "along", "along=", "The dimension of the left side whose subscript this dimension follows, if it is not the next one in order: `along=3` for `rho(k)` under `b(i,j,k)`."),
+    word(Attribute, "free", "free", "The subscript follows a variable that is not on the left side."),
+    word(OperatorAttribute, "at", "at=", "The position of an operator's result as an offset, such as `1/2`; the default is 0. In `fixed`, the index."),
+    word(OperatorAttribute, "order", "order=", "The order of accuracy of an operator; the default is 2."),
+    word(OperatorAttribute, "points", "points=", "The offsets that an operator uses, such as `0..2`. The default is the fewest that are symmetric about `at` and reach the order."),
+    word(OperatorAttribute, "cells", "cells", "The elements are averages over cells, and not values at points."),
+];
+
+const OPERATOR_TEXT: &str = "\
+An operator states the weights of an array, on a grid of unit spacing. They are the weights of the highest order on its \
+points. `*` joins operators in different dimensions, and `+` and `-` join terms. A numeric factor and its sign are part \
+of a term, but a symbolic factor such as `1/dx` is not stated. Every dimension that a term does not name is `pointed`.
+
+```fortran
+!= stencil diff(dim=1, order=4) :: q
+d(i) = (8*(q(i+1) - q(i-1)) - (q(i+2) - q(i-2)))/(12*dx)
+!= stencil value + diff2(dim=1) :: u
+v(i) = r*u(i-1) + (1 - 2*r)*u(i) + r*u(i+1)
+!= stencil -diff(dim=1, order=2, points=0..2) :: f
+g(1) = (3*f(1) - 4*f(2) + f(3))/(2*dx)
+```
+
+`check` takes all other arrays as uniform when it computes the weights. So it does not verify symbolic factors, terms \
+without the array, or which coefficient multiplies which neighbour.";
+
+const REGION_TEXT: &str = "\
+A region states which elements of an array are read, as offsets from the assigned element. `*` combines dimensions, `+` \
+is the union, and `;` separates the specifications of several arrays.
+
+```fortran
+!= stencil readOnce, forward(depth=1, dim=2)*pointed :: h; readOnce, pointed :: wet
+top(i,j) = max(h(i,j), h(i,j+1))*wet(i,j)
+```";
+
+/// Returns the page that explains a word and the words that are used with it, as Markdown whose paragraphs are not
+/// wrapped.
+pub fn word_page(name: &str) -> Option<String> {
+    let is_derivative = name
+        .strip_prefix("diff")
+        .is_some_and(|order| order.bytes().all(|byte| byte.is_ascii_digit()) && !order.is_empty());
+    let name = if is_derivative || name == "diffN" { "diff2" } else { name };
+    let entry = WORDS.iter().find(|entry| entry.word.eq_ignore_ascii_case(name))?;
+    let (text, kinds) = match entry.kind {
+        Operator | OperatorAttribute => (OPERATOR_TEXT, &[Operator, OperatorAttribute][..]),
+        Keyword | Modifier | Region | Attribute => (REGION_TEXT, &[Modifier, Region, Attribute][..]),
+    };
+    let related = WORDS.iter().filter(|other| other.word != entry.word && kinds.contains(&other.kind));
+    let related: Vec<String> =
+        related.map(|other| format!("`{}`: {}", other.usage.trim_end_matches(','), other.meaning)).collect();
+    Some(format!(
+        "## `{}`\n\n{}\n\n{text}\n\n{}",
+        entry.usage.trim_end_matches(','),
+        entry.meaning,
+        related.join("\n\n")
+    ))
+}
