@@ -24,7 +24,7 @@ pub(super) const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
   camfort-rs check --require nontrivial src/    also report missing specifications
-  camfort-rs check --diff --fix-specs a.f90     show replacements for the wrong specifications
+  camfort-rs check --diff --fix-code a.f90      show the repairs of the code that are certain
   camfort-rs check --since main src/            report only the findings that this branch added
   camfort-rs check --baseline known.txt src/    hide known findings (see --write-baseline)
   camfort-rs check --format sarif src/          write findings for a code scanning service
@@ -47,11 +47,8 @@ pub(super) struct CheckArguments {
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
     /// With --fix or --diff, also correct the code where a finding suggests exactly one replacement; review the result
-    #[arg(long, requires = "mode", conflicts_with = "fix_specs")]
-    pub fix_code: bool,
-    /// With --fix or --diff, trust the code and also replace the specifications that contradict it
     #[arg(long, requires = "mode")]
-    pub fix_specs: bool,
+    pub fix_code: bool,
     /// Also report array computations that have no specification: `all` of them, or only the `nontrivial` ones, which
     /// excludes those like `b(i) = a(i)` that need only `pointed` [default: nothing]
     #[arg(long, value_parser = Require::parser(), value_name = "nontrivial|all", hide_possible_values = true)]
@@ -92,7 +89,7 @@ pub(super) trait FindingCommand: Sync {
     type Counts: Additive;
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Lets the command change the default output settings.
-    fn adjust_output(&self, _settings: &mut OutputSettings) {}
+    fn adjust_output(&self, settings: &mut OutputSettings, options: &OutputArguments);
     /// Returns the findings and the counts of a file.
     fn analyse(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> (Vec<Finding>, Self::Counts);
     /// Prepares the findings of a file for printing. The findings that were filtered out or fixed have already been
@@ -109,12 +106,18 @@ const NO_SPECIFICATIONS_ADVICE: &str = "\
 help: `check` only verifies stencil specifications, and found none
       `camfort-rs lint` finds bugs without them, and `camfort-rs infer --diff` proposes some";
 
+const UPDATE_ADVICE: &str = "help: if the code is right, `camfort-rs infer --update` rewrites the comments";
+
 impl FindingCommand for CheckOptions {
     type Analysis = Check;
     type Counts = CheckCounts;
 
     fn options(&self) -> CheckOptions {
         self.clone()
+    }
+
+    fn adjust_output(&self, settings: &mut OutputSettings, options: &OutputArguments) {
+        settings.summarise_reading_problems(options);
     }
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
@@ -124,10 +127,13 @@ impl FindingCommand for CheckOptions {
 
     fn summary_text(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {
         let sentence = summary.sentence(&summary.counts.summary());
-        if summary.counts.checked_count > 0 {
-            return sentence;
+        match summary.counts {
+            CheckCounts { checked_count: 0, .. } => format!("{sentence}\n{NO_SPECIFICATIONS_ADVICE}"),
+            CheckCounts { has_stale_claims: true, .. } if summary.findings.count_with_severity(Severity::Error) > 0 => {
+                format!("{sentence}\n{UPDATE_ADVICE}")
+            }
+            _ => sentence,
         }
-        format!("{sentence}\n{NO_SPECIFICATIONS_ADVICE}")
     }
 }
 
@@ -166,13 +172,9 @@ impl<C: FindingCommand> CheckTask<C> {
         let contents = Contents::Findings;
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
         output_settings.syntax.take_if(|_| mode == CheckMode::Edit(FixDestination::Filter));
-        checker.adjust_output(&mut output_settings);
+        checker.adjust_output(&mut output_settings, options);
         let narrowing = arguments.narrowing.clone();
-        let fix_scope = match (arguments.fix_specs, arguments.fix_code) {
-            (true, _) => FixScope::Specifications,
-            (false, true) => FixScope::Code,
-            (false, false) => FixScope::Safe,
-        };
+        let fix_scope = if arguments.fix_code { FixScope::Code } else { FixScope::Safe };
         Ok(CheckTask { mode, fix_scope, checker, narrowing, output_settings })
     }
 
@@ -216,7 +218,6 @@ impl<C: FindingCommand> CheckTask<C> {
                 None => (view, &result.findings),
             };
             let changes = FileFixes::new(self.fix_scope, view, findings, &check);
-            outcome.summary.other_fixes = changes.out_of_scope_fixes;
             if changes.lines.is_empty() {
                 break;
             }
@@ -306,14 +307,7 @@ impl<C: FindingCommand> Task for CheckTask<C> {
             CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
             CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
         };
-        let fix_specs_hint = match summary.other_fixes {
-            0 => String::new(),
-            count => format!(
-                "{} could be fixed with --fix-specs, which accepts the code as it is",
-                counted(count, "finding")
-            ),
-        };
-        let mut lines = vec![self.checker.summary_text(summary, &self.output_settings), fix_specs_hint, edit_line];
+        let mut lines = vec![self.checker.summary_text(summary, &self.output_settings), edit_line];
         lines.retain(|line| !line.is_empty());
         lines.join("\n")
     }

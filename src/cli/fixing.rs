@@ -13,8 +13,6 @@ use camfort_project::workspace::FileView;
 pub(super) enum FixScope {
     /// Safe changes to comments.
     Safe,
-    /// All changes to comments.
-    Specifications,
     /// Safe changes to comments, and repairs of the code.
     Code,
 }
@@ -29,8 +27,6 @@ pub(super) struct FileFixes {
     pub lines: Vec<LineChange>,
     /// The number of findings that the changes of comments should remove.
     comment_fixes: usize,
-    /// The number of findings that only changes outside the selected `FixScope` could remove.
-    pub out_of_scope_fixes: usize,
     repairs_code: bool,
     /// Whether a repair was left out because it overlaps another. It may be possible in the edited text.
     pub has_deferred_repairs: bool,
@@ -39,29 +35,20 @@ pub(super) struct FileFixes {
 impl FileFixes {
     /// Collects the changes for a file's findings. `check` returns the findings for an edited text.
     pub(super) fn new(scope: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
-        let (mut repairs, has_deferred_repairs) =
+        let (repairs, has_deferred_repairs) =
             select_repairs(view, if scope == FixScope::Code { findings } else { &[] });
         let proposed_lines: Vec<LineChange> = repairs
             .iter()
             .filter_map(|(&line, line_repairs)| edit::repaired_line(&view.tree().source, line, line_repairs))
             .collect();
         let in_code = without_new_errors(view, &proposed_lines, check);
-        repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
-        let changes_for = |finding: &Finding| match (&finding.fix, scope) {
-            (Some(fix), FixScope::Specifications) => Some(fix.changes.clone()),
-            (Some(fix), FixScope::Safe | FixScope::Code) => fix.safe_changes.clone(),
-            (None, _) => None,
-        };
-        let comment_changes: Vec<Vec<LineChange>> = findings.iter().filter_map(changes_for).collect();
-        let needs_fix_specs = |finding: &&Finding| {
-            finding.fix.is_some() && changes_for(finding).is_none() && !is_repaired(finding, &repairs)
-        };
+        let safe_changes = |finding: &Finding| finding.fix.as_ref()?.safe_changes.clone();
+        let comment_changes: Vec<Vec<LineChange>> = findings.iter().filter_map(safe_changes).collect();
         FileFixes {
             repairs_code: !in_code.is_empty(),
             lines: edit::sorted_without_conflicts(in_code.iter().chain(comment_changes.iter().flatten())),
             comment_fixes: comment_changes.len(),
             has_deferred_repairs,
-            out_of_scope_fixes: findings.iter().filter(needs_fix_specs).count(),
         }
     }
 
@@ -143,10 +130,4 @@ fn select_repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (LineRepa
         .values_mut()
         .for_each(|line_repairs| line_repairs.sort_by_key(|repair| (repair.location.start, repair.location.end)));
     (lines, has_deferred_repairs)
-}
-
-fn is_repaired(finding: &Finding, repairs: &LineRepairs<'_>) -> bool {
-    automatic_repair(finding).is_some_and(|repair| {
-        repairs.get(&repair.location.start.line).is_some_and(|line_repairs| line_repairs.contains(&repair))
-    })
 }

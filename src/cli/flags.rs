@@ -1,5 +1,6 @@
 //! The command-line options that affect settings, before they are combined with the configuration.
 
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use camfort_diagnostics::Format;
@@ -28,6 +29,7 @@ pub(super) struct Flags {
     pub nontrivial: bool,
     pub fixed: bool,
     pub marker: Option<MarkerArgument>,
+    pub line_length: Option<NonZeroUsize>,
     pub format: Option<Format>,
     pub error_on_warning: bool,
     pub exit_zero: bool,

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::fs;
+use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, RangeInclusive};
 use std::path::{Component, Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -12,10 +13,11 @@ use camfort_diagnostics::edit::{self, LineInsertion};
 use camfort_diagnostics::render::quotation::{self, printable};
 use camfort_diagnostics::{Contents, Entry, Format, Report};
 use camfort_project::analysis::Session;
-use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::infer::{
     IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
 };
+use camfort_stencil::upkeep::{ChangedClaim, CommentedText};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 use clap::Args;
 
@@ -27,12 +29,14 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::{Terminal, confirm, is_interactive};
+use super::upkeep::{Revision, Revisions, Upkeep};
 
 pub(super) const INFER_EXAMPLES: &str = "\
 Examples:
-  camfort-rs infer --report src/           count the specifications of each file (--list shows them)
   camfort-rs infer --diff src/             show the comments that would be inserted
   camfort-rs infer src/laplace.f90         insert the comments
+  camfort-rs infer --update src/           make the comments true again after deliberate edits
+  camfort-rs infer --report src/           count the specifications of each file (--list shows them)
   camfort-rs infer --report --why a.f90    also show why an array gets no specification
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";
@@ -58,6 +62,12 @@ pub(super) struct InferArguments {
     /// Write annotated copies of the files to DIR, under their relative paths, and leave the originals unchanged
     #[arg(long, group = "mode", value_name = "DIR", hide_short_help = true)]
     pub output: Option<PathBuf>,
+    /// Trust the code: also rewrite or delete the specifications that `check` rejects, and list these changes
+    #[arg(long, conflicts_with_all = ["report", "procedure", "lines", "array"])]
+    pub update: bool,
+    /// Delete all specification comments, and insert none
+    #[arg(long, conflicts_with_all = ["update", "report", "procedure", "lines", "array"])]
+    pub remove: bool,
     /// Infer only in this procedure (`name` or `module::name`)
     #[arg(long, value_name = "NAME")]
     pub procedure: Option<String>,
@@ -87,6 +97,9 @@ pub(super) struct InferArguments {
     /// or `<` [default: =]
     #[arg(long, value_enum, value_name = "CHAR", hide_possible_values = true, hide_short_help = true)]
     pub marker: Option<MarkerArgument>,
+    /// Keep the comments within N columns [default: the smallest of 80, 100, 120 and 132 that the file keeps]
+    #[arg(long, value_name = "N", hide_short_help = true)]
+    pub line_length: Option<NonZeroUsize>,
 
     #[command(flatten)]
     pub source: SourceArguments,
@@ -121,6 +134,17 @@ enum InferMode {
 /// The maximum number of lines that are inserted without asking the user.
 const MAX_UNCONFIRMED_LINES: usize = 1_000;
 
+/// The old and the new contents of a file.
+#[derive(Debug)]
+struct FileEdit {
+    path: PathBuf,
+    old: Vec<u8>,
+    new: Vec<u8>,
+    /// The number of inserted lines.
+    insertion_count: usize,
+    changed_claims: Vec<ChangedClaim>,
+}
+
 /// The task that is run on each file.
 #[derive(Debug)]
 struct InferTask {
@@ -132,8 +156,10 @@ struct InferTask {
     is_digest: bool,
     /// Whether the user is asked before many lines are inserted.
     needs_confirmation: bool,
-    /// The insertions into included files, which are applied after all including files have been analysed.
-    included_insertions: Mutex<Vec<IncludedInsertions>>,
+    upkeep: Option<Upkeep>,
+    revisions: Revisions,
+    /// The edits of included files, which are written after all including files have been analysed.
+    deferred_edits: Mutex<Vec<FileEdit>>,
     /// Whether the table of `--statistics` begins with the percentage of fully specified computations.
     shows_percentage: bool,
 }
@@ -161,12 +187,13 @@ impl InferTask {
             weights: arguments.list,
             reasons: arguments.why,
         };
-        let needs_confirmation = mode == InferMode::InPlace && !arguments.yes && is_interactive();
+        let needs_confirmation = mode == InferMode::InPlace && !arguments.yes && !arguments.remove && is_interactive();
         let options = &arguments.output_options;
         let contents = Contents::Entries(ListedComputation::NAME);
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
             .map_err(|error| anyhow!("{error}; add --report"))?;
         output_settings.syntax.take_if(|_| mode == InferMode::Filter);
+        output_settings.summarise_reading_problems(options);
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
         infer_options.neighbours_only &= !arguments.all;
         Ok(InferTask {
@@ -176,43 +203,138 @@ impl InferTask {
             selection,
             is_digest,
             needs_confirmation,
-            included_insertions: Mutex::default(),
+            upkeep: arguments.update.then_some(Upkeep::Update).or(arguments.remove.then_some(Upkeep::Remove)),
+            revisions: Revisions::default(),
+            deferred_edits: Mutex::default(),
             shows_percentage: options.statistics,
         })
     }
 
-    /// Defers the edit of an included file to the end of the run, so that other files still read the original.
-    fn write_at_end(&self, insertions: IncludedInsertions) {
-        self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner).push(insertions);
+    /// Returns the edit that inserts lines into a file, together with the deletions that preceded inference.
+    ///
+    /// # Errors
+    ///
+    /// If the new text is not the same program, or removing the lines does not restore `bytes`.
+    fn edit(
+        &self,
+        view: &FileView<'_>,
+        path: &Path,
+        bytes: &[u8],
+        insertions: &[LineInsertion],
+    ) -> anyhow::Result<FileEdit> {
+        let mut new = edit::apply_insertions(bytes, insertions);
+        let original = self.revisions.take(path).map(|revision| revision.original);
+        if !insertions.is_empty() {
+            let is_reversible = edit::without_insertions(&new, insertions).as_deref() == Some(bytes);
+            if self.upkeep == Some(Upkeep::Update) {
+                let text = CommentedText::new(bytes.to_vec(), view.tree().source.form);
+                new = text.with_merged(insertions, &self.options.stencils);
+            }
+            let is_same_program =
+                if path == view.path() { view.is_same_program(&new) } else { view.is_same_program_with(path, &new) };
+            ensure!(
+                is_same_program && is_reversible,
+                "'{}' was not modified: the insertion would change the program (please report this)",
+                path.display()
+            );
+        }
+        let old = original.as_ref().map_or(bytes, CommentedText::bytes).to_vec();
+        let changed_claims = original.map_or_else(Vec::new, |original| self.changed_claims(&original, &new));
+        Ok(FileEdit { path: path.to_path_buf(), old, new, insertion_count: insertions.len(), changed_claims })
     }
 
-    /// Adds the insertions into a file to the counts in `outcome`. With `--verbose`, also adds a note that names the
-    /// file.
-    fn record_insertions(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
-        outcome.summary.counts.insertions += insertions.len();
-        outcome.summary.changed_files += usize::from(!insertions.is_empty());
-        if self.output_settings.verbose && !insertions.is_empty() {
-            outcome.notes.push(format!("{}: {}", path.display(), counted(insertions.len(), "specification")));
+    fn changed_claims(&self, original: &CommentedText, new: &[u8]) -> Vec<ChangedClaim> {
+        let is_update = self.upkeep == Some(Upkeep::Update);
+        if is_update { original.changed_claims(&original.with_bytes(new.to_vec())) } else { Vec::new() }
+    }
+
+    /// Inserts the lines into a file and into the files that it includes.
+    fn apply(
+        &self,
+        view: &FileView<'_>,
+        result: &InferOutcome,
+        outcome: &mut FileOutcome<InferenceCounts>,
+    ) -> anyhow::Result<()> {
+        let path = view.path();
+        let mut own_edit = self.edit(view, path, view.bytes(), &result.insertions)?;
+        if !result.blocking_rules.is_empty() {
+            let codes = result.blocking_rules.join(", ");
+            let advice = if self.upkeep.is_none() { "; --update rewrites those that the code contradicts" } else { "" };
+            outcome.notes.push(format!(
+                "'{}' was not modified: its specifications have errors ({codes}){advice}",
+                path.display()
+            ));
+            own_edit = FileEdit { new: own_edit.old.clone(), changed_claims: Vec::new(), ..own_edit };
         }
+        self.write_or_defer(own_edit, !view.project().includers(path).is_empty(), outcome)?;
+        for IncludedInsertions { path, bytes, insertions } in
+            result.included.iter().filter(|_| self.mode != InferMode::Filter)
+        {
+            self.write_or_defer(self.edit(view, path, bytes, insertions)?, true, outcome)?;
+        }
+        Ok(())
+    }
+
+    /// Writes an edit. That of an included file waits for the end of the run, so that other files still read the original.
+    fn write_or_defer(
+        &self,
+        edit: FileEdit,
+        is_included: bool,
+        outcome: &mut FileOutcome<InferenceCounts>,
+    ) -> anyhow::Result<()> {
+        if !is_included || self.mode != InferMode::InPlace {
+            return self.write(edit, outcome);
+        }
+        self.deferred_edits.lock().unwrap_or_else(PoisonError::into_inner).push(edit);
+        Ok(())
+    }
+
+    /// Writes or prints an edit in the way that the mode selects, and adds it to the counts and notes of `outcome`.
+    fn write(&self, edit: FileEdit, outcome: &mut FileOutcome<InferenceCounts>) -> anyhow::Result<()> {
+        let FileEdit { path, old, new, insertion_count, changed_claims } = edit;
+        match &self.mode {
+            InferMode::InPlace if old != new => edit::write_atomically(&path, &old, &new)?,
+            InferMode::InPlace | InferMode::Report => {}
+            InferMode::Diff => outcome.diff_or_text.extend(edit::unified_diff(&path, &old, &new)),
+            InferMode::Filter => outcome.diff_or_text.clone_from(&new),
+            InferMode::Copy(folder) => write_copy(&copy_path(folder, &path), &new)?,
+        }
+        outcome.summary.counts.insertions += insertion_count;
+        outcome.summary.counts.changed_claims += changed_claims.len();
+        outcome.summary.changed_files += usize::from(old != new);
+        for ChangedClaim { line, array, old, new } in changed_claims {
+            let now = new.map_or_else(|| "now without a specification".to_owned(), |text| format!("now `{text}`"));
+            outcome.notes.push(format!("{}:{line}: '{array}' was `{old}`, {now}", path.display()));
+        }
+        if self.output_settings.verbose && insertion_count > 0 {
+            outcome.notes.push(format!("{}: {}", path.display(), counted(insertion_count, "line")));
+        }
+        Ok(())
     }
 
     /// Formats the summary of the edits that were, or would be, made.
     fn edit_summary(&self, summary: &Summary<InferenceCounts>, has_failed: bool) -> String {
-        if summary.counts.insertions == 0 && self.mode != InferMode::Filter && self.mode != InferMode::Report {
-            // After a failure, there may have been something to insert.
-            return if has_failed { String::new() } else { "nothing to insert".to_owned() };
-        }
-        let lines = counted(summary.counts.insertions, "line");
         let files = counted(summary.changed_files, "file");
-        match &self.mode {
-            InferMode::Report | InferMode::Filter => String::new(),
-            InferMode::InPlace => format!("{lines} inserted into {files}"),
-            InferMode::Diff => format!("{lines} would be inserted into {files}"),
-            InferMode::Copy(folder) => {
-                printable(&format!("{lines} inserted into the copies of {files} in '{}'", folder.display()))
-                    .into_owned()
+        let (would_be, files) = match &self.mode {
+            InferMode::Report | InferMode::Filter => return String::new(),
+            InferMode::InPlace => ("", files),
+            InferMode::Diff => ("would be ", files),
+            InferMode::Copy(folder) => ("", format!("the copies of {files} in '{}'", folder.display())),
+        };
+        let InferenceCounts { insertions, changed_claims, .. } = summary.counts;
+        let text = match (self.upkeep, summary.changed_files) {
+            // After a failure, there may have been something to change.
+            (_, 0) if has_failed => String::new(),
+            (None, 0) => "nothing to insert".to_owned(),
+            (Some(Upkeep::Update), 0) => "nothing to update".to_owned(),
+            (Some(Upkeep::Remove), 0) => "nothing to remove".to_owned(),
+            (None, _) => format!("{} {would_be}inserted into {files}", counted(insertions, "line")),
+            (Some(Upkeep::Update), _) => {
+                format!("{files} {would_be}updated, with {} of meaning", counted(changed_claims, "change"))
             }
-        }
+            (Some(Upkeep::Remove), _) => format!("specifications {would_be}removed from {files}"),
+        };
+        printable(&text).into_owned()
     }
 }
 
@@ -230,6 +352,14 @@ impl Task for InferTask {
         view: &FileView<'_>,
         _: &FindingFilter<'_, Infer>,
     ) -> FileOutcome<InferenceCounts> {
+        if self.upkeep == Some(Upkeep::Remove) {
+            let mut outcome =
+                FileOutcome { summary: Summary::new(view, InferenceCounts::default()), ..FileOutcome::default() };
+            let result =
+                self.edit(view, view.path(), view.bytes(), &[]).and_then(|edit| self.write(edit, &mut outcome));
+            outcome.failures.extend(result.err().map(|error| format!("{error:#}")));
+            return outcome;
+        }
         let mut result = session.analyse(view);
         let findings = std::mem::take(&mut result.findings);
         let computations = result.inference.computations.iter();
@@ -245,7 +375,11 @@ impl Task for InferTask {
         let report = self.output_settings.output.render(report);
         let summary = Summary::new(view, InferenceCounts::new(&result.inference));
         let mut outcome = FileOutcome { report, summary, ..FileOutcome::default() };
-        if let Err(error) = apply_insertions(self, view, &result, &mut outcome) {
+        if self.is_digest {
+            outcome.diff_or_text = digest_line(view.path(), &result).into_bytes();
+        } else if self.mode != InferMode::Report
+            && let Err(error) = self.apply(view, &result, &mut outcome)
+        {
             outcome.failures.push(format!("{error:#}"));
         }
         outcome
@@ -264,6 +398,11 @@ impl Task for InferTask {
 
     fn inspect_files(&self, files: &[PathBuf]) -> anyhow::Result<()> {
         self.output_directory().map_or(Ok(()), |folder| refuse_clashes(folder, files))
+    }
+
+    fn revise(&self, driver: &Driver, project: &Project, files: &[PathBuf]) -> anyhow::Result<Option<Files>> {
+        self.upkeep
+            .map_or(Ok(None), |upkeep| self.revisions.compute(upkeep, &self.options.stencils, driver, project, files))
     }
 
     fn approve(
@@ -291,13 +430,18 @@ impl Task for InferTask {
     }
 
     fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
-        let included_files =
-            std::mem::take(&mut *self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner));
+        let mut edits = std::mem::take(&mut *self.deferred_edits.lock().unwrap_or_else(PoisonError::into_inner));
+        for Revision { path, original, revised: new } in
+            self.revisions.take_all().filter(|_| self.mode != InferMode::Filter)
+        {
+            let (old, changed_claims) = (original.bytes().to_vec(), self.changed_claims(&original, &new));
+            edits.push(FileEdit { path, old, new, insertion_count: 0, changed_claims });
+        }
+        edits.sort_by(|left, right| left.path.cmp(&right.path));
         let mut outcome = FileOutcome::default();
-        for IncludedInsertions { path, bytes, insertions } in included_files {
-            match edit::write_atomically(&path, &bytes, &edit::apply_insertions(&bytes, &insertions)) {
-                Ok(()) => self.record_insertions(&path, &insertions, &mut outcome),
-                Err(error) => outcome.failures.push(error.to_string()),
+        for edit in edits {
+            if let Err(error) = self.write(edit, &mut outcome) {
+                outcome.failures.push(format!("{error:#}"));
             }
         }
         outcome
@@ -309,6 +453,11 @@ impl Task for InferTask {
     }
 
     fn closing_text(&self, summary: &Summary<InferenceCounts>, has_failed: bool) -> String {
+        if self.upkeep.is_some() {
+            return format!("{}\n{}", summary.findings.sentence(), self.edit_summary(summary, has_failed))
+                .trim()
+                .to_owned();
+        }
         let sentence = summary.sentence(&summary.counts.summary());
         let omissions = summary.counts.omissions_text(self.selection.reasons);
         format!("{sentence}\n{omissions}{}", self.edit_summary(summary, has_failed))
@@ -321,6 +470,7 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
         nontrivial: arguments.nontrivial,
         fixed: arguments.fixed,
         marker: arguments.marker,
+        line_length: arguments.line_length,
         ..run::common_flags(paths, source, output_options)
     };
     let settings = run::load_settings(flags, paths, source)?;
@@ -370,85 +520,6 @@ fn inference_filter(arguments: &InferArguments) -> anyhow::Result<InferenceFilte
     ensure!(arguments.lines.is_none() || names_one_file(arguments), "--lines needs exactly one file");
     let InferArguments { procedure, lines, array, .. } = arguments;
     Ok(InferenceFilter { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
-}
-
-/// Applies the insertions to a file in the way that `InferMode` selects.
-fn apply_insertions(
-    task: &InferTask,
-    view: &FileView<'_>,
-    result: &InferOutcome,
-    outcome: &mut FileOutcome<InferenceCounts>,
-) -> anyhow::Result<()> {
-    if task.mode == InferMode::Report {
-        if task.is_digest {
-            outcome.diff_or_text = digest_line(view.path(), result).into_bytes();
-        }
-        return Ok(());
-    }
-    let (path, bytes) = (view.path(), view.bytes());
-    let insertions = result.insertions.as_slice();
-    if !result.blocking_rules.is_empty() {
-        let codes = result.blocking_rules.join(", ");
-        outcome.notes.push(format!("'{}' was not modified: its specifications have errors ({codes})", path.display()));
-    }
-    let new_text = edited_text(view, insertions)?;
-    let is_left_to_the_end = task.mode == InferMode::InPlace && !view.project().includers(path).is_empty();
-    match &task.mode {
-        InferMode::InPlace if insertions.is_empty() => {}
-        InferMode::InPlace if is_left_to_the_end => {
-            let (path, bytes, insertions) = (path.to_path_buf(), bytes.to_vec(), insertions.to_vec());
-            task.write_at_end(IncludedInsertions { path, bytes, insertions });
-        }
-        InferMode::InPlace => edit::write_atomically(path, bytes, &new_text)?,
-        InferMode::Diff => outcome.diff_or_text = edit::unified_diff(path, bytes, &new_text),
-        InferMode::Filter => outcome.diff_or_text.clone_from(&new_text),
-        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &new_text)?,
-        InferMode::Report => {}
-    }
-    if !is_left_to_the_end {
-        task.record_insertions(path, insertions, outcome);
-    }
-    result.included.iter().try_for_each(|included_file| apply_included_insertions(task, view, included_file, outcome))
-}
-
-/// Applies the insertions to an included file in the way that `InferMode` selects.
-fn apply_included_insertions(
-    task: &InferTask,
-    view: &FileView<'_>,
-    included_file: &IncludedInsertions,
-    outcome: &mut FileOutcome<InferenceCounts>,
-) -> anyhow::Result<()> {
-    let IncludedInsertions { path, bytes, insertions } = included_file;
-    let new_text = edit::apply_insertions(bytes, insertions);
-    if !view.is_same_program_with(path, &new_text) {
-        bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
-    }
-    match &task.mode {
-        InferMode::InPlace => {
-            task.write_at_end(included_file.clone());
-            return Ok(());
-        }
-        InferMode::Diff => outcome.diff_or_text.extend(edit::unified_diff(path, bytes, &new_text)),
-        InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &new_text)?,
-        InferMode::Filter | InferMode::Report => return Ok(()),
-    }
-    task.record_insertions(path, insertions, outcome);
-    Ok(())
-}
-
-/// Returns the text with the lines inserted, after checking that it is the same program and that removing the lines
-/// restores the original.
-fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Result<Vec<u8>> {
-    let (path, bytes) = (view.path(), view.bytes());
-    let new_text = edit::apply_insertions(bytes, insertions);
-    if insertions.is_empty() {
-        return Ok(new_text);
-    }
-    let same_program = view.is_same_program(&new_text);
-    if !same_program || edit::without_insertions(&new_text, insertions).as_deref() != Some(bytes) {
-        bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
-    }
-    Ok(new_text)
 }
 
 /// Returns the path of a file's copy below `folder`. The file's path relative to the working directory is appended, or

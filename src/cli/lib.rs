@@ -43,6 +43,7 @@ mod since;
 mod summary;
 mod survey;
 mod terminal;
+mod upkeep;
 
 use std::ffi::OsString;
 use std::io::{self, Write};

@@ -11,6 +11,7 @@ use camfort_stencil::CheckCounts;
 use clap::Args;
 
 use super::Exit;
+use super::arguments::OutputArguments;
 use super::check::{self, CheckArguments, FindingCommand};
 use super::run::{self, OutputSettings};
 use super::settings::Settings;
@@ -90,7 +91,7 @@ impl FindingCommand for Linter {
         self.options.clone()
     }
 
-    fn adjust_output(&self, settings: &mut OutputSettings) {
+    fn adjust_output(&self, settings: &mut OutputSettings, _: &OutputArguments) {
         settings.output.levels.clone_from(&self.options.levels);
         settings.output.gaps.summarised_rules.extend(&self.summarised_rules);
         if self.shows_notes || self.format.includes_all_findings() {

@@ -179,12 +179,15 @@ impl SettingsMerge<'_> {
         Ok(stated_axes)
     }
 
-    /// Merges the maximum length of inserted comment lines. `--show-settings` lists it only if the configuration file
-    /// sets it, because the default is unlimited.
-    pub(super) fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
-        let setting = file.as_ref()?;
-        self.record("line-length", setting.value.to_string(), self.location_text(setting));
-        Some(setting.value.get())
+    /// Merges the maximum length of inserted comment lines. `--show-settings` lists it only if it is set, because the
+    /// default depends on the file.
+    pub(super) fn line_length(
+        &mut self,
+        flag: Option<NonZeroUsize>,
+        file: &Option<Located<NonZeroUsize>>,
+    ) -> Option<usize> {
+        let length = flag.or(file.as_ref().map(|setting| setting.value))?;
+        Some(self.single_value("line-length", flag, file.clone(), length, NonZeroUsize::to_string).get())
     }
 
     /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.

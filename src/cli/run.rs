@@ -20,7 +20,7 @@ use camfort_project::analysis::{Analysis, Session};
 use camfort_project::program::Collector;
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::Revision;
-use camfort_project::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, SourceOptions};
+use camfort_project::workspace::{Driver, FileFailure, FileView, Files, OtherFiles, Project, SourceOptions};
 use camfort_source::{LineColumn, Span};
 
 use super::Exit;
@@ -66,6 +66,10 @@ pub(super) trait Task: Sync {
     /// Inspects the discovered files before any work is done. An error stops the run.
     fn inspect_files(&self, _files: &[PathBuf]) -> anyhow::Result<()> {
         Ok(())
+    }
+    /// Lets the task edit the files in memory. Returns the new contents, which are then analysed instead.
+    fn revise(&self, _driver: &Driver, _project: &Project, _files: &[PathBuf]) -> anyhow::Result<Option<Files>> {
+        Ok(None)
     }
     /// Lets the task preview its effect, and ask the user for approval, before any file is processed. An error stops
     /// the run.
@@ -167,6 +171,13 @@ impl OutputSettings {
         };
         let syntax = Some(settings.format.into());
         Ok(OutputSettings { output, contents, prints_diff_or_text, syntax, writes_files, verbose: options.verbose })
+    }
+
+    /// Leaves the problems in reading the source to the closing line. One that keeps a specification from being checked
+    /// has its own finding at that specification.
+    pub(super) fn summarise_reading_problems(&mut self, options: &OutputArguments) {
+        let problems = [&rules::STATEMENT_NOT_UNDERSTOOD, &rules::UNBALANCED_CONSTRUCT, &rules::AMBIGUOUS_INCLUDE];
+        self.output.gaps.summarised_rules.extend(unselected_rules(&problems, options));
     }
 
     /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited
@@ -409,7 +420,11 @@ impl<T: Task> Run<'_, T> {
         let visit_count = 2 + usize::from(sources.needs_whole_program);
         let mut progress = Progress::new(visit_count * discovery.files.len(), show_progress);
         let files = &discovery.files;
-        let project = sources.index_project(None, driver, || progress.advance(1));
+        let mut project = sources.index_project(None, driver, || progress.advance(1));
+        if let Some(files) = task.revise(driver, &project, files)? {
+            let options = &SourceOptions { files, ..sources.options.clone() };
+            project = RunSources { options, cache: None, ..*sources }.index_project(None, driver, || ());
+        }
         if sources.needs_whole_program {
             progress.extend(project.all_paths().count() - project.paths().len());
         }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::anyhow;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::discovery;
-use camfort_stencil::{AssistOptions, StencilOptions};
+use camfort_stencil::StencilOptions;
 use clap::Args;
 
 use super::Exit;
@@ -48,8 +48,7 @@ fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Resu
     let exclusions = settings.exclusions(None)?;
     // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;
-    let assist_options =
-        AssistOptions { check: settings.check_options(), marker: settings.marker, line_length: settings.line_length };
+    let assist_options = settings.check_options();
     let (lint_options, input_options) = (settings.lint_options(), settings.input_options());
     let StencilOptions { paper, rules, levels, .. } = settings.stencils;
     let data_files = settings.data_files.clone();

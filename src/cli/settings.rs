@@ -38,10 +38,6 @@ pub(super) struct Settings {
     /// How files are read.
     pub source: SourceOptions,
     pub stencils: StencilOptions,
-    /// The character that marks an inserted comment as a specification, such as the `=` in `!= stencil`.
-    pub marker: char,
-    /// The maximum length of an inserted comment line.
-    pub line_length: Option<usize>,
     /// The URL of a rule's page, with `{code}` as a placeholder.
     pub rule_url: Option<String>,
     /// The exclusion globs from the command line.
@@ -120,7 +116,7 @@ impl Settings {
         let nontrivial = merge.switch("nontrivial", flags.nontrivial, &config.nontrivial);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
         let marker = merge.choice("marker", flags.marker, &config.marker, MarkerArgument::Equals);
-        let line_length = merge.line_length(&config.line_length);
+        let line_length = merge.line_length(flags.line_length, &config.line_length);
         let rule_url = merge.rule_url(&config.rule_url);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
@@ -151,9 +147,17 @@ impl Settings {
         };
         Ok(Settings {
             source,
-            stencils: StencilOptions { paper, nontrivial, fixed, lists_reads, solver, rules: RULES, levels },
-            marker: marker.character(),
-            line_length,
+            stencils: StencilOptions {
+                paper,
+                nontrivial,
+                fixed,
+                marker: marker.character(),
+                line_length,
+                lists_reads,
+                solver,
+                rules: RULES,
+                levels,
+            },
             rule_url,
             exclude: flags.exclude,
             configured_exclusions,
@@ -185,8 +189,6 @@ impl Settings {
     pub(super) fn infer_options(&self) -> InferOptions {
         InferOptions {
             stencils: self.stencils.clone(),
-            marker: self.marker,
-            line_length: self.line_length,
             filter: InferenceFilter::default(),
             neighbours_only: !self.stencils.paper,
         }

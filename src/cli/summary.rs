@@ -15,8 +15,6 @@ pub(super) struct Summary<C> {
     pub coverage: Coverage,
     /// Files that were changed, or would be.
     pub changed_files: usize,
-    /// Findings that only `--fix-specs` would remove.
-    pub other_fixes: usize,
     /// The counts of findings. They are empty in the summary of a single file, because duplicates from different files
     /// are removed only when the output document is assembled.
     pub findings: FindingCounts,
@@ -42,7 +40,6 @@ impl<C: Additive> Summary<C> {
         self.statements += other.statements;
         self.coverage.add(&other.coverage);
         self.changed_files += other.changed_files;
-        self.other_fixes += other.other_fixes;
         self.counts.add(&other.counts);
     }
 

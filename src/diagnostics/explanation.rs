@@ -43,14 +43,14 @@ pub fn retired_text(rule: &RetiredRule) -> String {
 /// Returns the paragraph that describes the rule's fix and its option, or an empty string.
 fn fix_paragraph(rule: &Rule) -> String {
     let Some(description) = rule.fix else { return String::new() };
-    let option = if rule.is_reported_by("lint") && !rule.is_reported_by("check") {
+    let means = if rule.is_reported_by("lint") && !rule.is_reported_by("check") {
         "--fix --fix-code"
     } else if rule.is_fix_safe || !rule.is_reported_by("check") {
         "--fix"
     } else {
-        "--fix --fix-specs"
+        "infer --update"
     };
-    format!("\n**Fix** (`{option}`). {description}.\n")
+    format!("\n**Fix** (`{means}`). {description}.\n")
 }
 
 /// Returns the text of `docs/reference/rules.md`.

@@ -122,7 +122,7 @@ impl FileComments {
         let specifications = input.specifications.attached.iter().enumerate();
         let comment_location = |text: &SpecificationText, is_editable: bool| CommentLocation {
             location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
-            lines: CommentLines::from_text(scopes.tree, text),
+            lines: CommentLines::new(&scopes.tree.source.texts, text),
             is_editable: is_editable && scopes.tree.source.texts.is_in_root(whole_span(text)),
         };
         let comments = specifications.map(|(number, attachment)| SpecificationComment {

@@ -151,7 +151,7 @@ impl CommentChecker<'_> {
         let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
         for text in candidates.iter().flat_map(|update| &update.comment_updates) {
             if let Some(lines) = &text.location.lines {
-                changes.entry(&lines.path).or_default().push(lines.replacement(std::slice::from_ref(&text.text)));
+                changes.entry(&lines.path).or_default().push(lines.replacement(&text.text));
             }
         }
         let Program { options, .. } = self.program;
@@ -203,7 +203,7 @@ fn update_findings(update: &RegionUpdate) -> Vec<Finding> {
         let mut finding = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.location.location.clone(), message);
         match (&text.location.lines, is_edited) {
             (Some(lines), true) => {
-                let changes = vec![lines.replacement(std::slice::from_ref(&text.text))];
+                let changes = vec![lines.replacement(&text.text)];
                 finding.fix =
                     SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
             }
@@ -268,6 +268,7 @@ fn is_code_mismatch(finding: &Finding) -> bool {
         &rules::REPEATED_READ,
         &rules::KIND_DIFFERS,
         &rules::NOT_SPECIFIABLE,
+        &rules::WEIGHTS_DIFFER,
     ];
     mismatch_rules.iter().any(|rule| rule.code == finding.rule.code)
 }

@@ -10,7 +10,7 @@ use camfort_project::workspace::discovery::Exclusions;
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
 use camfort_stencil::infer::describe_reads;
-use camfort_stencil::{AssistOptions, CheckOptions, StencilOptions};
+use camfort_stencil::{CheckOptions, StencilOptions};
 
 use camfort_linter::LintOptions;
 
@@ -24,7 +24,7 @@ pub struct ServerSettings {
     /// The files of the project, in order.
     pub paths: Vec<PathBuf>,
     /// The options of the analysis that runs after each edit.
-    pub assist: AssistOptions,
+    pub assist: CheckOptions,
     pub lint: LintOptions,
     pub inputs: InputOptions,
     /// Data files, and the programs that read them.
@@ -73,11 +73,10 @@ impl Default for ServerSettings {
             describe_reads: Some(describe_reads),
         };
         let lint = LintOptions { rules, levels, check: CheckOptions::default(), shapes, requires, axes: Vec::new() };
-        let assist = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
         ServerSettings {
             source: SourceOptions::default(),
             paths: Vec::new(),
-            assist,
+            assist: CheckOptions::default(),
             lint,
             inputs: InputOptions::default(),
             data: Vec::new(),

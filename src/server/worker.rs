@@ -15,7 +15,7 @@ use camfort_lint_rules::{FILE_FAMILIES, context::FileContext};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::{Driver, InputLog, ModuleSearch, Project, ResultCache, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
-use camfort_stencil::{Assist, AssistOptions, AssistOutcome};
+use camfort_stencil::{Assist, AssistOutcome, CheckOptions};
 use crossbeam_channel::Sender;
 use gen_lsp_types::{LogMessageParams, MessageType};
 use lsp_server::{ErrorCode, Message, Notification, Response};
@@ -115,7 +115,7 @@ impl Worker<'_> {
     fn work_on_project(
         &self,
         (project, input_log): (&Project, &InputLog),
-        assist: &AssistOptions,
+        assist: &CheckOptions,
         (lint, inputs, data_settings, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
     ) -> NextStep {

@@ -19,20 +19,9 @@ use super::attach::{
 };
 use super::check::{CheckInput, CheckOptions, Require, SlipSearch, offsets_text, weight_grid};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
-use super::infer::{Inference, InferredComputation, LineLayout};
+use super::infer::{CommentStyle, CoveredArrays, InferredComputation};
 use super::spec::{Region, SpecificationText};
 use super::{AnalysisDepth, StencilOptions, Stencils, attach};
-
-/// The options of `Assist`, the stencil analysis for editors.
-#[derive(Clone, Debug)]
-pub struct AssistOptions {
-    /// The options for checking specifications, as in the `check` command.
-    pub check: CheckOptions,
-    /// The marker character of inserted specification comments, such as the `=` in `!= stencil`.
-    pub marker: char,
-    /// The maximum length of an inserted line.
-    pub line_length: Option<usize>,
-}
 
 /// The results for one file that an editor shows.
 #[derive(Clone, Debug, Default)]
@@ -167,21 +156,18 @@ pub struct RegionVariable {
 pub struct Assist {
     stencils: Stencils,
     require: Require,
-    marker: char,
-    line_length: Option<usize>,
 }
 
 impl Analysis for Assist {
     const NAME: &'static str = "server";
     /// Empty, because this analysis reports the same rules as `check`.
     const RULES: &'static [&'static Rule] = &[];
-    type Options = AssistOptions;
+    type Options = CheckOptions;
     type Summary = FileReadSummaries;
     type Outcome = AssistOutcome;
 
-    fn new(options: AssistOptions) -> Self {
-        let AssistOptions { check: CheckOptions { stencils, require, .. }, marker, line_length } = options;
-        Assist { stencils: Stencils::new(stencils), require, marker, line_length }
+    fn new(options: CheckOptions) -> Self {
+        Assist { stencils: Stencils::new(options.stencils), require: options.require }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -196,12 +182,12 @@ impl Analysis for Assist {
         let mut findings = checked_file.findings;
         self.stencils.options.levels.apply(&mut findings);
         let tree = view.tree();
-        let layout = LineLayout { marker: self.marker, line_length: self.line_length, paper: input.paper };
-        let lines = |inference: &Inference| layout.insertions(tree, inference, &checked_file.covered);
+        let style = CommentStyle::new(tree, &self.stencils.options);
+        let lines = |inference: Option<&_>| style.insertions(tree, inference, &checked_file.covered);
         let specifications = input.specifications.attached.iter();
         AssistOutcome {
             findings,
-            computations: computations(input, lines),
+            computations: computations(input, &checked_file.covered, lines),
             specifications: specifications
                 .filter_map(|specification| written_specification(input, specification))
                 .collect(),
@@ -236,21 +222,32 @@ impl Assist {
 }
 
 /// Returns the array computations of the input file. `lines` supplies the comment lines that can be inserted for them.
-fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineInsertion>) -> Vec<AssistedComputation> {
+fn computations(
+    input: CheckInput<'_>,
+    covered_arrays: &CoveredArrays,
+    lines: impl Fn(Option<&InferredComputation>) -> Vec<LineInsertion>,
+) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
     let inferences: HashMap<_, &InferredComputation> =
         input.inference.computations.iter().map(|computation| (computation.id(), computation)).collect();
+    let selection =
+        if input.paper { input.inference.clone() } else { input.inference.clone().selected(covered_arrays) };
+    let selected: HashMap<_, &InferredComputation> = selection
+        .computations
+        .iter()
+        .filter(|computation| !computation.specifications.is_empty())
+        .map(|computation| (computation.id(), computation))
+        .collect();
     let is_in_input_file =
         |computation: &&Computation| tree.source.texts.is_in_root(tree.statements[computation.statement].span);
     let describe = |computation: &Computation| {
         let inference = inferences.get(&computation.id()).copied();
-        let single_inference = Inference { computations: inference.cloned().into_iter().collect() };
         AssistedComputation {
             location: input.statement_location(computation.statement),
             unit: tree.unit_path(computation.unit),
             arrays: arrays(&tree.source.texts, computation, inference),
-            insertions: lines(&single_inference),
-            is_annotated_by_default: input.paper || inference.is_some_and(|inference| inference.reads_neighbour),
+            insertions: lines(selected.get(&computation.id()).copied().or(inference)),
+            is_annotated_by_default: selected.contains_key(&computation.id()),
         }
     };
     let mut computations: Vec<_> = input.computations.iter().filter(is_in_input_file).map(describe).collect();

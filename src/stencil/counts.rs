@@ -15,6 +15,8 @@ pub struct CheckCounts {
     pub holding_count: usize,
     /// The number of specifications that neither hold nor fail, as far as the analysis knows.
     pub unchecked_count: usize,
+    /// Whether `infer --update` would replace or delete a specification.
+    pub has_stale_claims: bool,
 }
 
 impl Additive for CheckCounts {
@@ -22,6 +24,7 @@ impl Additive for CheckCounts {
         self.checked_count += other.checked_count;
         self.holding_count += other.holding_count;
         self.unchecked_count += other.unchecked_count;
+        self.has_stale_claims |= other.has_stale_claims;
     }
 }
 
@@ -31,6 +34,7 @@ impl From<SpecificationVerdicts> for CheckCounts {
             checked_count: verdicts.specification_count,
             holding_count: verdicts.count(Verdict::Holds),
             unchecked_count: verdicts.count(Verdict::NotChecked),
+            has_stale_claims: !verdicts.stale_claims.is_empty(),
         }
     }
 }
@@ -67,6 +71,8 @@ pub struct InferenceCounts {
     unspecified: BTreeMap<Reason, usize>,
     /// The number of comment lines that were inserted, or would be inserted.
     pub insertions: usize,
+    /// The number of claims that an update changed or deleted, or would.
+    pub changed_claims: usize,
 }
 
 impl Additive for InferenceCounts {
@@ -78,6 +84,7 @@ impl Additive for InferenceCounts {
         self.specifications += other.specifications;
         self.skipped_computations += other.skipped_computations;
         self.insertions += other.insertions;
+        self.changed_claims += other.changed_claims;
         for (&reason, count) in &other.unspecified {
             *self.unspecified.entry(reason).or_default() += count;
         }
@@ -103,7 +110,7 @@ impl InferenceCounts {
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
             skipped_computations: count(|computation| computation.is_skipped),
-            insertions: 0,
+            ..InferenceCounts::default()
         }
     }
 

@@ -7,6 +7,7 @@ use camfort_diagnostics::{Levels, Registry};
 use camfort_project::analysis::Context;
 use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
+use camfort_source::SourceText;
 
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::builds::{self, OpenMpBuild, Variations};
@@ -16,6 +17,7 @@ use super::check::{
 use super::computations::{self, Computation, FileReadSummaries, SummaryLibrary};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
+use super::spec::CommentLayout;
 
 /// The options that all stencil analyses share.
 #[derive(Clone, Debug)]
@@ -27,6 +29,10 @@ pub struct StencilOptions {
     pub nontrivial: bool,
     /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
+    /// The marker of inserted comments: `=`, `!`, `>` or `<`.
+    pub marker: char,
+    /// The maximum length of an inserted line. By default, it follows the other lines of each file.
+    pub line_length: Option<usize>,
     /// Whether the reads of every computation are listed.
     pub lists_reads: bool,
     /// The solver that compares code with specifications.
@@ -41,11 +47,26 @@ impl Default for StencilOptions {
     fn default() -> Self {
         let rules = Registry::new(&[camfort_diagnostics::rules::ALL, rules::ALL]);
         let (solver, levels) = (DecisionProcedure::default(), Levels::default());
-        StencilOptions { paper: false, nontrivial: false, fixed: false, lists_reads: false, solver, rules, levels }
+        StencilOptions {
+            paper: false,
+            nontrivial: false,
+            fixed: false,
+            marker: '=',
+            line_length: None,
+            lists_reads: false,
+            solver,
+            rules,
+            levels,
+        }
     }
 }
 
 impl StencilOptions {
+    /// Returns the way in which specifications are arranged in the comment lines of a file.
+    pub fn layout(&self, text: &SourceText) -> CommentLayout {
+        CommentLayout::new(text, self.line_length, self.paper)
+    }
+
     fn inference_options(&self) -> InferenceOptions {
         InferenceOptions {
             language: Language { paper: self.paper, fixed: self.fixed },
@@ -203,8 +224,7 @@ impl Stencils {
         let request = CheckRequest {
             require: requirement,
             slips,
-            registry: self.options.rules,
-            levels: &self.options.levels,
+            options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),
             is_compiled_elsewhere: &|path, line| {
                 file.view.is_active(path, line) || self.is_compiled_by_includer(context.project, path, line)

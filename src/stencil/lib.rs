@@ -7,7 +7,7 @@
 //! `camfort-survey` build on them.
 //!
 //! The two analyses, [`Infer`] and [`Check`], use each other. `infer` inserts nothing where an existing specification
-//! is wrong, and `check` replaces a wrong specification with the inferred one.
+//! is wrong, and `check` proposes the inferred specification for a wrong one. [`upkeep`] combines them.
 //!
 //! # Design
 //!
@@ -44,8 +44,9 @@ pub mod spec;
 #[cfg(test)]
 #[path = "../../tests/common/timeout.rs"]
 mod timeout;
+pub mod upkeep;
 
-pub use assist::{Assist, AssistOptions, AssistOutcome};
+pub use assist::{Assist, AssistOutcome};
 pub use check::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts, Verdict};
 pub use counts::{CheckCounts, InferenceCounts};
 pub use file::{AnalysisDepth, StencilFile, StencilOptions, Stencils, summarise};

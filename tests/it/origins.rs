@@ -8,7 +8,7 @@ use std::path::Path;
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_stencil::{Assist, AssistOptions, CheckOptions};
+use camfort_stencil::{Assist, CheckOptions};
 
 use crate::common::{Folder, Ran, fortran_files, root};
 
@@ -112,7 +112,7 @@ fn a_pointwise_statement_is_annotated_only_on_request() {
 fn an_editor_shows_the_offsets_of_a_row_and_offers_a_pointwise_comment_only_on_request() {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("a.f90"), procedure("d(1,j) = f(2,j) - f(m-1,j)\nc(j) = 2*c(j)"));
-    let options = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
+    let options = CheckOptions::default();
     let computations = analyse::<Assist>(&view, options).computations;
     let reads: Vec<&str> = computations[0].arrays[0].reads.iter().map(|read| read.text.as_str()).collect();
     assert_eq!(reads, ["(1, 0)", "(fixed index 'm-1', 0)"]);

@@ -16,7 +16,6 @@ mod diff;
 mod links;
 mod repair;
 mod temporary;
-mod wrap;
 mod write;
 
 pub use change::{LineChange, apply_changes, is_change_of, sorted_without_conflicts};
@@ -24,7 +23,6 @@ pub use diff::{differences, unified_diff};
 pub use links::refuse_escaping_links;
 pub use repair::repaired_line;
 pub use temporary::remove_all as remove_temporary_files;
-pub use wrap::wrap_insertions;
 pub use write::{NewFile, WriteError, write_atomically, write_new};
 
 /// The byte order mark that some editors put at the start of UTF-8 text. It belongs to no line.

@@ -42,14 +42,19 @@ pub fn comment_lines_in_includers(project: &Project, included_path: &Path) -> BT
     lines
 }
 
+/// Returns the offset of the comment sign in a line that has only a comment.
+pub(crate) fn comment_sign_offset(form: SourceForm, line: &[u8]) -> Option<usize> {
+    let blanks = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
+    match (form, line.first()?) {
+        (SourceForm::Fixed, b'c' | b'C' | b'*') => Some(0),
+        (SourceForm::Fixed, _) if line.starts_with(b"     !") => None,
+        _ => (line.get(blanks) == Some(&b'!')).then_some(blanks),
+    }
+}
+
 /// Returns the offset of the specification text in a line, if the line is a specification comment.
 fn specification_offset(form: SourceForm, line: &[u8]) -> Option<usize> {
-    let blanks = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
-    let sign = match (form, line.first()?) {
-        (SourceForm::Fixed, b'c' | b'C' | b'*') => 0,
-        _ if line.get(blanks) == Some(&b'!') => blanks,
-        _ => return None,
-    };
+    let sign = comment_sign_offset(form, line)?;
     let text = &line[sign + 1..];
     let (marker, start) = recognise(text)?;
     is_intended_specification(marker, &text[start..]).then_some(sign + 1 + start)

@@ -1,37 +1,35 @@
 //! The lines of a specification comment, and edits that replace them.
 
-use std::ops::Range;
 use std::path::PathBuf;
 
 use camfort_diagnostics::edit::LineChange;
-use camfort_syntax::Tree;
+use camfort_source::{SourceTexts, Span};
 
-use super::whole_span;
-use crate::spec::SpecificationText;
+use crate::spec::{CommentLayout, SpecificationLine, SpecificationText, merged_specifications, parse};
 
-/// The source lines that one specification comment occupies.
+/// The source lines of the comment that contains a specification.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CommentLines {
     /// The file that contains the comment.
     pub path: PathBuf,
-    /// Whether the comment is in the input file itself, and not in an included file.
-    pub is_in_root: bool,
     /// The number of the first line, from 1.
-    first_line: u32,
-    /// The number of lines.
-    line_count: u32,
-    /// The bytes before the specification on the first line: blanks, comment sign and marker.
-    prefix: Vec<u8>,
+    pub first_line: u32,
+    pub line_count: u32,
+    /// The bytes before the keyword on the first line: blanks, comment sign and marker.
+    pub prefix: Vec<u8>,
     /// The trailing comment on the last line, including its `!`.
     trailing_comment: Vec<u8>,
+    /// The texts of all specifications in the comment, each with the keyword.
+    pub specifications: Vec<String>,
+    /// The index of this specification in `specifications`.
+    position: usize,
 }
 
 impl CommentLines {
     /// Returns the source lines of a specification comment, or `None` if the comment's column in the file cannot be
     /// determined.
-    pub fn from_text(tree: &Tree, text: &SpecificationText) -> Option<Self> {
-        let texts = &tree.source.texts;
-        let span = whole_span(text);
+    pub fn new(texts: &SourceTexts, text: &SpecificationText) -> Option<Self> {
+        let span = Span::new(text.comment_range().start, text.comment_range().end);
         let (path, start, end) = texts.locate(span);
         let source_text = texts.text_at(span.start);
         let length = span.start.checked_sub(source_text.base + source_text.line_start(start.line))?;
@@ -39,35 +37,43 @@ impl CommentLines {
         let trailing_comment = source_text.line(end.line).get(end_column..).unwrap_or_default().trim_ascii();
         Some(CommentLines {
             path: path.to_path_buf(),
-            is_in_root: texts.is_in_root(span),
             first_line: start.line,
             line_count: end.line - start.line + 1,
             prefix: source_text.line(start.line).get(..length as usize)?.to_vec(),
             trailing_comment: trailing_comment.to_vec(),
+            specifications: text.comment_specifications(),
+            position: text.position,
         })
     }
 
-    /// Returns whether this comment and `other` have the same prefix (blanks, comment sign and marker), and neither has
-    /// a trailing comment.
-    pub fn has_same_layout(&self, other: &CommentLines) -> bool {
-        self.prefix == other.prefix && self.trailing_comment.is_empty() && other.trailing_comment.is_empty()
+    /// Returns whether the comment is in the form that `infer` writes, so that it can be rearranged.
+    pub fn has_inferred_form(&self) -> bool {
+        self.trailing_comment.is_empty() && self.specifications.iter().all(|text| printed_form(text).is_some())
     }
 
-    /// Returns the line numbers between the end of this comment and the start of `next_comment`.
-    pub fn lines_up_to(&self, next_comment: &CommentLines) -> Range<u32> {
-        self.first_line + self.line_count..next_comment.first_line
+    /// Returns the change that replaces this specification with `text`, and keeps the comment on one line.
+    pub fn replacement(&self, text: &str) -> LineChange {
+        let mut specifications = self.specifications.clone();
+        specifications[self.position] = text.to_owned();
+        self.rewritten(&specifications, CommentLayout::ONE_LINE)
     }
 
-    /// Returns the change that replaces the comment with one line for each of `texts`. Each new line has the prefix of
-    /// the old first line, and the first new line keeps the trailing comment.
-    pub fn replacement(&self, texts: &[String]) -> LineChange {
-        let line = |text: &String| [self.prefix.as_slice(), text.as_bytes()].concat();
-        let mut lines: Vec<Vec<u8>> = texts.iter().map(line).collect();
-        if let Some(first) = lines.first_mut()
-            && !self.trailing_comment.is_empty()
-        {
+    /// Returns the change that replaces the whole comment with some specifications. They are merged if they are all in
+    /// the form that `infer` writes. The first new line keeps the trailing comment.
+    pub fn rewritten(&self, specifications: &[String], layout: CommentLayout) -> LineChange {
+        let printed_forms: Option<Vec<String>> = specifications.iter().map(|text| printed_form(text)).collect();
+        let merged = printed_forms.map(|texts| merged_specifications(texts.iter().map(String::as_str)));
+        let mut lines = layout.lines(&self.prefix, merged.as_deref().unwrap_or(specifications));
+        if let Some(first) = lines.first_mut().filter(|_| !self.trailing_comment.is_empty()) {
             first.extend([b" ", self.trailing_comment.as_slice()].concat());
         }
         LineChange { first_line: self.first_line, line_count: self.line_count, lines }
     }
+}
+
+/// Returns a specification as it is printed, if its text differs from that only in blanks and it has no region variable.
+fn printed_form(text: &str) -> Option<String> {
+    let SpecificationLine::Specification(specification) = parse(text.as_bytes()).ok()?.line else { return None };
+    let printed = specification.to_string();
+    (!specification.region.has_variables() && printed.replace(' ', "") == text.replace(' ', "")).then_some(printed)
 }

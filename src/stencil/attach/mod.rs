@@ -9,13 +9,16 @@ mod inactive;
 mod lines;
 mod position;
 mod regions;
+mod stranded;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use inactive::comment_sign_offset;
 pub use inactive::{comment_lines_in_includers, inactive_specifications};
 pub use lines::CommentLines;
 pub use position::{denote_finding, finding, name_span, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};
+pub(crate) use stranded::stranded_message;
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::flow::assignment_of;
@@ -34,6 +37,8 @@ use regions::RegionDeclarations;
 
 /// The message for a specification above a line that it cannot describe.
 pub(crate) const NO_COMPUTATION: &str = "The next statement contains no array computation";
+
+const NOT_PARSED: &str = "The specification cannot be checked, because the next statement could not be parsed";
 
 /// A specification with the statement that follows it.
 #[derive(Clone, Debug)]
@@ -62,6 +67,8 @@ pub struct Specifications {
     pub regions: RegionDeclarations,
     /// The findings about malformed and unattached comments.
     pub findings: Vec<Finding>,
+    /// The comments that are above no computation, each with the index of its finding.
+    pub orphans: Vec<(usize, SpecificationText)>,
     /// The number of `stencil` and `access` specifications that are malformed or unattached.
     pub invalid_count: usize,
 }
@@ -112,7 +119,10 @@ fn read_comment(
     }
     let ParsedSpecification { mut line, old_spellings } = match parse(&text.text) {
         Ok(parsed) => parsed,
-        Err(error) => {
+        Err(mut error) => {
+            if error.length == 0 && text.is_followed() {
+                error.found = "';'".to_owned();
+            }
             // An error at the end of the text gets an empty span after the last character.
             let span = span_of(&text, error.offset, error.length);
             result.findings.push(finding(tree, &rules::MALFORMED_SPECIFICATION, span, error.to_string()));
@@ -159,8 +169,11 @@ fn read_comment(
                 };
                 result.attached.push(attachment);
             }
-            Err(message) => {
+            Err(reason) => {
+                let message =
+                    stranded_message(tree, resolved, next, &specification).unwrap_or_else(|| reason.to_owned());
                 result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
+                result.orphans.extend((reason != NOT_PARSED).then(|| (result.findings.len() - 1, text)));
             }
         },
     }
@@ -171,7 +184,7 @@ fn read_comment(
 fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
     let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
     if let StatementKind::Unparsed(_) = statement.kind {
-        return Err("The specification cannot be checked, because the next statement could not be parsed");
+        return Err(NOT_PARSED);
     }
     let may_read =
         |statement: &Statement| assignment_of(&statement.kind).is_some() || has_specifiable_operands(&statement.kind);

@@ -140,7 +140,7 @@ end module
             let SpecificationLine::Specification(specification) = parsed.line else {
                 panic!("it is not a specification")
             };
-            scopes.denote(&specification.region, 2, &[], attached.unit, order).is_ok()
+            scopes.denote(&specification.region, 2, None, attached.unit, order).is_ok()
         };
         assert!(is_known("q", in_s, in_s.order) && is_known("r", in_s, in_s.order));
         assert!(is_known("r", in_t, in_t.order) && !is_known("q", in_t, in_t.order));
@@ -188,8 +188,9 @@ fn other_lines_take_the_sign_and_the_place_of_the_first() {
     let text =
         "subroutine s(a, b)\n real :: a(9), b(9)\n   !> stencil &\n   !> & pointed(dim=1) :: a\n b(1) = a(1)\nend\n";
     with_scopes("p.f90", text, |result, scopes| {
-        let lines = CommentLines::from_text(scopes.tree, &result.attached[0].text).expect("it has lines of its own");
-        let change = lines.replacement(&["one".to_owned(), "two".to_owned()]);
+        let lines =
+            CommentLines::new(&scopes.tree.source.texts, &result.attached[0].text).expect("it has lines of its own");
+        let change = lines.rewritten(&["one".to_owned(), "two".to_owned()], crate::spec::CommentLayout::ONE_LINE);
         assert_eq!((change.first_line, change.line_count), (3, 2));
         assert_eq!(change.lines, [b"   !> one".to_vec(), b"   !> two".to_vec()]);
     });

@@ -1,13 +1,15 @@
 //! Findings together with their statement, their array and their proposed comment edits.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 use camfort_diagnostics::Finding;
 use camfort_syntax::StatementId;
 
+use super::verdict::StaleClaim;
 use crate::spec::Region;
 
-/// The edits to one comment.
+/// The edits to one specification.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommentEdit {
     /// The arrays to remove from the comment, identified by the offsets of their names in its text.
@@ -43,7 +45,7 @@ impl CommentEdit {
     }
 }
 
-/// The edit for each comment, keyed by the comment's index among the attached specifications.
+/// The edit for each specification, keyed by its index among the attached specifications.
 pub(super) type CommentEdits = BTreeMap<usize, CommentEdit>;
 
 /// A finding, with the statement and array that it concerns and the comment edits that would fix it.
@@ -55,17 +57,19 @@ pub(super) struct AttributedFinding {
     pub array: Option<(StatementId, String)>,
     /// The proposed edit for each specification concerned.
     pub edits: CommentEdits,
+    /// The claims that an update of the comments deletes because of this finding.
+    pub stale_claims: Vec<(PathBuf, StaleClaim)>,
 }
 
 impl AttributedFinding {
     /// Creates a finding that concerns the given comments above the statement `anchor`, and proposes no edits yet.
     pub(super) fn for_statement(finding: Finding, anchor: StatementId, comments: &[usize]) -> Self {
         let edits = comments.iter().map(|&number| (number, CommentEdit::default())).collect();
-        AttributedFinding { finding, anchor: Some(anchor), array: None, edits }
+        AttributedFinding { finding, anchor: Some(anchor), array: None, edits, stale_claims: Vec::new() }
     }
 
     /// Returns a finding that belongs to no specification.
     pub(super) fn unattached(finding: Finding) -> Self {
-        AttributedFinding { finding, anchor: None, array: None, edits: CommentEdits::new() }
+        AttributedFinding { finding, anchor: None, array: None, edits: CommentEdits::new(), stale_claims: Vec::new() }
     }
 }

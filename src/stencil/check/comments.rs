@@ -1,6 +1,8 @@
 //! Findings about the comments themselves: old keywords, overlong expressions, unused region variables, and
 //! specifications that are unchecked or missing.
 
+use std::cell::LazyCell;
+
 use camfort_diagnostics::{Finding, Note};
 use camfort_source::Span;
 use camfort_syntax::Tree;
@@ -9,9 +11,9 @@ use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
 use super::fix;
 use super::input::{CheckInput, CheckRequest, Require};
-use super::rewrite::last_of_inferred_group;
+use super::verdict::StaleClaim;
 use crate::attach::{finding, inactive_specifications, span_of, whole_span};
-use crate::infer::{CoveredArrays, InferredSpecification, without_covered};
+use crate::infer::{CommentStyle, CoveredArrays, InferredSpecification, without_covered};
 use crate::rules;
 use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter_region};
 
@@ -21,16 +23,15 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
     let tree = input.scopes.tree;
     let mut findings: Vec<AttributedFinding> =
         input.specifications.findings.iter().cloned().map(AttributedFinding::unattached).collect();
+    for (index, text) in &input.specifications.orphans {
+        findings[*index].stale_claims.push(StaleClaim::new(tree, text, None));
+    }
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
         let old_words = obsolete_keyword_findings(tree, &attachment.text, &attachment.old_spellings);
         findings.extend(old_words.zip(&attachment.old_spellings).map(|(finding, spelling)| {
             let edit = CommentEdit { obsolete_keywords: [spelling.offset].into(), ..CommentEdit::default() };
-            AttributedFinding {
-                finding,
-                anchor: Some(attachment.statement),
-                array: None,
-                edits: [(number, edit)].into(),
-            }
+            let finding = AttributedFinding::for_statement(finding, attachment.statement, &[]);
+            AttributedFinding { edits: [(number, edit)].into(), ..finding }
         }));
     }
     for (declaration, _) in input.specifications.regions.all() {
@@ -63,8 +64,13 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
     };
     let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
     let specification_count = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
-    let findings = spans.into_iter().map(|span| finding(tree, &rules::INACTIVE_SPECIFICATION, span, message));
-    (findings.map(AttributedFinding::unattached).collect(), specification_count)
+    let findings = spans.into_iter().map(|span| {
+        let (path, start, _) = texts.locate(span);
+        let stale_claims = vec![(path.to_path_buf(), StaleClaim { line: start.line, array: None })];
+        let finding = finding(tree, &rules::INACTIVE_SPECIFICATION, span, message);
+        AttributedFinding { stale_claims, ..AttributedFinding::unattached(finding) }
+    });
+    (findings.collect(), specification_count)
 }
 
 fn obsolete_keyword_findings<'t>(
@@ -86,23 +92,24 @@ pub(super) fn overlong_finding(input: CheckInput<'_>, claim: &DenotedClaim<'_>) 
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
 }
 
-/// Returns an S020 finding for each computation that lacks a required specification. `earlier_findings` holds the
-/// findings so far, so that fixes can avoid the comments that those findings edit.
+/// Returns an S020 finding for each computation that lacks a required specification.
 pub(super) fn missing_specification_findings(
     input: CheckInput<'_>,
     covered_arrays: &CoveredArrays,
-    require: Require,
-    earlier_findings: &[AttributedFinding],
+    request: CheckRequest<'_>,
 ) -> Vec<AttributedFinding> {
-    let edited_comments = earlier_findings.iter().flat_map(|finding| finding.edits.keys().copied()).collect();
+    let (tree, require) = (input.scopes.tree, request.require);
+    let style = LazyCell::new(|| CommentStyle::new(tree, request.options));
     let mut findings = Vec::new();
-    let is_required = |specification: &&InferredSpecification| match require {
-        Require::Nothing => false,
-        Require::Nontrivial => !specification.is_trivial(),
-        Require::All => true,
+    let is_required = |specification: &&InferredSpecification| require == Require::All || !specification.is_trivial();
+    let inference = match require {
+        Require::Nothing => return findings,
+        Require::Nontrivial if !input.paper => input.inference.clone().selected(covered_arrays),
+        Require::Nontrivial | Require::All => input.inference.clone().roots(),
     };
-    let computations = input.inference.computations.iter();
-    for computation in computations.filter(|computation| computation.reads_neighbour || require == Require::All) {
+    for computation in
+        inference.computations.iter().filter(|computation| computation.reads_neighbour || require == Require::All)
+    {
         let covered_names = covered_arrays.get(&computation.id());
         let requirements: Vec<_> = computation.specifications.iter().filter(is_required).collect();
         let texts: Vec<String> =
@@ -121,12 +128,8 @@ pub(super) fn missing_specification_findings(
         let message = format!("No specification for {}", names.join(", "));
         let mut finding = finding(input.scopes.tree, &rules::MISSING_SPECIFICATION, computation.span, message);
         finding.notes.extend(texts.iter().cloned().map(Note::Inferred));
-        let mut attributed_finding = AttributedFinding::for_statement(finding, computation.statement, &[]);
-        match last_of_inferred_group(input, computation.insertion_statement, &edited_comments) {
-            Some(number) => attributed_finding.edits.entry(number).or_default().added_specifications = texts,
-            None => attributed_finding.finding.fix = fix::insertion_fix(input, computation, &texts),
-        }
-        findings.push(attributed_finding);
+        finding.fix = fix::insertion_fix(tree, *style, computation.insertion_statement, &texts);
+        findings.push(AttributedFinding::for_statement(finding, computation.statement, &[]));
     }
     findings
 }

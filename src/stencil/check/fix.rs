@@ -1,23 +1,24 @@
 //! Computes fixes: the corrected comment lines.
 //!
 //! One comment may describe several arrays, and only some of its claims may be wrong. One array may have two bounds in
-//! two comments. So each finding proposes an edit per comment ([`CommentEdit`]), and the edits of the reported findings
-//! are merged comment by comment. Each finding then carries the merged change of its comments, or of its whole group if
-//! the group is [rebuilt](super::rewrite). This lets any subset of the fixes be applied together.
+//! two comments. So each finding proposes an edit per specification ([`CommentEdit`]), and the edits of the reported
+//! findings are merged comment by comment. Each finding then carries the merged change of its comments. This lets any
+//! subset of the fixes be applied together.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::edit::LineChange;
 use camfort_diagnostics::{Fix, Rule};
-use camfort_syntax::Tree;
+use camfort_syntax::{StatementId, Tree};
 
-use super::attributed::{AttributedFinding, CommentEdits};
+use super::attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use super::claim::Claim;
 use super::input::CheckInput;
-use super::rewrite::{RewrittenGroups, comment_replacement, rewrite_groups, with_current_keywords};
-use crate::attach::DeclaredRegion;
-use crate::infer::{CommentStyle, InferredComputation, insertion_point, is_included_or_expanded};
-use crate::rules;
+use crate::attach::{AttachedSpecification, CommentLines, DeclaredRegion, whole_span};
+use crate::infer::{CommentStyle, is_included_or_expanded};
+use crate::spec::{CommentLayout, OldSpelling, Specification, SpecificationText, with_variables};
+use crate::{StencilOptions, rules};
 
 /// Returns the edits that remove the array of each given claim from the claim's comment.
 pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
@@ -29,66 +30,102 @@ pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> 
 }
 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
-pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFinding]) {
-    let full_rewrite = rewrite_groups(input, &merged_edits(findings, |_| true));
-    let safe_rewrite = rewrite_groups(input, &merged_edits(findings, |rule| rule.is_fix_safe));
-    let attachments = &input.specifications.attached;
+pub(super) fn attach_fixes(input: CheckInput<'_>, options: &StencilOptions, findings: &mut [AttributedFinding]) {
+    let (all_edits, safe_edits) = (merged_edits(findings, |_| true), merged_edits(findings, |rule| rule.is_fix_safe));
+    let (tree, attachments) = (input.scopes.tree, &input.specifications.attached);
+    let layout = LazyCell::new(|| options.layout(tree.source.texts.root()));
     for AttributedFinding { finding, anchor, edits, .. } in findings {
         let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attachments[number].statement));
         // A comment above a macro or an included line describes code that is written elsewhere, so it is not edited.
-        if anchors.any(|statement| is_included_or_expanded(input.scopes.tree, statement)) {
+        if anchors.any(|statement| is_included_or_expanded(tree, statement)) {
             finding.fix = None;
             continue;
         }
-        let changes = |groups: &RewrittenGroups| -> Vec<LineChange> {
-            let mut changes: BTreeSet<&LineChange> = BTreeSet::new();
-            for number in edits.keys() {
-                let Some(group) = groups.get(&attachments[*number].statement) else { continue };
-                if group.is_joined {
-                    changes.extend(group.changes.values());
-                } else {
-                    changes.extend(group.changes.get(number));
-                }
-            }
-            changes.into_iter().cloned().collect()
+        let changes = |merged_edits: &CommentEdits| -> Vec<LineChange> {
+            let changes = edits.keys().filter_map(|&number| comment_change(input, number, merged_edits, *layout));
+            BTreeSet::from_iter(changes).into_iter().collect()
         };
-        let Some(description) = finding.rule.fix else { continue };
-        if edits.values().any(|edit| !edit.is_empty()) {
-            let safe_changes = finding.rule.is_fix_safe.then(|| changes(&safe_rewrite));
-            let changes = changes(&full_rewrite);
+        if let Some(description) = finding.rule.fix.filter(|_| edits.values().any(|edit| !edit.is_empty())) {
+            let (safe_changes, changes) = (finding.rule.is_fix_safe.then(|| changes(&safe_edits)), changes(&all_edits));
             finding.fix = (!changes.is_empty()).then_some(Fix { description, changes, safe_changes });
         }
     }
 }
 
-/// Merges the comment edits of all findings whose rule `is_wanted` accepts, giving one edit per comment.
+/// Merges the edits of all findings whose rule `is_wanted` accepts, giving one edit per specification.
 fn merged_edits(findings: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
     let mut merged_edits = CommentEdits::new();
     let selected_findings = findings.iter().filter(|entry| is_wanted(entry.finding.rule));
-    for (number, edit) in selected_findings.flat_map(|entry| &entry.edits) {
+    for (number, edit) in selected_findings.flat_map(|entry| &entry.edits).filter(|(_, edit)| !edit.is_empty()) {
         merged_edits.entry(*number).or_default().merge(edit);
     }
     merged_edits
 }
 
+/// Returns the change that applies all edits of the comment that contains an attached specification.
+fn comment_change(
+    input: CheckInput<'_>,
+    number: usize,
+    edits: &CommentEdits,
+    layout: CommentLayout,
+) -> Option<LineChange> {
+    let attachments = &input.specifications.attached;
+    let text = &attachments[number].text;
+    let lines = editable_lines(input.scopes.tree, text)?;
+    let mut texts: Vec<Vec<String>> = lines.specifications.iter().map(|text| vec![text.clone()]).collect();
+    let nearby_edits = edits.range(number.saturating_sub(texts.len())..number + texts.len());
+    let mut is_edited = false;
+    for (&sibling, edit) in nearby_edits.filter(|(sibling, _)| attachments[**sibling].text.comments == text.comments) {
+        texts[attachments[sibling].text.position] = edited_texts(&attachments[sibling], edit);
+        is_edited = true;
+    }
+    is_edited.then(|| lines.rewritten(&texts.concat(), layout))
+}
+
+/// Returns the specifications that replace one specification after an edit.
+fn edited_texts(attachment: &AttachedSpecification, edit: &CommentEdit) -> Vec<String> {
+    let AttachedSpecification { specification, text, old_spellings, .. } = attachment;
+    let is_planned = |spelling: &&OldSpelling| edit.obsolete_keywords.contains(&spelling.offset);
+    let text = match &edit.region {
+        Some(region) => Specification { region: region.clone(), ..specification.clone() }.to_string(),
+        None => with_current_keywords(text, old_spellings.iter().filter(is_planned)),
+    };
+    let kept: Vec<_> =
+        specification.variables.iter().filter(|name| !edit.removed_arrays.contains(&name.offset)).collect();
+    with_variables(&text, &kept).into_iter().chain(edit.added_specifications.iter().cloned()).collect()
+}
+
+/// Returns the text of a specification, with obsolete keywords replaced by current ones.
+fn with_current_keywords<'w>(
+    text: &SpecificationText,
+    spellings: impl DoubleEndedIterator<Item = &'w OldSpelling>,
+) -> String {
+    let mut result = text.text.trim_ascii_end().to_vec();
+    for spelling in spellings.rev() {
+        result.splice(spelling.offset..spelling.offset + spelling.old.len(), spelling.new.bytes());
+    }
+    String::from_utf8_lossy(&result).into_owned()
+}
+
+/// Returns the lines of a comment, unless it is in an included file.
+fn editable_lines(tree: &Tree, text: &SpecificationText) -> Option<CommentLines> {
+    CommentLines::new(&tree.source.texts, text).filter(|_| tree.source.texts.is_in_root(whole_span(text)))
+}
+
 /// Returns a fix that is safe to apply without any other fix.
-fn safe_fix(description: &'static str, change: LineChange) -> Fix {
-    Fix { description, safe_changes: Some(vec![change.clone()]), changes: vec![change] }
+fn safe_fix(rule: &Rule, change: LineChange) -> Option<Fix> {
+    Some(Fix { description: rule.fix?, safe_changes: Some(vec![change.clone()]), changes: vec![change] })
 }
 
 /// Returns the fix for an old spelling (S017) in the declaration of a region variable.
 pub(super) fn declaration_fix(tree: &Tree, declaration: &DeclaredRegion) -> Option<Fix> {
-    let text = with_current_keywords(&declaration.text, declaration.old_spellings.iter(), declaration.text.text.len());
-    let change = comment_replacement(tree, &declaration.text, &[text.trim_end().to_owned()])?;
-    Some(safe_fix(rules::OLD_SPELLING.fix?, change))
+    let text = with_current_keywords(&declaration.text, declaration.old_spellings.iter());
+    safe_fix(&rules::OLD_SPELLING, editable_lines(tree, &declaration.text)?.replacement(&text))
 }
 
-/// Returns the S020 fix that inserts the missing specifications directly above the statement. This fix is used when the
-/// new specifications cannot be merged into the existing comments.
-pub(super) fn insertion_fix(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
-    let tree = input.scopes.tree;
-    let point = insertion_point(tree, computation, CommentStyle::new(tree, '=', input.paper));
-    let lines = texts.iter().map(|text| [point.prefix.as_slice(), text.as_bytes()].concat()).collect();
-    let change = LineChange { first_line: point.line, line_count: 0, lines };
-    Some(safe_fix(rules::MISSING_SPECIFICATION.fix?, change))
+/// Returns the S020 fix that inserts the missing specifications directly above a statement.
+pub(super) fn insertion_fix(tree: &Tree, style: CommentStyle, statement: StatementId, texts: &[String]) -> Option<Fix> {
+    let (first_line, prefix) = style.insertion_point(tree, statement);
+    let lines = style.layout.lines(&prefix, texts);
+    safe_fix(&rules::MISSING_SPECIFICATION, LineChange { first_line, line_count: 0, lines })
 }

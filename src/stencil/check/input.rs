@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use camfort_diagnostics::{Finding, Levels, Location, Registry, Rule};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 
 use super::verdict::SpecificationVerdicts;
+use crate::StencilOptions;
 use crate::attach::{RegionScopes, Specifications};
 use crate::computations::Computation;
 use crate::infer::{CoveredArrays, Inference};
@@ -44,9 +45,8 @@ pub struct CheckRequest<'d> {
     /// Which computations must have a specification.
     pub require: Require,
     pub slips: SlipSearch,
-    pub registry: Registry,
-    /// The severities of the rules. A rule that is off is neither reported nor fixed.
-    pub levels: &'d Levels,
+    /// The options of the run. A rule that is off is neither reported nor fixed.
+    pub options: &'d StencilOptions,
     /// Returns whether an included file is also checked as an input file. If so, the specifications in its inactive
     /// preprocessor branches are not reported again for each file that includes it.
     pub is_input_file: &'d dyn Fn(&Path) -> bool,

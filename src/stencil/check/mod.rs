@@ -23,7 +23,6 @@ mod interpret;
 mod locate;
 mod notation;
 mod repair;
-mod rewrite;
 mod sets;
 #[cfg(test)]
 mod tests;
@@ -39,7 +38,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_solve::{Answer, Solver};
 use camfort_syntax::StatementId;
 
-use super::attach::{AttachedSpecification, finding as finding_at, whole_span};
+use super::attach::{AttachedSpecification, RegionScopes, finding as finding_at, stranded_message, whole_span};
 use super::computations::{ArrayAccess, Computation, ComputationId};
 use super::infer::{Approximation, CoveredArrays, Language, regions_of, specifications_of};
 use super::rules;
@@ -52,7 +51,7 @@ pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch};
 pub(crate) use interpret::describe_as_specified;
 pub use notation::offsets_text;
-pub use verdict::{SpecificationVerdicts, Verdict};
+pub use verdict::{SpecificationVerdicts, StaleClaim, Verdict};
 pub(crate) use weights::{weight_grid, weight_table};
 
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
@@ -86,7 +85,9 @@ pub fn check(
                 Err(finding) => {
                     verdicts[number] = verdicts[number].max(Verdict::from_rule(finding.rule));
                     checker.record_missing(attachment, variable, &finding);
-                    checker.findings.push(AttributedFinding::for_statement(*finding, attachment.statement, &[number]));
+                    let mut finding = AttributedFinding::for_statement(*finding, attachment.statement, &[number]);
+                    finding.stale_claims.push(StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable)));
+                    checker.findings.push(finding);
                 }
             }
         }
@@ -95,18 +96,22 @@ pub fn check(
     for ((id, _), claims) in groups {
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
         covered_arrays.entry(id).or_default().extend(claims.first().map(|claim| claim.array.name()));
-        let verdict = checker.check_claims(claims);
+        let finding_count = checker.findings.len();
+        let verdict = checker.check_claims(claims.clone());
+        checker.findings[finding_count..].iter_mut().for_each(|finding| record_stale_claims(input, &claims, finding));
         numbers.into_iter().for_each(|number| verdicts[number] = verdicts[number].max(verdict));
     }
     let mut findings = checker.findings;
+    findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
     add_hints(input, checker.checked_statements.values(), &mut findings);
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
     findings.extend(comments::comment_findings(input));
     let (inactive_findings, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
     findings.extend(inactive_findings);
     findings.extend(slip_findings(input, &covered_arrays, request));
-    findings.extend(comments::missing_specification_findings(input, &covered_arrays, request.require, &findings));
+    findings.extend(comments::missing_specification_findings(input, &covered_arrays, request));
     let findings = apply_suppressions(input, findings, request);
+    let is_error = |entry: &&AttributedFinding| entry.finding.rule.level == Level::Error && is_enabled(entry, request);
     let location = |attachment: &AttachedSpecification| {
         Location::from_span(&input.scopes.tree.source.texts, whole_span(&attachment.text))
     };
@@ -114,6 +119,7 @@ pub fn check(
         specification_count: verdicts.len() + input.specifications.invalid_count + in_inactive_branches,
         invalid_count: input.specifications.invalid_count,
         attached: input.specifications.attached.iter().map(location).zip(verdicts).collect(),
+        stale_claims: findings.iter().filter(is_error).flat_map(|entry| entry.stale_claims.clone()).collect(),
     };
     CheckedFile {
         violated_rules: violated_rules(input, &findings),
@@ -121,6 +127,44 @@ pub fn check(
         covered: covered_arrays,
         verdicts,
     }
+}
+
+/// Records which of the claims on one array a finding makes stale: those that its fix removes, or else all. A claim with
+/// a mistake that only its author can correct is not stale.
+fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut AttributedFinding) {
+    if [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE, &rules::UNDECIDED]
+        .contains(&entry.finding.rule)
+    {
+        return;
+    }
+    let is_removed = |claim: &Claim<'_>| {
+        entry
+            .edits
+            .get(&claim.specification_index)
+            .is_some_and(|edit| edit.removed_arrays.contains(&claim.variable.offset))
+    };
+    let removes_none = !claims.iter().any(is_removed);
+    let claims = claims.iter().filter(|claim| removes_none || is_removed(claim));
+    entry.stale_claims =
+        claims.map(|claim| StaleClaim::new(input.scopes.tree, &claim.attached.text, Some(claim.variable))).collect();
+}
+
+/// Replaces the message of a finding if an edit has separated its specification from the statement that it describes.
+fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
+    let rules = [&rules::UNATTACHED_SPECIFICATION, &rules::KIND_DIFFERS, &rules::ARRAY_NOT_READ];
+    let number = entry.edits.keys().next().filter(|_| !input.paper && rules.contains(&entry.finding.rule));
+    let Some(attachment) = number.map(|&number| &input.specifications.attached[number]) else { return };
+    let RegionScopes { tree, resolved, .. } = *input.scopes;
+    if let Some(message) = stranded_message(tree, resolved, attachment.statement, &attachment.specification) {
+        let cause = std::mem::replace(&mut entry.finding.message, message);
+        entry.finding.notes.clear();
+        entry.finding.add_remark(cause);
+        entry.edits.clear();
+    }
+}
+
+fn is_enabled(entry: &AttributedFinding, request: CheckRequest<'_>) -> bool {
+    request.options.levels.level(entry.finding.rule, &entry.finding.location.path) != Level::Off
 }
 
 /// Returns the findings for the stencils that were probably never right.
@@ -176,7 +220,7 @@ fn apply_suppressions(
     mut findings: Vec<AttributedFinding>,
     request: CheckRequest<'_>,
 ) -> Vec<AttributedFinding> {
-    let mut suppressions = Suppressions::read(&input.scopes.tree.source, request.registry);
+    let mut suppressions = Suppressions::read(&input.scopes.tree.source, request.options.rules);
     findings.retain(|entry| {
         let anchor = entry.anchor.map(|statement| input.statement_location(statement));
         !suppressions.suppress(&entry.finding, anchor.as_ref())
@@ -204,12 +248,12 @@ fn findings_to_report(
     mut findings: Vec<AttributedFinding>,
     request: CheckRequest<'_>,
 ) -> Vec<Finding> {
-    findings.retain(|entry| request.levels.level(entry.finding.rule, &entry.finding.location.path) != Level::Off);
+    findings.retain(|entry| is_enabled(entry, request));
     if let Some(filter) = request.filter {
         let is_wanted = |(statement, name): &(StatementId, String)| filter(&input.statement_location(*statement), name);
         findings.retain(|entry| entry.array.as_ref().is_some_and(is_wanted));
     }
-    fix::attach_fixes(input, &mut findings);
+    fix::attach_fixes(input, request.options, &mut findings);
     let with_subject = |AttributedFinding { mut finding, array, .. }| {
         if let Some((_, name)) = &array {
             finding.add_subject(name);
@@ -285,7 +329,8 @@ impl<'s> Checker<'s, '_> {
 
     fn report(&mut self, finding: Finding, claim: &Claim<'_>, edits: CommentEdits) {
         let array = Some((claim.computation.statement, claim.array.name()));
-        self.findings.push(AttributedFinding { finding, anchor: Some(claim.attached.statement), array, edits });
+        let finding = AttributedFinding::for_statement(finding, claim.attached.statement, &[]);
+        self.findings.push(AttributedFinding { array, edits, ..finding });
     }
 
     /// Checks all claims that the comments above one statement make about one array, and returns their verdict.

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use camfort_diagnostics::{Levels, Registry};
 use camfort_math::region::{IntegerSet, UnionNormalForm};
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_solve::Answer;
@@ -49,8 +48,8 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     };
     let request = CheckRequest {
         require: Require::Nothing,
-        registry: Registry::new(&[]),
-        levels: &Levels::default(),
+        slips: SlipSearch::Nowhere,
+        options: &crate::StencilOptions::default(),
         is_input_file: &|_| false,
         is_compiled_elsewhere: &|_, _| false,
         filter: None,

@@ -1,11 +1,17 @@
 //! The three answers of `check`: a specification holds, fails, or is not checked.
 
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
 use camfort_diagnostics::{Location, Rule};
 use camfort_project::workspace::FileView;
+use camfort_source::Span;
+use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use crate::rules;
+use crate::spec::{SpecificationText, SpelledName};
 
 /// The verdict on a specification. Of several verdicts on its arrays or configurations, the greatest counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -23,6 +29,25 @@ impl Verdict {
     }
 }
 
+/// A claim, or a whole comment, that is no longer true of the code below it.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub struct StaleClaim {
+    /// The first line of the comment, from 1.
+    pub line: u32,
+    /// The index of the specification in the comment and the lower-case name of the array, or `None` for the whole
+    /// comment.
+    pub array: Option<(usize, String)>,
+}
+
+impl StaleClaim {
+    /// Returns the claim of a specification about one array, or else its whole comment, with the path of its file.
+    pub(super) fn new(tree: &Tree, text: &SpecificationText, array: Option<&SpelledName>) -> (PathBuf, Self) {
+        let start = text.comment_range().start;
+        let (path, position, _) = tree.source.texts.locate(Span::new(start, start));
+        (path.to_path_buf(), StaleClaim { line: position.line, array: array.map(|name| (text.position, name.key())) })
+    }
+}
+
 /// The specifications of a file, and their verdicts.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct SpecificationVerdicts {
@@ -32,6 +57,8 @@ pub struct SpecificationVerdicts {
     pub(super) invalid_count: usize,
     /// The location and the verdict of each attached specification.
     pub(super) attached: Vec<(Location, Verdict)>,
+    /// The claims that cause an error and that `infer --update` replaces or deletes, each with the path of its file.
+    pub stale_claims: BTreeSet<(PathBuf, StaleClaim)>,
 }
 
 impl SpecificationVerdicts {
@@ -48,6 +75,7 @@ impl SpecificationVerdicts {
     /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every
     /// configuration that contains it.
     pub fn add_configuration(&mut self, view: &FileView<'_>, other: SpecificationVerdicts) {
+        self.stale_claims.extend(other.stale_claims);
         let mut unmatched_verdicts: FxHashMap<Location, Verdict> = other.attached.iter().cloned().collect();
         for (location, verdict) in &mut self.attached {
             *verdict = unmatched_verdicts.remove(location).unwrap_or(Verdict::Holds).max(*verdict);

@@ -15,6 +15,9 @@ use super::{GridFormula, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
 
+/// The greatest distance, in statements, at which a read is near enough to be described by the comment of another one.
+const MAX_NEARBY_STATEMENTS: u32 = 6;
+
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
 /// [`camfort_math::region::DecodedIndex`]), or `None` if it is unconstrained.
 pub type Offsets = Vec<Option<i64>>;
@@ -87,14 +90,27 @@ impl ArrayAccess {
         self.reads.iter().any(|read| read.is_neighbour)
     }
 
+    /// Returns whether all reads are far from a statement, in the same iteration.
+    pub fn is_distant_from(&self, statement: StatementId) -> bool {
+        self.reads
+            .iter()
+            .all(|read| !read.is_carried && read.statement.raw().abs_diff(statement.raw()) > MAX_NEARBY_STATEMENTS)
+    }
+
     /// Returns the meaning of `pointed` without arguments in each dimension. A dimension may be free or fixed only if
-    /// the left side has no dimension left for it to follow, so that `a(i,1)` cannot pass for `a(i,j)`.
+    /// the left side has no dimension left for it to follow, so that `a(i,1)` cannot pass for `a(i,j)`. Fixed
+    /// indices may differ only if they are numbers, like those of components.
     pub fn pointed_components(&self) -> Vec<Component<Interval>> {
         let component = |(dimension, default): (usize, &Option<usize>)| {
             let direction =
                 |read: &RelativeRead| read.offsets[dimension].map(|code| DecodedIndex::decode(code).direction());
             match default.is_none() && !self.skips_left_dimension {
-                true if self.reads.iter().all(|read| direction(read) == Some(None)) => Component::Unconstrained,
+                true if self.reads.iter().all(|read| direction(read) == Some(None)) => {
+                    let mut indices =
+                        self.reads.iter().filter_map(|read| read.offsets[dimension].map(DecodedIndex::decode));
+                    let name = indices.find(|index| matches!(index, DecodedIndex::Named(_)));
+                    name.map_or(Component::Unconstrained, |name| Component::Within(Interval::from_index(name)))
+                }
                 true if self.reads.iter().any(|read| direction(read) == Some(Some(Direction::Free))) => {
                     Component::Within(Interval::from_offsets(Direction::Free, 0, 0))
                 }
@@ -178,6 +194,13 @@ impl Computation {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
     }
 
+    /// Returns the statements in which a root reads the distant arrays that it reads at a neighbour.
+    pub fn distant_parts(&self) -> impl Iterator<Item = StatementId> {
+        let is_distant =
+            |access: &&ArrayAccess| self.is_root && access.reads_neighbour() && access.is_distant_from(self.statement);
+        self.arrays.iter().flatten().filter(is_distant).flat_map(|access| &access.reads).map(|read| read.statement)
+    }
+
     /// Returns whether the array at a position in `arrays` has a `stencil` or an `access`.
     pub fn kind_of(&self, index: usize) -> ComputationKind {
         self.arrays[index].as_ref().map_or(self.left.kind, |access| access.kind)
@@ -201,6 +224,17 @@ impl Computation {
     /// The reason why there is none.
     pub fn formula_for(&self, index: usize) -> Result<&GridFormula, &Obstacle> {
         if self.shared_arrays.contains_key(&index) { Err(&Obstacle::NoFormula) } else { self.formula.as_deref() }
+    }
+
+    /// Frees the classified reads that inference does not need.
+    pub(super) fn forget_unneeded_reads(&mut self) {
+        for index in 0..self.arrays.len() {
+            if self.formula.is_err() && !self.has_interpretations(index) {
+                let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) =
+                    &mut self.arrays[index];
+                *classified = Vec::new();
+            }
+        }
     }
 
     /// Returns whether the description of the array at a position in `arrays` depends on its interpretation.

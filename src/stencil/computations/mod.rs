@@ -81,8 +81,8 @@ use roots::may_read_neighbour;
 use search::FlowSearch;
 use unit::UnitContext;
 
-/// Returns all computations of a file in source order: the roots, and the assignments in `specified_statements`, which
-/// have a specification. `library` supplies the summaries of functions in other files.
+/// Returns all computations of a file in source order: the roots, their distant parts, and the assignments in
+/// `specified_statements`, which have a specification. `library` supplies the summaries of functions in other files.
 pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
@@ -94,7 +94,7 @@ pub fn computations(
         |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
     let is_needed =
         |statements: &[StatementId]| statements.iter().any(|&id| specified_statements.contains(&id) || may_be_root(id));
-    computations_of_units(tree, resolved, paper_mode, specified_statements, library, is_needed)
+    computations_of_units(tree, resolved, paper_mode, specified_statements, library, true, is_needed)
 }
 
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
@@ -128,7 +128,7 @@ pub fn specified_computations(
         return Vec::new();
     }
     let is_needed = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
-    computations_of_units(tree, resolved, paper_mode, specified_statements, library, is_needed)
+    computations_of_units(tree, resolved, paper_mode, specified_statements, library, false, is_needed)
 }
 
 fn computations_of_units(
@@ -137,19 +137,16 @@ fn computations_of_units(
     paper_mode: bool,
     specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
+    includes_parts: bool,
     is_needed: impl Fn(&[StatementId]) -> bool,
 ) -> Vec<Computation> {
     let mut computations = Vec::new();
     let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
     let model = if paper_mode { Model::Paper } else { Model::Origins };
     for_each_unit(tree, resolved, model, library, is_needed, |unit| {
-        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements);
+        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, includes_parts);
         if specified_statements.is_empty() {
-            let without_formulas = unit_computations.iter_mut().filter(|computation| computation.formula.is_err());
-            for description in without_formulas.flat_map(|computation| &mut computation.arrays) {
-                let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
-                *classified = Vec::new();
-            }
+            unit_computations.iter_mut().for_each(Computation::forget_unneeded_reads);
         }
         computations.extend(unit_computations);
     });
@@ -157,11 +154,13 @@ fn computations_of_units(
     computations
 }
 
-/// Returns the roots of a unit, and the other computations on their lines and on those of `specified_statements`.
+/// Returns the roots of a unit, and the other computations on their lines, on those of `specified_statements`, and
+/// optionally on those of their distant parts.
 fn unit_computations(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     specified_statements: &BTreeSet<StatementId>,
+    includes_parts: bool,
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let describe = |root: &Root| {
@@ -181,6 +180,7 @@ fn unit_computations(
     if !paper_mode {
         computations.extend(unit.origin_roots(&mut search, covered_positions, describe));
         computations.extend(unit.operand_roots(&mut search, describe));
+        statements.extend(computations.iter().filter(|_| includes_parts).flat_map(Computation::distant_parts));
         let is_alone = |computation: &&Computation| {
             computation.is_assignment
                 && statements_on_line(tree, computation.statement) == (computation.statement..computation.statement + 1)

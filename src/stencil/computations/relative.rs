@@ -156,8 +156,12 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     };
     access.kind = if measures.iter().flatten().any(is_stencil) { ComputationKind::Stencil } else { left.kind };
     access.default_dimensions = default_dimensions(left, &measures, reads.iter().all(|read| read.is_factor));
+    // Neighbours around a free origin take the place of a dimension of the left side, as in `p(lo:hi) - p(lo-1:hi-1)`.
     let follows_left = |measures: &&Vec<Measure>| {
         measures.iter().any(|measure| matches!(measure, Measure::Left(..) | Measure::Row(..)))
+            || measures
+                .windows(2)
+                .any(|pair| matches!(pair, [Measure::Free(first), Measure::Free(second)] if first != second))
     };
     let row_count = left.bases().filter(|(_, index)| index.kind == BaseKind::Fixed).count();
     access.skips_left_dimension =

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use camfort_diagnostics::edit::wrap_insertions;
 use camfort_diagnostics::{Finding, Rule, Severity};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
@@ -11,7 +10,7 @@ use camfort_source::SourceNote;
 use camfort_syntax::Tree;
 
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
-use super::outcome::{InferOutcome, LineLayout};
+use super::outcome::InferOutcome;
 use super::{CommentStyle, Inference, InferenceFilter, branches};
 use crate::builds::Combinations;
 use crate::check::{CheckedFile, Require, SlipSearch};
@@ -19,32 +18,19 @@ use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
 
 /// The options of `infer`.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct InferOptions {
     pub stencils: StencilOptions,
-    /// The marker of inserted comments: `=`, `!`, `>` or `<`.
-    pub marker: char,
-    /// The maximum length of an inserted line.
-    pub line_length: Option<usize>,
     /// The filter that restricts inference to a procedure, a range of lines or an array.
     pub filter: InferenceFilter,
     /// Whether to annotate only the statements that read a neighbour, as the command does without `--all`.
     pub neighbours_only: bool,
 }
 
-impl Default for InferOptions {
-    fn default() -> Self {
-        let (stencils, filter) = (StencilOptions::default(), InferenceFilter::default());
-        InferOptions { stencils, marker: '=', line_length: None, filter, neighbours_only: false }
-    }
-}
-
 /// Infers specifications.
 #[derive(Debug)]
 pub struct Infer {
     stencils: Stencils,
-    marker: char,
-    line_length: Option<usize>,
     filter: InferenceFilter,
     neighbours_only: bool,
     inclusions: PerFile<Vec<Inclusion>>,
@@ -59,9 +45,9 @@ impl Analysis for Infer {
     type Outcome = InferOutcome;
 
     fn new(options: InferOptions) -> Self {
-        let InferOptions { stencils, marker, line_length, filter, neighbours_only } = options;
+        let InferOptions { stencils, filter, neighbours_only } = options;
         let inclusions = PerFile::default();
-        Infer { stencils: Stencils::new(stencils), marker, line_length, filter, neighbours_only, inclusions }
+        Infer { stencils: Stencils::new(stencils), filter, neighbours_only, inclusions }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -72,10 +58,9 @@ impl Analysis for Infer {
         let (mut inference, mut checked_file) = self.infer_and_check(view, context);
         let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
         self.filter.apply(view.texts(), &mut inference);
-        let layout =
-            LineLayout { marker: self.marker, line_length: self.line_length, paper: self.stencils.options.paper };
+        let style = CommentStyle::new(view.tree(), &self.stencils.options);
         let insertions = if checked_file.violated_rules.is_empty() {
-            layout.insertions(view.tree(), &inference, &checked_file.covered)
+            style.insertions(view.tree(), &inference.computations, &checked_file.covered)
         } else {
             Vec::new()
         };
@@ -86,7 +71,8 @@ impl Analysis for Infer {
             inference,
             findings: checked_file.findings,
             insertions,
-            layout,
+            style,
+            is_paper: self.stencils.options.paper,
             included: included_insertions,
             covered: checked_file.covered,
             blocking_rules: checked_file.violated_rules.into_iter().map(|rule| rule.code).collect(),
@@ -109,10 +95,8 @@ impl Infer {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
         let mut checked_file = self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None);
         remove_check_only_findings(&mut checked_file);
-        let mut inference = file.inference;
-        if self.neighbours_only {
-            inference.retain_neighbour_readers();
-        }
+        let inference =
+            if self.neighbours_only { file.inference.selected(&checked_file.covered) } else { file.inference.roots() };
         (inference, checked_file)
     }
 
@@ -143,7 +127,7 @@ impl Infer {
         inference: &Inference,
         checked_file: &CheckedFile,
     ) -> Option<Vec<Inclusion>> {
-        let style = CommentStyle::new(view.tree(), self.marker, self.stencils.options.paper);
+        let style = CommentStyle::new(view.tree(), &self.stencils.options);
         checked_file.violated_rules.is_empty().then(|| inclusions(view.tree(), inference, &checked_file.covered, style))
     }
 
@@ -160,7 +144,11 @@ impl Infer {
         let inclusions_for = |path: &Path| {
             self.inclusions.get_or_compute(path, |path| self.all_inclusions(&context.project.read(path).ok()?, context))
         };
-        let agreement = InclusionAgreement { project: context.project, inclusions: &inclusions_for };
+        let agreement = InclusionAgreement {
+            project: context.project,
+            options: &self.stencils.options,
+            inclusions: &inclusions_for,
+        };
         if agreement.included_computations(tree, inference).is_empty() {
             return Vec::new();
         }
@@ -177,9 +165,6 @@ impl Infer {
             own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(tree, view.path(), &inclusions));
         if self.filter != InferenceFilter::default() {
             included_files.clear();
-        }
-        for included_file in &mut included_files {
-            included_file.insertions = wrap_insertions(std::mem::take(&mut included_file.insertions), self.line_length);
         }
         included_files
     }

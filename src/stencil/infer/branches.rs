@@ -31,7 +31,7 @@ pub(super) fn merge_configurations(
     withdraw_disputed(&views, &mut outcomes, analyse);
     let mut insertions = BTreeMap::new();
     for (view, outcome) in views.iter().zip(outcomes) {
-        let lines = outcome.layout.insertions(view.tree(), &outcome.inference, &outcome.covered);
+        let lines = outcome.style.insertions(view.tree(), &outcome.inference.computations, &outcome.covered);
         for group in lines.chunk_by(|previous, next| previous.before_line == next.before_line) {
             insertions.entry(group[0].before_line).or_insert_with(|| group.to_vec());
         }
@@ -124,7 +124,7 @@ fn withdraw_disputed(
     outcomes: &mut [&mut InferOutcome],
     analyse: &dyn Fn(&FileView<'_>) -> InferOutcome,
 ) {
-    let (primary, paper_mode) = (&views[0], outcomes[0].layout.paper);
+    let (primary, paper_mode) = (&views[0], outcomes[0].is_paper);
     let (mut votes, mut statements) = (Vec::new(), BTreeSet::new());
     for (view, outcome) in views.iter().zip(&*outcomes) {
         votes.push((view, proposals(view, &outcome.inference)));

@@ -10,7 +10,9 @@ use camfort_source::Span;
 use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
+use super::operator::implied_components;
 use super::place::InsertionPoints;
+use super::selection::ArraySource;
 use super::{
     BoundarySubscript, Inference, InferredComputation, InferredOperator, InferredSpecification, ListedRead, Reason,
     UnspecifiedArray, operator_of,
@@ -20,7 +22,7 @@ use crate::computations::{
     to_paper_model,
 };
 use crate::index_record::index_records;
-use crate::spec::{Approximation, ComputationKind, specification_text};
+use crate::spec::{Approximation, ComputationKind, Specification, union_to_region, union_to_short_region};
 
 /// The options of inference.
 #[derive(Clone, Copy, Debug, Default)]
@@ -44,7 +46,12 @@ pub struct Language {
 
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, cache: &DraftCache) -> Inference {
-    let roots = computations.iter().filter(|computation| computation.is_root);
+    let parts: BTreeSet<_> =
+        computations.iter().filter(|_| !options.language.paper).flat_map(Computation::distant_parts).collect();
+    let is_wanted = |computation: &&Computation| {
+        computation.is_root || computation.is_assignment && parts.contains(&computation.statement)
+    };
+    let roots = computations.iter().filter(is_wanted);
     let insertion_points = InsertionPoints::new(tree, computations.iter(), options.language.paper);
     Inference {
         computations: roots.map(|root| infer_computation(tree, root, &insertion_points, options, cache)).collect(),
@@ -59,6 +66,8 @@ struct ReadPattern {
     kind: ComputationKind,
     read_once: bool,
     constant_names: ConstantNames,
+    /// The result of [`implied_components`], or nothing if every dimension is to be named.
+    implied: Vec<Option<Component<Interval>>>,
 }
 
 impl ReadPattern {
@@ -71,7 +80,14 @@ impl ReadPattern {
         };
         let ArrayAccess { kind, read_once, ref constant_names, .. } = *access;
         let constant_names = constant_names.clone();
-        ReadPattern { reads, paper: language.paper, kind, read_once, constant_names }
+        ReadPattern { reads, paper: language.paper, kind, read_once, constant_names, implied: Vec::new() }
+    }
+
+    /// Returns the pattern of the array at a position in a computation, for regions in their short form.
+    fn for_array(computation: &Computation, index: usize, access: &ArrayAccess, language: Language) -> Self {
+        let implied =
+            if language.paper { Vec::new() } else { implied_components(computation, index, access, language.fixed) };
+        ReadPattern { implied, ..ReadPattern::new(access, language) }
     }
 
     /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
@@ -86,7 +102,10 @@ impl ReadPattern {
         let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
         let draft = |(approximation, region)| {
-            let text = specification_text(kind, read_once, approximation, &region, &name, &[""])?;
+            let expression = union_to_short_region(&region, &name, &self.implied);
+            let expression = expression.or_else(|| union_to_region(&region, &name))?;
+            let text =
+                Specification { kind, read_once, approximation, region: expression, variables: Vec::new() }.to_string();
             let (variables, constant_names) = (Vec::new(), constant_names.clone());
             Some(InferredSpecification {
                 text,
@@ -109,9 +128,8 @@ impl ReadPattern {
 pub struct DraftCache(Mutex<FxHashMap<ReadPattern, Arc<[Option<InferredSpecification>]>>>);
 
 impl DraftCache {
-    fn drafts(&self, access: &ArrayAccess, language: Language) -> Arc<[Option<InferredSpecification>]> {
+    fn drafts(&self, pattern: ReadPattern) -> Arc<[Option<InferredSpecification>]> {
         let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let pattern = ReadPattern::new(access, language);
         let cached_drafts = lock().get(&pattern).cloned();
         cached_drafts.unwrap_or_else(|| {
             // Compute without the lock, so that other threads can continue.
@@ -178,6 +196,13 @@ fn infer_computation(
     let mut inferred = InferredComputation {
         statement: computation.statement,
         is_assignment: computation.is_assignment,
+        is_root: computation.is_root,
+        sources: computation
+            .arrays
+            .iter()
+            .flatten()
+            .map(|access| ArraySource::new(access, computation.statement))
+            .collect(),
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),
@@ -204,7 +229,7 @@ fn infer_computation(
         if access.kind == ComputationKind::Stencil {
             inferred.kind = access.kind;
         }
-        let drafts = cache.drafts(access, options.language);
+        let drafts = cache.drafts(ReadPattern::for_array(computation, index, access, options.language));
         let obstacle = points.obstacle(computation, &access.spelling);
         let variable = || access.spelling.clone();
         if let Some(reason) = obstacle {
@@ -265,7 +290,8 @@ fn regions_to_write(regions: InferredRegions) -> Vec<(Approximation, UnionNormal
 pub fn specifications_of(computation: &Computation, index: usize, language: Language) -> Vec<String> {
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
     let access = access.inferred.as_deref().unwrap_or(access);
-    let lines = array_lines(computation, index, access, &ReadPattern::new(access, language).drafts(), language);
+    let drafts = ReadPattern::for_array(computation, index, access, language).drafts();
+    let lines = array_lines(computation, index, access, &drafts, language);
     lines.into_iter().map(|line| line.text).collect()
 }
 

@@ -10,8 +10,9 @@ use camfort_project::workspace::Project;
 use camfort_source::{SourceTexts, Span};
 use camfort_syntax::{StatementId, Tree};
 
-use super::insertions::{CommentStyle, CoveredArrays, lines_above};
+use super::insertions::{CommentStyle, CoveredArrays, NewComment, NewComments, laid_out};
 use super::{Inference, InferredComputation, Reason};
+use crate::StencilOptions;
 
 /// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
 /// number.
@@ -21,14 +22,14 @@ pub(super) struct Inclusion {
     path: PathBuf,
     /// The same path with links resolved.
     real_path: PathBuf,
-    lines: BTreeMap<u32, Vec<LineInsertion>>,
+    lines: NewComments,
 }
 
 impl Inclusion {
     /// Returns an inclusion that objects to any comment above one statement.
     pub(super) fn objection(texts: &SourceTexts, statement: Span) -> Option<Self> {
         let (path, start, _) = texts.locate(statement);
-        let lines = [(start.line, Vec::new())].into();
+        let lines = [(start.line, NewComment::default())].into();
         Some(Inclusion { path: path.to_path_buf(), real_path: path.canonicalize().ok()?, lines })
     }
 }
@@ -52,14 +53,12 @@ pub(super) fn inclusions(
     }
     let inclusion = |(base, starts): (u32, Vec<u32>)| {
         let text = texts.text_at(base);
-        let line_of = |start: u32| (text.line_column(start - base).line, Vec::new());
-        let mut lines: BTreeMap<u32, Vec<LineInsertion>> = starts.into_iter().map(line_of).collect();
+        let line_of = |start: u32| (text.line_column(start - base).line, NewComment::default());
+        let mut lines: NewComments = starts.into_iter().map(line_of).collect();
         let computations = inference.computations.iter();
         let file_computations =
             computations.filter(|computation| text_base(tree.statements[computation.insertion_statement].span) == base);
-        for line in lines_above(tree, file_computations, covered_arrays, style) {
-            lines.entry(line.before_line).or_default().push(line);
-        }
+        lines.extend(style.comments(tree, file_computations, covered_arrays));
         Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines })
     };
     starts.into_iter().filter_map(inclusion).collect()
@@ -80,6 +79,7 @@ pub struct IncludedInsertions {
 pub(super) struct InclusionAgreement<'a> {
     /// The project, which records which files include which.
     pub project: &'a Project,
+    pub options: &'a StencilOptions,
     /// Returns the comment lines that a given file infers for itself and for the files that it includes.
     pub inclusions: &'a dyn Fn(&Path) -> Inclusions,
 }
@@ -114,17 +114,16 @@ impl InclusionAgreement<'_> {
         let Ok(real_path) = path.canonicalize() else { return false };
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
         let own_path = self.project.contains_file(path).then_some(path);
-        let mut proposals: Vec<Vec<LineInsertion>> = Vec::new();
+        let mut proposals: Vec<NewComment> = Vec::new();
         for file in includers.chain(own_path) {
             let Some(inclusions) = (self.inclusions)(file) else { return false };
             let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real_path);
             proposals.extend(path_inclusions.filter_map(|inclusion| inclusion.lines.get(&line).cloned()));
         }
         // The indentation and the comment sign depend on the source form of the includer.
-        fn texts(lines: &[LineInsertion]) -> impl Iterator<Item = Option<&[u8]>> {
-            lines.iter().map(|line| line.text.trim_ascii_start().get(1..))
-        }
-        proposals.first().is_some_and(|first| proposals.iter().all(|lines| texts(lines).eq(texts(first))))
+        proposals
+            .first()
+            .is_some_and(|first| proposals.iter().all(|other| other.specifications == first.specifications))
     }
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
@@ -141,11 +140,10 @@ impl InclusionAgreement<'_> {
                 self.project.includers(path).iter().filter_map(|file| (self.inclusions)(file)).collect();
             let all_inclusions = by_includer.iter().flat_map(|inclusions| inclusions.iter()).chain(inclusions);
             let path_inclusions = all_inclusions.filter(|inclusion| inclusion.real_path == *real_path);
-            let lines: BTreeMap<_, _> = path_inclusions.flat_map(|inclusion| &inclusion.lines).collect();
-            let agreed_lines =
-                lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.is_agreed(path, **line));
-            let insertions: Vec<LineInsertion> = agreed_lines.flat_map(|(_, lines)| lines.clone()).collect();
-            if let Some(text) = tree.source.texts.find_by_path(path).filter(|_| !insertions.is_empty()) {
+            let mut comments: NewComments = path_inclusions.flat_map(|inclusion| inclusion.lines.clone()).collect();
+            comments.retain(|line, comment| !comment.specifications.is_empty() && self.is_agreed(path, *line));
+            if let Some(text) = tree.source.texts.find_by_path(path).filter(|_| !comments.is_empty()) {
+                let insertions = laid_out(&comments, self.options.layout(text));
                 included_files.push(IncludedInsertions { path: path.clone(), bytes: text.bytes.clone(), insertions });
             }
         }

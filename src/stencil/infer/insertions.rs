@@ -5,90 +5,109 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_source::form::{form_compatibility, guess_form, is_written_for_both_forms};
 use camfort_source::{LineRole, SourceForm, line_role};
-use camfort_syntax::Tree;
+use camfort_syntax::{StatementId, Tree};
 
-use super::{Inference, InferredComputation, InferredSpecification};
+use super::{InferredComputation, InferredSpecification};
+use crate::StencilOptions;
 use crate::computations::ComputationId;
+use crate::spec::CommentLayout;
 
 /// The lower-case names of the arrays that already have a specification, for each computation.
 pub type CoveredArrays = BTreeMap<ComputationId, BTreeSet<String>>;
 
-/// Returns the lines to insert into the input file, omitting arrays that already have a specification.
-pub fn insertions(
-    tree: &Tree,
-    inference: &Inference,
-    covered_arrays: &CoveredArrays,
-    style: CommentStyle,
-) -> Vec<LineInsertion> {
-    let is_in_root_file = |computation: &&InferredComputation| {
-        tree.source.texts.is_in_root(tree.statements[computation.insertion_statement].span)
+/// The specifications to insert above the lines of a file, by line number.
+pub(super) type NewComments = BTreeMap<u32, NewComment>;
+
+/// The specifications to insert above one line.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct NewComment {
+    /// The start of each comment line: blanks, comment sign and marker.
+    prefix: Vec<u8>,
+    pub specifications: Vec<String>,
+}
+
+/// Arranges new comments in lines.
+pub(super) fn laid_out(comments: &NewComments, layout: CommentLayout) -> Vec<LineInsertion> {
+    let lines = |(&before_line, comment): (&u32, &NewComment)| {
+        let lines = layout.lines(&comment.prefix, &comment.specifications);
+        lines.into_iter().map(move |text| LineInsertion { before_line, text })
     };
-    lines_above(tree, inference.computations.iter().filter(is_in_root_file), covered_arrays, style)
+    comments.iter().flat_map(lines).collect()
 }
 
-/// Returns the comment lines to insert above the given computations of one file, in order.
-pub(super) fn lines_above<'c>(
-    tree: &Tree,
-    computations: impl Iterator<Item = &'c InferredComputation>,
-    covered_arrays: &CoveredArrays,
-    style: CommentStyle,
-) -> Vec<LineInsertion> {
-    let mut lines = Vec::new();
-    for computation in computations.filter(|computation| !computation.specifications.is_empty()) {
-        let point = insertion_point(tree, computation, style);
-        for specification in &computation.specifications {
-            if let Some(text) = without_covered(specification, covered_arrays.get(&computation.id())) {
-                let text = [point.prefix.as_slice(), text.as_bytes()].concat();
-                lines.push((specification, LineInsertion { before_line: point.line, text }));
-            }
-        }
-    }
-    // Several computations may have their comments above one line.
-    lines.sort_by_cached_key(|(specification, line)| (line.before_line, specification.sort_key()));
-    lines.into_iter().map(|(_, line)| line).collect()
-}
-
-/// The line at which a computation's specification comments are inserted, and the prefix of each inserted line.
-pub struct InsertionPoint {
-    /// The number of the line above which the comments are inserted.
-    pub line: u32,
-    /// The prefix of each inserted line: blanks, comment sign and marker.
-    pub prefix: Vec<u8>,
-}
-
-/// Returns the insertion point for a computation's comments.
-pub fn insertion_point(tree: &Tree, computation: &InferredComputation, style: CommentStyle) -> InsertionPoint {
-    let marker = style.marker;
-    let texts = &tree.source.texts;
-    let span = tree.statements[computation.insertion_statement].span;
-    let text = texts.text_at(span.start);
-    let number = text.line_at(span.start - text.base);
-    let prefix = match tree.source.form {
-        _ if style.suits_both_forms => format!("!{marker} ").into_bytes(),
-        // An included file may be in the other form, and an exclamation mark in column 1 is valid in both.
-        SourceForm::Fixed if !texts.is_in_root(span) => format!("!{marker} ").into_bytes(),
-        SourceForm::Fixed => format!("c{marker} ").into_bytes(),
-        SourceForm::Free => {
-            let line = text.line(number);
-            let indentation = line.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count();
-            [&line[..indentation], format!("!{marker} ").as_bytes()].concat()
-        }
-    };
-    InsertionPoint { line: number, prefix }
-}
-
-/// The way in which the inserted comments of one file begin.
+/// The form of the comments that are inserted into one input file.
 #[derive(Clone, Copy, Debug)]
 pub struct CommentStyle {
     marker: char,
     /// Whether the comment sign is `!` in column 1, because a build may compile a fixed-form file in free form.
     suits_both_forms: bool,
+    pub layout: CommentLayout,
 }
 
 impl CommentStyle {
-    pub fn new(tree: &Tree, marker: char, paper_mode: bool) -> Self {
-        let may_be_free = || !paper_mode && tree.source.form == SourceForm::Fixed && !needs_fixed_form(tree);
-        CommentStyle { marker, suits_both_forms: may_be_compiled_in_both_forms(tree) || may_be_free() }
+    pub fn new(tree: &Tree, options: &StencilOptions) -> Self {
+        let may_be_free = || !options.paper && tree.source.form == SourceForm::Fixed && !needs_fixed_form(tree);
+        CommentStyle {
+            marker: options.marker,
+            suits_both_forms: may_be_compiled_in_both_forms(tree) || may_be_free(),
+            layout: options.layout(tree.source.texts.root()),
+        }
+    }
+
+    /// Returns the lines to insert into the input file, omitting arrays that already have a specification.
+    pub fn insertions<'c>(
+        self,
+        tree: &Tree,
+        computations: impl IntoIterator<Item = &'c InferredComputation>,
+        covered_arrays: &CoveredArrays,
+    ) -> Vec<LineInsertion> {
+        let is_in_root_file = |computation: &&InferredComputation| {
+            tree.source.texts.is_in_root(tree.statements[computation.insertion_statement].span)
+        };
+        laid_out(&self.comments(tree, computations.into_iter().filter(is_in_root_file), covered_arrays), self.layout)
+    }
+
+    /// Returns the comments to insert above the given computations of one file.
+    pub(super) fn comments<'c>(
+        self,
+        tree: &Tree,
+        computations: impl Iterator<Item = &'c InferredComputation>,
+        covered_arrays: &CoveredArrays,
+    ) -> NewComments {
+        let mut texts = Vec::new();
+        for computation in computations {
+            for specification in &computation.specifications {
+                let text = without_covered(specification, covered_arrays.get(&computation.id()));
+                texts.extend(text.map(|text| (computation.insertion_statement, specification, text)));
+            }
+        }
+        // Several computations may have their comments above one line.
+        texts.sort_by_cached_key(|(statement, specification, _)| (*statement, specification.sort_key()));
+        let mut comments = NewComments::new();
+        for (statement, _, text) in texts {
+            let (line, prefix) = self.insertion_point(tree, statement);
+            comments.entry(line).or_insert(NewComment { prefix, specifications: Vec::new() }).specifications.push(text);
+        }
+        comments
+    }
+
+    /// Returns the number of the line on which a statement starts, and the prefix of a comment above it.
+    pub(crate) fn insertion_point(self, tree: &Tree, statement: StatementId) -> (u32, Vec<u8>) {
+        let (marker, texts, span) = (self.marker, &tree.source.texts, tree.statements[statement].span);
+        let text = texts.text_at(span.start);
+        let number = text.line_at(span.start - text.base);
+        let prefix = match tree.source.form {
+            _ if self.suits_both_forms => format!("!{marker} ").into_bytes(),
+            // An included file may be in the other form, and an exclamation mark in column 1 is valid in both.
+            SourceForm::Fixed if !texts.is_in_root(span) => format!("!{marker} ").into_bytes(),
+            SourceForm::Fixed => format!("c{marker} ").into_bytes(),
+            SourceForm::Free => {
+                let line = text.line(number);
+                let indentation = line.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count();
+                [&line[..indentation], format!("!{marker} ").as_bytes()].concat()
+            }
+        };
+        (number, prefix)
     }
 }
 

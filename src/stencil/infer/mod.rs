@@ -13,6 +13,7 @@ mod operator;
 mod outcome;
 mod place;
 mod report;
+mod selection;
 #[cfg(test)]
 mod tests;
 
@@ -20,39 +21,29 @@ pub use analysis::{Infer, InferOptions};
 pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, specifications_of, subscript_scheme};
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;
-pub use insertions::{CommentStyle, CoveredArrays, InsertionPoint, insertion_point, insertions, without_covered};
+pub use insertions::{CommentStyle, CoveredArrays, without_covered};
 pub use narrowing::InferenceFilter;
 pub use operator::operator_of;
 pub use outcome::InferOutcome;
-pub(crate) use outcome::LineLayout;
 pub use place::{InsertionPoints, is_included_or_expanded};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
 
 pub use super::computations::Reason;
 use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
+use super::spec::is_plain_pointed;
 pub use super::spec::{Approximation, ComputationKind};
 use camfort_math::operator::{OperatorSum, Weights};
 use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
+use selection::ArraySource;
 
 /// The array computations of one file with their inferred specifications, in source order.
 #[derive(Clone, Debug, Default)]
 pub struct Inference {
-    /// Every computation root of the file.
+    /// Every computation root of the file, and the parts that may be annotated in place of a root.
     pub computations: Vec<InferredComputation>,
-}
-
-impl Inference {
-    /// Removes the specifications of the computations that read no neighbour.
-    fn retain_neighbour_readers(&mut self) {
-        for computation in self.computations.iter_mut().filter(|computation| !computation.reads_neighbour) {
-            computation.is_skipped = !computation.specifications.is_empty();
-            computation.specifications.clear();
-            computation.boundary_subscripts.clear();
-        }
-    }
 }
 
 /// A computation root with the specifications of the arrays that it reads.
@@ -62,6 +53,8 @@ pub struct InferredComputation {
     pub statement: StatementId,
     /// Whether the root is the statement's assignment, and not its condition, mask, bounds or arguments.
     pub is_assignment: bool,
+    /// Whether the computation is a root, and not a distant part of one.
+    pub is_root: bool,
     /// The statement above which the comments are inserted: the first one on the root's line.
     pub insertion_statement: StatementId,
     pub span: Span,
@@ -72,9 +65,10 @@ pub struct InferredComputation {
     pub kind: ComputationKind,
     /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,
-    /// Whether the specifications were omitted because the computation reads no neighbour.
+    /// Whether the specifications were omitted because the computation reads no neighbour, apart from those that
+    /// are specified at its parts.
     pub is_skipped: bool,
-    /// The specifications, one per line to be inserted, in the order of insertion.
+    /// The specifications, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
     /// The arrays without a specification, each with its reason.
     pub unspecified: Vec<UnspecifiedArray>,
@@ -85,6 +79,8 @@ pub struct InferredComputation {
     /// The reads of the arrays that a specification can describe. The list is empty unless `lists_reads` is set in the
     /// options.
     pub reads: Vec<ListedRead>,
+    /// The statements that read each array.
+    sources: Vec<ArraySource>,
 }
 
 impl InferredComputation {
@@ -110,13 +106,22 @@ impl InferredComputation {
 
     /// Removes the specifications of some arrays, and records these arrays as unspecified for the given reason.
     fn withdraw(&mut self, reason: Reason, is_withdrawn: impl Fn(&str) -> bool) {
-        let span = self.span;
+        let (span, names) = (self.span, self.remove_specifications(is_withdrawn));
+        self.unspecified.extend(names.into_iter().map(|variable| UnspecifiedArray { variable, reason, span }));
+    }
+
+    /// Removes the specifications of some arrays, and returns their names.
+    fn remove_specifications(&mut self, is_removed: impl Fn(&str) -> bool) -> Vec<String> {
+        let mut names = Vec::new();
         self.specifications.retain_mut(|specification| {
-            let names = specification.variables.extract_if(.., |name| is_withdrawn(name));
-            self.unspecified.extend(names.map(|variable| UnspecifiedArray { variable, reason, span }));
+            names.extend(specification.variables.extract_if(.., |name| is_removed(name)));
+            if let Some(operator) = &mut specification.operator {
+                operator.regions.retain(|region| !is_removed(&region.variables[0]));
+            }
             specification.text = format!("{} :: {}", specification.head(), specification.variables.join(", "));
             !specification.variables.is_empty()
         });
+        names
     }
 }
 
@@ -138,7 +143,7 @@ pub struct BoundarySubscript {
     pub span: Span,
 }
 
-/// One specification line.
+/// One specification.
 #[derive(Clone, Debug)]
 pub struct InferredSpecification {
     /// The specification without comment sign and marker: `stencil readOnce, pointed(dim=1) :: a`.
@@ -151,8 +156,8 @@ pub struct InferredSpecification {
     pub read_once: bool,
     /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
-    /// The region that is read, in union normal form. If the specified arrays differ in rank, the region has
-    /// the highest of those ranks.
+    /// The region that is read, in union normal form. If the specified arrays differ in rank, it is the region of an
+    /// array with the highest rank.
     pub region: UnionNormalForm<Interval>,
     /// The names of the constants that the region uses as fixed indices.
     pub constant_names: ConstantNames,
@@ -176,9 +181,9 @@ impl InferredSpecification {
     }
 
     /// Returns the key by which the specification lines above one statement are sorted.
-    pub(super) fn sort_key(&self) -> (String, Approximation, ComputationKind) {
+    pub(super) fn sort_key(&self) -> (bool, String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());
-        (first, self.approximation, self.kind)
+        (is_plain_pointed(self.head()), first, self.approximation, self.kind)
     }
 
     /// Returns the weights of the operator if every symbolic factor is 1, or `None` for a region.

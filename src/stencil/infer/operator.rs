@@ -1,18 +1,20 @@
-//! Chooses the operator that replaces the region of an array.
+//! Chooses the short forms that replace a full region: an operator, or `pointed` without arguments.
+//!
+//! A short form is chosen only if it catches every slip in one subscript that the full region catches.
+
+use std::borrow::Cow;
 
 use camfort_math::operator::OperatorSum;
-use camfort_math::region::{DecodedIndex, Direction};
+use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 
 use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead};
-use crate::spec::{Region, RegionEnvironment, denote};
+use crate::spec::{ComputationKind, Region, RegionEnvironment, denote};
 
 /// The length up to which an operator is written, even if the region is shorter.
 const MAX_LENGTH: usize = 100;
 
-/// Returns the operator of the array at a position in a computation, if it has one that catches every slip in one
-/// subscript that its region catches. `access` is the description from which that region is inferred.
-///
-/// The reads are measured as `check` measures them for an operator, so `check` accepts the result.
+/// Returns the operator of the array at a position in a computation, if it has one. `access` is the description from
+/// which its region is inferred.
 pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess) -> Option<OperatorSum> {
     let formula = computation.formula_for(index).ok()?;
     let rank = access.default_dimensions.len();
@@ -21,10 +23,7 @@ pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess
     {
         return None;
     }
-    let has_choice = computation.has_interpretations(index);
-    let measured = has_choice.then(|| computation.describe(index, &Interpretation::all_offsets(rank)).ok());
-    let measured =
-        measured.as_ref().map_or(Some(access), Option::as_ref).filter(|measured| measured.kind == access.kind)?;
+    let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
     let mut sum = formula.weights(measured).ok()?.operator()?;
     for operator in sum.terms.iter_mut().flat_map(|term| &mut term.operators) {
         let codes = |access: &ArrayAccess| {
@@ -43,18 +42,84 @@ pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess
     (measured.reads.iter().all(|read| is_allowed(&read.offsets)) && sum.to_string().len() <= MAX_LENGTH).then_some(sum)
 }
 
-/// Returns whether a slip in a dimension is caught although an operator does not say whether it is free or fixed, or at
+/// Returns the meaning of `pointed` without arguments for each dimension of the array at a position in a computation,
+/// or `None` for a dimension that must be named. The list is empty if this form cannot be used. `names_fixed` selects
+/// regions that name every fixed index.
+pub(super) fn implied_components(
+    computation: &Computation,
+    index: usize,
+    access: &ArrayAccess,
+    names_fixed: bool,
+) -> Vec<Option<Component<Interval>>> {
+    let rank = access.default_dimensions.len();
+    let codes = |access: &ArrayAccess, dimension: usize| {
+        Offsets::from_iter(access.reads.iter().map(|read| read.offsets[dimension]))
+    };
+    let is_retained = |dimension| names_fixed || access.interpretation.dimension(dimension).uses_fixed;
+    let fixed_index = |dimension: usize| {
+        let indices = access.reads.iter().map(|read| read.offsets[dimension].map(DecodedIndex::decode));
+        indices.map(|index| index.filter(|index| index.direction().is_none())).reduce(Option::and).flatten()
+    };
+    let components = |names_retained: bool| {
+        // `pointed` allows any numbers as fixed indices.
+        let is_named = |dimension| match fixed_index(dimension).filter(|_| is_retained(dimension)) {
+            Some(DecodedIndex::Named(_)) if !names_retained => !is_implied(access, dimension),
+            Some(_) => true,
+            None => !is_implied(access, dimension),
+        };
+        let mut interpretation = Interpretation::all_offsets(rank);
+        for dimension in (0..rank).filter(|&dimension| is_named(dimension)) {
+            interpretation.dimensions[dimension].uses_offsets = fixed_index(dimension).is_none();
+            interpretation.dimensions[dimension].uses_fixed = is_retained(dimension);
+        }
+        let measured = measured_as(computation, index, access, &interpretation)?;
+        let component = |(dimension, pointed): (usize, Component<Interval>)| {
+            let Some(index) = fixed_index(dimension).filter(|_| !is_named(dimension)) else {
+                let is_same = codes(access, dimension) == codes(&measured, dimension);
+                return is_same.then_some(Some(pointed).filter(|_| !is_named(dimension)));
+            };
+            let is_allowed =
+                |code: Option<i64>| code.is_some_and(|code| pointed.map(Interval::to_integers).contains(code));
+            let own = if is_retained(dimension) {
+                Component::Within(Interval::from_index(index))
+            } else {
+                Component::Unconstrained
+            };
+            codes(&measured, dimension).into_iter().all(is_allowed).then_some(Some(own))
+        };
+        measured.pointed_components().into_iter().enumerate().map(component).collect::<Option<_>>()
+    };
+    components(names_fixed).or_else(|| components(true)).unwrap_or_default()
+}
+
+/// Returns the reads of an array as `check` measures them under an interpretation, unless that changes their kind.
+fn measured_as<'a>(
+    computation: &Computation,
+    index: usize,
+    access: &'a ArrayAccess,
+    interpretation: &Interpretation,
+) -> Option<Cow<'a, ArrayAccess>> {
+    if !computation.has_interpretations(index) {
+        return Some(Cow::Borrowed(access));
+    }
+    computation.describe(index, interpretation).ok().filter(|measured| measured.kind == access.kind).map(Cow::Owned)
+}
+
+/// Returns whether a slip in a dimension is caught although a short form does not say whether it is free or fixed, or at
 /// which index. That is so if the region does not say it either, or if two references must agree.
-pub(super) fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
+fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
     let index = |read: &RelativeRead| read.offsets[dimension].map(DecodedIndex::decode);
     let first = &access.reads[0];
     let has_two_references = || access.reads.iter().any(|read| read.span != first.span);
     let is_fixed = |read: &RelativeRead| index(read).is_some_and(|index| index.direction().is_none());
     if access.reads.iter().any(is_fixed) {
         let is_uniform = access.reads.iter().all(|read| index(read) == index(first));
-        return is_uniform && has_two_references()
+        // In an `access`, only the name of an index shows which dimension it belongs to.
+        return is_uniform && has_two_references() && access.kind == ComputationKind::Stencil
             || !access.interpretation.dimension(dimension).uses_fixed && access.reads.iter().all(is_fixed);
     }
+    // Without a dimension of the left side to follow, `a(i,1)` would pass for `a(i,j)`.
     let is_free = |read: &RelativeRead| index(read) == Some(DecodedIndex::Offset(Direction::Free, 0));
-    !access.reads.iter().all(is_free) || has_two_references()
+    let is_bound = access.default_dimensions[dimension].is_some() && !access.reads.iter().all(is_free);
+    is_bound || has_two_references() || access.reads.iter().any(|read| index(read).is_none())
 }

@@ -1,10 +1,9 @@
 //! The result of `infer` for one file.
 
 use camfort_diagnostics::Finding;
-use camfort_diagnostics::edit::{LineInsertion, wrap_insertions};
-use camfort_syntax::Tree;
+use camfort_diagnostics::edit::LineInsertion;
 
-use super::{CommentStyle, CoveredArrays, IncludedInsertions, Inference, insertions};
+use super::{CommentStyle, CoveredArrays, IncludedInsertions, Inference};
 
 /// The result of `infer` for a file.
 #[derive(Clone, Debug)]
@@ -23,21 +22,7 @@ pub struct InferOutcome {
     pub covered: CoveredArrays,
     /// The codes of the rules whose errors in this file prevent all insertions, even if the errors are not reported.
     pub blocking_rules: Vec<&'static str>,
-    pub(super) layout: LineLayout,
-}
-
-/// The options that turn specifications into comment lines.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct LineLayout {
-    pub marker: char,
-    pub line_length: Option<usize>,
-    pub paper: bool,
-}
-
-impl LineLayout {
-    /// Returns the lines to insert into the input file.
-    pub(crate) fn insertions(self, tree: &Tree, inference: &Inference, covered: &CoveredArrays) -> Vec<LineInsertion> {
-        let style = CommentStyle::new(tree, self.marker, self.paper);
-        wrap_insertions(insertions(tree, inference, covered, style), self.line_length)
-    }
+    pub(super) style: CommentStyle,
+    /// Whether the file was analysed as in the paper.
+    pub(super) is_paper: bool,
 }

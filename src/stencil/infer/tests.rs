@@ -137,7 +137,7 @@ proptest! {
         prop_assume!(reads.iter().any(|read| *read != (None, None)));
         let terms: Vec<String> =
             reads.iter().map(|&(first, second)| format!("c({},{})", index("i", first), index("j", second))).collect();
-        let computation = inferred(&format!("d(i,j) = {}", terms.join(" + ")));
+        let computation = inferred(&format!("d(i,j) = max(0., {})", terms.join(", ")));
         // A dimension that is fixed in every read is unconstrained. In other dimensions, a fixed read is a separate
         // term.
         let is_fixed = [reads.iter().all(|read| read.0.is_none()), reads.iter().all(|read| read.1.is_none())];
@@ -160,7 +160,8 @@ proptest! {
             prop_assert_eq!(specification.read_once, distinct_reads.len() == reads.len());
             let line = parse(specification.text.as_bytes()).expect("what is inferred is a specification").line;
             let SpecificationLine::Specification(parsed_specification) = line else { panic!("it is not a specification") };
-            let environment = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
+            let pointed = &is_fixed.map(|is_fixed| if is_fixed { Component::Unconstrained } else { Component::Within(Interval::ORIGIN) });
+            let environment = RegionEnvironment { pointed, ..RegionEnvironment::EMPTY };
             let region = denote(&parsed_specification.region, 2, &environment).expect("it has a meaning").union;
             let along_second = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).encode();
             let codes = || (-4..=4).chain((-4..=4).filter_map(along_second)).chain([seven]);

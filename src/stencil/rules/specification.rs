@@ -238,7 +238,7 @@ different regions, or the `atLeast` region is not inside the `atMost` region, or
 
 **Why it matters.** At least one of the two specifications is wrong.
 
-**Options.** `--fix --fix-specs` removes the specification that contradicts the code. If both do, it replaces
+**Options.** `infer --update` removes the specification that contradicts the code. If both do, it replaces
 them with the inferred one.",
     bad_example: Example::File(
         "\

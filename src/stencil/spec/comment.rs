@@ -1,9 +1,10 @@
-//! Recognises specification comments and joins their continuation lines.
+//! Recognises specification comments, joins their continuation lines, and splits them at `;`.
 //!
 //! Entry point: [`specification_texts`]. Result: [`SpecificationText`], the joined text from its keyword on, with a map
 //! back to the source.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use camfort_source::indentation;
 
@@ -52,7 +53,7 @@ pub struct CommentText<'a> {
     pub statements_before: u32,
 }
 
-/// The text of one specification.
+/// The text of one specification. After a `;`, it repeats the keyword of its comment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SpecificationText {
     /// The joined text from the keyword on, without comment signs, markers, continuation signs and trailing comments.
@@ -63,16 +64,61 @@ pub struct SpecificationText {
     pub has_own_line: bool,
     /// The comments that form the specification, as indices into the list passed to `specification_texts`.
     pub comments: Range<usize>,
-    /// The start of each comment's part of the specification, as an offset in `text` and an offset in the source.
-    parts: Vec<(usize, u32)>,
+    /// The number of `;` before the specification in its comment.
+    pub position: usize,
+    whole: Arc<JoinedComment>,
+    /// The part of the whole comment that `text` ends with.
+    own_range: Range<usize>,
+}
+
+/// A specification comment with its continuation lines.
+#[derive(PartialEq, Eq, Debug)]
+struct JoinedComment {
+    text: Vec<u8>,
+    /// The start of each line's part, as an offset in `text` and an offset in the source.
+    lines: Vec<(usize, u32)>,
+}
+
+impl JoinedComment {
+    fn source_offset(&self, offset: usize) -> u32 {
+        let line = self.lines.partition_point(|(start, _)| *start <= offset).saturating_sub(1);
+        self.lines.get(line).map_or(0, |(start, source)| source.saturating_add((offset - start) as u32))
+    }
+
+    /// Returns the range of each specification in the comment, and its text with the keyword.
+    fn specifications(&self) -> impl Iterator<Item = (Range<usize>, Vec<u8>)> {
+        let keyword = &self.text[..self.text.iter().take_while(|byte| byte.is_ascii_alphabetic()).count()];
+        let (may_split, mut next) = (!is_declaration(keyword), 0);
+        self.text.split(move |&byte| may_split && byte == b';').map(move |part| {
+            let (is_first, end) = (next == 0, next + part.len());
+            next = end + 1;
+            let part = if is_first { part } else { part.trim_ascii_start() };
+            (end - part.len()..end, if is_first { part.to_vec() } else { [keyword, b" ", part].concat() })
+        })
+    }
 }
 
 impl SpecificationText {
-    /// Returns the source offset of a byte of the text. The end of the text maps to the offset after its last byte.
+    /// Returns the source offset of a byte of the text. The end of the text maps to the offset after its last byte, and
+    /// a repeated keyword to the start of the specification.
     pub fn source_offset(&self, offset: usize) -> u32 {
-        let offset = offset.min(self.text.len());
-        let part = self.parts.partition_point(|(start, _)| *start <= offset).saturating_sub(1);
-        self.parts.get(part).map_or(0, |(start, source)| source.saturating_add((offset - start) as u32))
+        let remaining = self.text.len().saturating_sub(offset).min(self.own_range.len());
+        self.whole.source_offset(self.own_range.end - remaining)
+    }
+
+    /// Returns whether a `;` follows the specification.
+    pub fn is_followed(&self) -> bool {
+        self.own_range.end < self.whole.text.len()
+    }
+
+    /// Returns the source offsets of the whole comment, from its keyword on.
+    pub fn comment_range(&self) -> Range<u32> {
+        self.whole.source_offset(0)..self.whole.source_offset(self.whole.text.len())
+    }
+
+    /// Returns the texts of all specifications of the comment.
+    pub fn comment_specifications(&self) -> Vec<String> {
+        self.whole.specifications().map(|(_, text)| String::from_utf8_lossy(text.trim_ascii_end()).into()).collect()
     }
 }
 
@@ -85,10 +131,15 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
         let first = next;
         next += 1;
         let Some((marker, start)) = recognise(comments[first].text) else { continue };
-        let specification = join_comments(comments, first, marker, start);
-        if is_intended_specification(marker, &specification.text) {
-            next = specification.comments.end;
-            specifications.push(specification);
+        let (whole, end) = join_comments(comments, first, marker, start);
+        if !is_intended_specification(marker, &whole.text) {
+            continue;
+        }
+        next = end;
+        let (whole, has_own_line) = (Arc::new(whole), comments[first].has_own_line);
+        for (position, (own_range, text)) in whole.specifications().enumerate() {
+            let (comments, whole) = (first..end, Arc::clone(&whole));
+            specifications.push(SpecificationText { text, marker, has_own_line, comments, position, whole, own_range });
         }
     }
     specifications
@@ -142,10 +193,11 @@ fn after_marker(comment: &[u8]) -> Option<(Marker, usize)> {
     Some((marker, offset + 1 + count_blanks(&comment[offset + 1..])))
 }
 
-fn join_comments(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usize) -> SpecificationText {
+/// Joins the comment at `first` with its continuation lines. Also returns the index of the next comment.
+fn join_comments(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usize) -> (JoinedComment, usize) {
     let first_comment = &comments[first];
     let mut text = without_trailing_comment(&first_comment.text[start..]).to_vec();
-    let mut parts = vec![(0, first_comment.start + start as u32)];
+    let mut lines = vec![(0, first_comment.start + start as u32)];
     let mut end = first + 1;
     while let Some(content_length) = text.trim_ascii_end().strip_suffix(b"&").map(<[u8]>::len) {
         let Some(next) = comments.get(end).filter(|next| continues(first_comment, next)) else { break };
@@ -156,7 +208,7 @@ fn join_comments(comments: &[CommentText<'_>], first: usize, marker: Marker, sta
             break;
         }
         text.truncate(content_length);
-        parts.push((content_length, next.start + offset as u32 + 1));
+        lines.push((content_length, next.start + offset as u32 + 1));
         let content = without_trailing_comment(&next.text[offset + 1..]);
         text.extend_from_slice(content);
         end += 1;
@@ -165,7 +217,7 @@ fn join_comments(comments: &[CommentText<'_>], first: usize, marker: Marker, sta
             break;
         }
     }
-    SpecificationText { text, marker, has_own_line: first_comment.has_own_line, comments: first..end, parts }
+    (JoinedComment { text, lines }, end)
 }
 
 /// Strips a trailing comment from a line of a specification. The specification language itself never uses `!`.
@@ -212,7 +264,7 @@ mod tests {
         let source: String = lines.iter().map(|line| format!("!{line}\n")).collect();
         let texts = specification_texts(&comments);
         for text in &texts {
-            for (offset, byte) in text.text.iter().enumerate() {
+            for (offset, byte) in text.text.iter().enumerate().skip(text.text.len() - text.own_range.len()) {
                 assert_eq!(source.as_bytes()[text.source_offset(offset) as usize], *byte);
             }
         }
@@ -261,6 +313,16 @@ mod tests {
         assert_eq!(texts(&["= stencil a, &"])[0].0, "stencil a, &");
         assert_eq!(texts(&["= stencil a, &", "= &", "= & c"]), [("stencil a, ".to_owned(), vec![20])]);
         assert_eq!(texts(&["= & stencil"]), []);
+    }
+
+    #[test]
+    fn a_semicolon_starts_a_specification_with_the_same_keyword() {
+        let only_texts = |lines| texts(lines).into_iter().map(|(text, _)| text).collect::<Vec<_>>();
+        assert_eq!(
+            only_texts(&["= Access r :: a;s &", "= & :: b; ! c;"]),
+            ["Access r :: a", "Access s  :: b", "Access "]
+        );
+        assert_eq!(only_texts(&["= region :: r = s; t = s"]), ["region :: r = s; t = s"]);
     }
 
     #[test]

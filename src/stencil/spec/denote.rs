@@ -19,11 +19,14 @@ const MAX_PRODUCTS: usize = 2048;
 /// The set of offsets that a region expression denotes for an array of a given rank.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Denotation {
-    /// The set of index vectors that the expression denotes.
+    /// The set of index vectors that the expression denotes. In a declaration, one product may contain another, because
+    /// a further factor `pointed` treats them differently.
     pub union: UnionNormalForm<Interval>,
     /// The products that have `pointed` without arguments as a factor, before it is applied. They are not yet part of
     /// `union`, which can be so only in a declaration.
     open_products: Vec<IntervalScheme>,
+    /// Whether a product was dropped because there were too many, and another one contains it.
+    is_reduced: bool,
     /// Number of products when the expression is written out as a sum of products. It is 0 if `pointed` occurs without
     /// arguments, because no sum of products means the same for every array.
     pub product_count: u64,
@@ -34,7 +37,7 @@ pub struct Denotation {
 
 impl Denotation {
     fn new(union: UnionNormalForm<Interval>, product_count: u64) -> Self {
-        Denotation { union, open_products: Vec::new(), product_count, names: BTreeMap::new() }
+        Denotation { union, open_products: Vec::new(), is_reduced: false, product_count, names: BTreeMap::new() }
     }
 
     /// Returns the name of a fixed index, given its dimension (from 1) and its encoding.
@@ -100,9 +103,9 @@ pub enum DenoteError {
 ///
 /// When a region variable is not in scope, a dimension exceeds the rank, or the expression is too large.
 pub fn denote(region: &Region, rank: usize, environment: &RegionEnvironment<'_>) -> Result<Denotation, DenoteError> {
-    let Denotation { union, open_products, product_count, names } = denote_declaration(region, rank, environment)?;
+    let Denotation { union, open_products, product_count, names, .. } = denote_declaration(region, rank, environment)?;
     if open_products.is_empty() {
-        return Ok(Denotation { names, ..Denotation::new(union, product_count) });
+        return Ok(Denotation { names, ..Denotation::new(union.drop_subsumed(), product_count) });
     }
     let complete = |mut product: IntervalScheme| {
         for (dimension, component) in
@@ -150,10 +153,11 @@ pub fn denote_declaration(
                 sum.product_count = sum.product_count.saturating_add(denotation.product_count);
                 sum.names.extend(denotation.names);
                 sum.open_products = distinct_products([sum.open_products, denotation.open_products].concat())?;
+                sum.is_reduced |= denotation.is_reduced;
                 schemes.extend(denotation.union.schemes().iter().cloned());
-                schemes = limit_products(rank, schemes)?;
+                schemes = limit_products(rank, schemes, &mut sum.is_reduced)?;
             }
-            Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..sum })
+            Ok(Denotation { union: UnionNormalForm::new(rank, schemes), ..sum })
         }
         Region::Product(operands) => {
             let mut product = Denotation::new(UnionNormalForm::unconstrained(rank), 1);
@@ -162,8 +166,8 @@ pub fn denote_declaration(
                 product.product_count = product.product_count.saturating_mul(next.product_count);
                 product.open_products = open_intersection(&product, &next)?;
                 product.names.extend(next.names);
-                let schemes = intersect(&product.union, &next.union)?;
-                product.union = UnionNormalForm::new(rank, schemes).drop_subsumed();
+                product.is_reduced |= next.is_reduced;
+                product.union = intersect(&product.union, &next.union, &mut product.is_reduced)?;
             }
             Ok(product)
         }
@@ -191,6 +195,9 @@ fn points_of(
 
 /// Returns the products of two regions that have `pointed` without arguments as a factor.
 fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<IntervalScheme>, DenoteError> {
+    if left.is_reduced && !right.open_products.is_empty() || right.is_reduced && !left.open_products.is_empty() {
+        return Err(DenoteError::TooLarge);
+    }
     let mut products = Vec::new();
     let all_right = [right.union.schemes(), &right.open_products].concat();
     for (lefts, rights) in [(&left.open_products[..], &all_right), (left.union.schemes(), &right.open_products)] {
@@ -270,27 +277,35 @@ fn restrict(
     };
     let schemes = denotation.union.schemes().iter().map(to_rank);
     let open_products = denotation.open_products.iter().map(to_rank).collect();
-    Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), open_products, ..denotation })
+    Ok(Denotation { union: UnionNormalForm::new(rank, schemes), open_products, ..denotation })
 }
 
 fn intersect(
     left: &UnionNormalForm<Interval>,
     right: &UnionNormalForm<Interval>,
-) -> Result<Vec<IntervalScheme>, DenoteError> {
+    is_reduced: &mut bool,
+) -> Result<UnionNormalForm<Interval>, DenoteError> {
     let mut intersections = Vec::new();
     for left_scheme in left.schemes() {
         intersections.extend(right.schemes().iter().filter_map(|right_scheme| left_scheme.intersection(right_scheme)));
-        intersections = limit_products(left.rank(), intersections)?;
+        intersections = limit_products(left.rank(), intersections, is_reduced)?;
     }
-    Ok(intersections)
+    intersections.sort_unstable();
+    intersections.dedup();
+    Ok(UnionNormalForm::new(left.rank(), intersections))
 }
 
-/// If a region has more than `MAX_PRODUCTS` products, removes each product that another one contains. Fails if too many
-/// products remain.
-fn limit_products(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<IntervalScheme>, DenoteError> {
+/// If a region has more than `MAX_PRODUCTS` products, removes each product that another one contains, and sets
+/// `is_reduced`. Fails if too many products remain.
+fn limit_products(
+    rank: usize,
+    schemes: Vec<IntervalScheme>,
+    is_reduced: &mut bool,
+) -> Result<Vec<IntervalScheme>, DenoteError> {
     if schemes.len() <= MAX_PRODUCTS {
         return Ok(schemes);
     }
+    *is_reduced = true;
     let union = UnionNormalForm::new(rank, schemes).drop_subsumed();
     if union.schemes().len() > MAX_PRODUCTS / 2 {
         return Err(DenoteError::TooLarge);
@@ -308,6 +323,16 @@ mod tests {
             Ok(SpecificationLine::Declaration(declaration)) => declaration.region,
             unexpected => panic!("{unexpected:?}"),
         }
+    }
+
+    #[test]
+    fn pointed_completes_each_product_as_it_is_written() {
+        let union = |text| meaning(text, 2).map(|denotation| denotation.union);
+        let long_form = "forward(depth=1, dim=1)*pointed(dim=2) + pointed(dim=1)*forward(depth=1, dim=2)";
+        assert_eq!(
+            union("(forward(depth=1, dim=1)*pointed(dim=2) + forward(depth=1, dim=2))*pointed"),
+            union(long_form)
+        );
     }
 
     fn meaning(text: &str, rank: usize) -> Result<Denotation, DenoteError> {

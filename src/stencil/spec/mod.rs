@@ -9,6 +9,7 @@ mod attribute;
 mod comment;
 mod denote;
 mod glossary;
+mod layout;
 mod operator;
 mod paper;
 mod parse;
@@ -23,10 +24,10 @@ pub use comment::{
 };
 pub use denote::{Denotation, DenoteError, MAX_RANK, RegionEnvironment, denote, denote_declaration, shorter_region};
 pub use glossary::{WORDS, Word, WordKind, word_page};
+pub use layout::{CommentLayout, is_plain_pointed, merged_specifications, with_variables};
 pub use paper::to_paper_model;
 pub use parse::{MAX_NESTING, OldSpelling, ParsedSpecification, SyntaxError, parse};
-pub use print::specification_text;
 pub use tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
-    SpecificationLine, SpelledName, flatten, shifted_name, union_to_region,
+    SpecificationLine, SpelledName, flatten, shifted_name, union_to_region, union_to_short_region,
 };

@@ -209,7 +209,7 @@ impl SpecificationParser {
             variables.push(variable);
             input = rest;
         }
-        let (input, ()) = end(input, "',', another variable or the end of the line")?;
+        let (input, ()) = end(input, "',', ';', another variable or the end of the line")?;
         let specification = Specification { kind, read_once, approximation, region, variables };
         Ok((input, SpecificationLine::Specification(specification)))
     }

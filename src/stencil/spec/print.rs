@@ -3,28 +3,11 @@
 
 use std::fmt::{Display, Formatter, Result};
 
-use camfort_math::region::{DecodedIndex, Direction, Interval, IntervalKind, UnionNormalForm};
+use camfort_math::region::{DecodedIndex, Direction, IntervalKind};
 
 use super::tree::{
-    Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
-    SpecificationLine, SpelledName, union_to_region,
+    Approximation, ComputationKind, Region, RegionConstant, RegionDeclaration, Specification, SpecificationLine,
 };
-
-/// Returns the text of an inferred specification, such as
-/// `stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: a`. Returns `None` if there is no array, if the union
-/// is empty or all of Z^N, or if `names` lacks the name of a constant.
-pub fn specification_text<V: AsRef<str>>(
-    kind: ComputationKind,
-    read_once: bool,
-    approximation: Approximation,
-    union: &UnionNormalForm<Interval>,
-    names: IndexNames<'_>,
-    variables: &[V],
-) -> Option<String> {
-    let region = union_to_region(union, names)?;
-    let variables: Vec<SpelledName> = variables.iter().map(|name| SpelledName::new(name.as_ref())).collect();
-    (!variables.is_empty()).then(|| Specification { kind, read_once, approximation, region, variables }.to_string())
-}
 
 impl Display for ComputationKind {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
@@ -146,10 +129,13 @@ impl Display for SpecificationLine {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use camfort_math::region::{Component, InferredRegions, RegionLanguage, Scheme, infer_regions};
+    use camfort_math::region::{
+        Component, InferredRegions, Interval, RegionLanguage, Scheme, UnionNormalForm, infer_regions,
+    };
 
-    fn exact(offsets: &[[i64; 2]]) -> UnionNormalForm<Interval> {
+    use crate::spec::{union_to_region, union_to_short_region};
+
+    fn exact<const RANK: usize>(offsets: &[[i64; RANK]]) -> UnionNormalForm<Interval> {
         let reads: Vec<_> = offsets.iter().map(|point| Scheme::new(point.map(Component::Within).to_vec())).collect();
         match infer_regions(&reads, RegionLanguage::Paper) {
             InferredRegions::Exact(union) => union,
@@ -159,48 +145,25 @@ mod tests {
 
     #[test]
     fn inferred_unions_have_their_normal_form() {
-        let star = exact(&[[0, 0], [1, 0], [-1, 0], [0, 1], [0, -1]]);
-        assert_eq!(
-            specification_text(
-                ComputationKind::Stencil,
-                true,
-                Approximation::Exact,
-                &star,
-                &|_, _| None,
-                &["a", "Sea%b"]
-            )
-            .as_deref(),
-            Some(
-                "stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) \
-                 :: a, Sea%b"
-            )
-        );
-        let corner = exact(&[[1, -2], [1, -1]]);
-        assert_eq!(
-            specification_text(ComputationKind::Access, false, Approximation::AtMost, &corner, &|_, _| None, &["a"])
-                .as_deref(),
-            Some("access atMost, forward(depth=1, dim=1, nonpointed)*backward(depth=2, dim=2, nonpointed) :: a")
-        );
-        let no_names: &[&str] = &[];
-        assert_eq!(
-            specification_text(ComputationKind::Access, false, Approximation::AtMost, &corner, &|_, _| None, no_names),
-            None
-        );
-        let everything = UnionNormalForm::unconstrained(2);
-        assert_eq!(
-            specification_text(ComputationKind::Access, false, Approximation::Exact, &everything, &|_, _| None, &["a"]),
-            None
-        );
-        assert_eq!(
-            specification_text(
-                ComputationKind::Access,
-                false,
-                Approximation::Exact,
-                &UnionNormalForm::empty(2),
-                &|_, _| None,
-                &["a"]
-            ),
-            None
-        );
+        let text = |union| union_to_region(&union, &|_, _| None).map(|region| region.to_string());
+        let star = text(exact(&[[0, 0], [1, 0], [-1, 0], [0, 1], [0, -1]]));
+        assert_eq!(star.unwrap(), "pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2)");
+        let corner = text(exact(&[[1, -2], [1, -1]]));
+        assert_eq!(corner.unwrap(), "forward(depth=1, dim=1, nonpointed)*backward(depth=2, dim=2, nonpointed)");
+        assert_eq!(text(UnionNormalForm::unconstrained(2)), None);
+        assert_eq!(text(UnionNormalForm::empty(2)), None);
+    }
+
+    #[test]
+    fn the_short_form_names_only_the_dimensions_that_matter() {
+        let origin = Some(Component::Within(Interval::ORIGIN));
+        let text = |offsets: &[[i64; 3]], implied: [_; 3]| {
+            union_to_short_region(&exact(offsets), &|_, _| None, &implied).map(|region| region.to_string())
+        };
+        assert_eq!(text(&[[0, 0, 0]], [origin; 3]).unwrap(), "pointed");
+        assert_eq!(text(&[[0, 0, 0]], [origin, None, origin]).unwrap(), "pointed(dim=2)*pointed");
+        assert_eq!(text(&[[0, 0, 0]], [None; 3]), None);
+        let corner = text(&[[0, 0, 0], [1, 0, 0], [0, 1, 0]], [origin, origin, None]);
+        assert_eq!(corner.unwrap(), "(forward(depth=1, dim=1) + forward(depth=1, dim=2))*pointed(dim=3)*pointed");
     }
 }

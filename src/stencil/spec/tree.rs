@@ -197,17 +197,52 @@ pub type IndexNames<'n> = &'n dyn Fn(usize, i64) -> Option<String>;
 pub fn union_to_region(union: &UnionNormalForm<Interval>, names: IndexNames<'_>) -> Option<Region> {
     let mut terms: Vec<IntervalScheme> = union.schemes().iter().flat_map(split).collect();
     terms.sort_by(|left, right| compare_products(left, right, names));
-    let terms = terms.iter().map(|term| convert_product(term, names));
+    let terms = terms.iter().map(|term| flatten(convert_factors(term, names)?, Region::Product));
     flatten(terms.collect::<Option<Vec<_>>>()?, Region::Sum)
 }
 
-fn convert_product(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Region> {
+/// Converts a union to an expression with the factor `pointed`, without the constants that this factor implies.
+///
+/// `implied` has the meaning of `pointed` for each dimension, or `None` if the dimension must be named. Returns `None` if
+/// the factor saves nothing, or would constrain a dimension that the union leaves open.
+pub fn union_to_short_region(
+    union: &UnionNormalForm<Interval>,
+    names: IndexNames<'_>,
+    implied: &[Option<Component<Interval>>],
+) -> Option<Region> {
+    let (mut terms, mut saves): (Vec<IntervalScheme>, _) = (union.schemes().iter().flat_map(split).collect(), false);
+    for (component, implied) in terms.iter_mut().flat_map(|term| term.components.iter_mut().zip(implied)) {
+        if *implied == Some(*component) {
+            saves |= !std::mem::replace(component, Component::Unconstrained).is_unconstrained();
+        } else if component.is_unconstrained() {
+            return None;
+        }
+    }
+    let mut common = terms.first().filter(|_| saves)?.clone();
+    for (dimension, component) in common.components.iter_mut().enumerate() {
+        if terms.iter().all(|term| term.components[dimension] == *component) {
+            terms.iter_mut().for_each(|term| term.components[dimension] = Component::Unconstrained);
+        } else {
+            *component = Component::Unconstrained;
+        }
+    }
+    terms.sort_by(|left, right| {
+        let first_dimension = |term: &IntervalScheme| term.components.iter().position(|part| !part.is_unconstrained());
+        first_dimension(left).cmp(&first_dimension(right)).then_with(|| compare_products(left, right, names))
+    });
+    let term = |term| Some(flatten(convert_factors(term, names)?, Region::Product).unwrap_or(Region::Pointed));
+    let sum = terms.iter().map(term).collect::<Option<Vec<_>>>()?;
+    let mut factors = Vec::from_iter((sum.len() > 1).then_some(Region::Sum(sum)));
+    factors.extend(convert_factors(&common, names)?.into_iter().chain([Region::Pointed]));
+    flatten(factors, Region::Product)
+}
+
+fn convert_factors(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Vec<Region>> {
     let factor = |(dimension, component): (usize, &Component<Interval>)| match component {
         Component::Within(interval) => Some(convert_interval(interval, dimension + 1, names).map(Region::Constant)),
         Component::Unconstrained => None,
     };
-    let factors = product.components.iter().enumerate().filter_map(factor).collect::<Option<Vec<_>>>()?;
-    flatten(factors, Region::Product)
+    product.components.iter().enumerate().filter_map(factor).collect()
 }
 
 fn convert_interval(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<RegionConstant> {

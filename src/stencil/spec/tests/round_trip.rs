@@ -35,6 +35,7 @@ fn region_without_offsets(region: Region) -> Region {
             };
             Region::Constant(placeless_constant.expect("it was one before"))
         }
+        Region::Pointed | Region::Operator { .. } => region,
         Region::Variable(name) => Region::Variable(SpelledName::new(name.text)),
         Region::Sum(operands) => Region::Sum(operands.into_iter().map(region_without_offsets).collect()),
         Region::Product(operands) => Region::Product(operands.into_iter().map(region_without_offsets).collect()),
@@ -89,7 +90,8 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
 }
 
 fn region(is_directed: bool) -> impl Strategy<Value = Region> {
-    let leaf = prop_oneof![4 => constant(is_directed), 1 => name().prop_map(Region::Variable)];
+    let leaf =
+        prop_oneof![4 => constant(is_directed), 1 => Just(Region::Pointed), 1 => name().prop_map(Region::Variable)];
     leaf.prop_recursive(4, 24, 4, |operand| {
         prop_oneof![
             prop::collection::vec(operand.clone(), 2..4).prop_map(Region::Sum),

@@ -1,0 +1,52 @@
+//! Recognises a specification that an edit has separated from its statement.
+
+use camfort_semantics::flow::assignment_of;
+use camfort_semantics::names::Resolved;
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{Expression, ExpressionKind, Name, StatementId, StatementKind, Tree};
+
+use crate::spec::{ComputationKind, Specification};
+
+/// The number of statements after a comment in which its statement is searched for.
+const MAX_DISTANCE: u32 = 8;
+
+/// Returns a message for a specification that does not fit the statement `next`, if that statement is an IF or an
+/// assignment to a scalar, and the specification seems to belong to an assignment shortly after it.
+pub(crate) fn stranded_message(
+    tree: &Tree,
+    resolved: &Resolved,
+    next: StatementId,
+    specification: &Specification,
+) -> Option<String> {
+    let assigned_scalar = |statement: StatementId| {
+        let name = assignment_of(&tree.statements[statement].kind)?.0.as_name()?.name;
+        resolved.symbol(resolved.symbol_at(statement, name)?).is_scalar_variable().then_some(name)
+    };
+    let is_stencil = specification.kind == ComputationKind::Stencil;
+    let (position, mut names) = match (&tree.statements.get(next)?.kind, assigned_scalar(next)) {
+        (_, Some(name)) if is_stencil => {
+            (format!("the assignment to the scalar '{}'", tree.names.text(name)), vec![name])
+        }
+        (StatementKind::IfThen(_), _) => ("an IF statement".to_owned(), Vec::new()),
+        _ => return None,
+    };
+    let arrays = specification.variables.iter();
+    names.extend(arrays.filter_map(|array| tree.names.get(array.key().rsplit('%').next()?)));
+    let owner = (1..=MAX_DISTANCE).map(|distance| StatementId::from_raw(next.raw() + distance)).find(|&statement| {
+        let assignment = tree.statements.get(statement).and_then(|statement| assignment_of(&statement.kind));
+        assignment.is_some_and(|(_, value, _)| mentions(value, &names))
+            && tree.unit_of[statement] == tree.unit_of[next]
+            && !(is_stencil && assigned_scalar(statement).is_some())
+    })?;
+    let line = tree.source.texts.locate(tree.statements[owner].span).1.line;
+    Some(format!("The specification is stranded above {position}: it seems to belong to line {line}"))
+}
+
+fn mentions(value: &Expression, names: &[Name]) -> bool {
+    let mut is_mentioned = false;
+    walk_subexpressions(value, &mut |expression| {
+        let ExpressionKind::Reference(reference) = &expression.kind else { return };
+        is_mentioned |= reference.parts.iter().any(|part| names.contains(&part.name.name));
+    });
+    is_mentioned
+}

@@ -1,0 +1,94 @@
+//! Selects the specifications that `infer` writes without `--all`.
+//!
+//! A statement is annotated if it reads a neighbour. Its comment must be understandable from the code next to it, so it
+//! omits a *distant* array, which reaches the statement only through scalars that are assigned far away:
+//!
+//! - If the distant array is read at no neighbour, it gets no specification.
+//! - Otherwise the assignments to those scalars, the *parts*, are annotated instead. If some part cannot be, the array
+//!   stays in the comment of the root, so that no neighbour is left unchecked.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_syntax::StatementId;
+
+use super::{CoveredArrays, Inference, InferredComputation};
+use crate::computations::ArrayAccess;
+
+/// The statements in which a computation reads one array.
+#[derive(Clone, Debug)]
+pub(super) struct ArraySource {
+    /// The array as spelt in the source.
+    name: String,
+    statements: BTreeSet<StatementId>,
+    is_distant: bool,
+    reads_neighbour: bool,
+}
+
+impl ArraySource {
+    pub(super) fn new(access: &ArrayAccess, statement: StatementId) -> Self {
+        ArraySource {
+            name: access.spelling.clone(),
+            statements: access.reads.iter().map(|read| read.statement).collect(),
+            is_distant: access.is_distant_from(statement),
+            reads_neighbour: access.reads_neighbour(),
+        }
+    }
+}
+
+impl Inference {
+    /// Returns the computations that `infer --all` annotates.
+    pub(crate) fn roots(mut self) -> Self {
+        self.computations.retain(|computation| computation.is_root);
+        self
+    }
+
+    /// Returns the computations with the specifications that `infer` writes by default. An array that already has a
+    /// specification at its root needs none at the parts.
+    pub(crate) fn selected(mut self, covered_arrays: &CoveredArrays) -> Self {
+        let mut parts = BTreeMap::new();
+        for part in self.computations.iter_mut().filter(|computation| !computation.is_root) {
+            let statement = part.statement;
+            part.retain_arrays(|array| array.statements.contains(&statement));
+            let names = part.specifications.iter().flat_map(|specification| &specification.variables);
+            let names = BTreeSet::from_iter(names.map(|name| name.to_ascii_lowercase()));
+            parts.extend(part.reads_neighbour.then_some((statement, names)));
+        }
+        let mut needed_parts = BTreeSet::<StatementId>::new();
+        for root in self.computations.iter_mut().filter(|computation| computation.is_root) {
+            let (covered_names, had_specifications) = (covered_arrays.get(&root.id()), !root.specifications.is_empty());
+            root.retain_arrays(|array| {
+                let name = array.name.to_ascii_lowercase();
+                if !array.is_distant || covered_names.is_some_and(|names| names.contains(&name)) {
+                    return true;
+                }
+                let is_specified_in = |statement| parts.get(statement).is_some_and(|names| names.contains(&name));
+                let moves = array.reads_neighbour && array.statements.iter().all(is_specified_in);
+                needed_parts.extend(array.statements.iter().filter(|_| moves));
+                array.reads_neighbour && !moves
+            });
+            if !root.reads_neighbour {
+                root.is_skipped = had_specifications;
+                root.specifications.clear();
+                root.boundary_subscripts.clear();
+            }
+        }
+        self.computations.retain(|computation| computation.is_root || needed_parts.contains(&computation.statement));
+        self
+    }
+}
+
+impl InferredComputation {
+    /// Removes the specifications of some arrays. The computation no longer reads a neighbour if only they did.
+    fn retain_arrays(&mut self, mut is_retained: impl FnMut(&ArraySource) -> bool) {
+        let removed: Vec<ArraySource> = self.sources.extract_if(.., |array| !is_retained(array)).collect();
+        if removed.is_empty() {
+            return;
+        }
+        let is_removed = |name: &str| removed.iter().any(|array| array.name == name);
+        self.remove_specifications(is_removed);
+        self.boundary_subscripts.retain(|subscript| !is_removed(&subscript.variable));
+        if removed.iter().any(|array| array.reads_neighbour) {
+            self.reads_neighbour &= self.sources.iter().any(|array| array.reads_neighbour);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! Arranges specifications in comment lines.
+
+use std::collections::BTreeMap;
+
+use camfort_source::SourceText;
+
+use super::comment::recognise;
+use super::tree::SpelledName;
+
+/// The line lengths that style guides commonly set.
+const USUAL_WIDTHS: [usize; 4] = [80, 100, 120, 132];
+
+/// The way in which specifications are arranged in the comment lines of one file.
+#[derive(Clone, Copy, Debug)]
+pub struct CommentLayout {
+    /// The maximum number of characters in a line.
+    width: usize,
+    /// Whether `;` joins specifications.
+    joins: bool,
+}
+
+impl CommentLayout {
+    /// The layout that never breaks a line.
+    pub const ONE_LINE: Self = CommentLayout { width: usize::MAX, joins: true };
+
+    /// Returns the layout for a file. Without a `line_length`, the width is the smallest usual one that the file's other
+    /// lines keep. In paper mode, each specification has its own line, and there is no default width.
+    pub fn new(text: &SourceText, line_length: Option<usize>, paper_mode: bool) -> Self {
+        let default_width = || if paper_mode { usize::MAX } else { usual_width(text) };
+        CommentLayout { width: line_length.unwrap_or_else(default_width), joins: !paper_mode }
+    }
+
+    /// Returns the comment lines for some specifications, each of which starts with its keyword. Each line starts with
+    /// `prefix`: the indentation, the comment sign, the marker and a blank.
+    pub fn lines(self, prefix: &[u8], specifications: &[String]) -> Vec<Vec<u8>> {
+        let width = self.width.saturating_sub(prefix.len());
+        let mut comments: Vec<String> = Vec::new();
+        for specification in specifications {
+            let (keyword, rest) = specification.split_once(' ').unwrap_or_default();
+            let has_room = |comment: &&mut String| {
+                self.joins
+                    && comment.split_once(' ').is_some_and(|(first_word, _)| first_word == keyword)
+                    && comment.len() + "; ".len() + rest.len() <= width
+            };
+            match comments.iter_mut().find(has_room) {
+                Some(comment) => comment.extend(["; ", rest]),
+                None => comments.push(specification.clone()),
+            }
+        }
+        let lines = comments.iter().flat_map(|comment| wrapped(comment, width));
+        lines.map(|line| [prefix, line.as_bytes()].concat()).collect()
+    }
+}
+
+fn usual_width(text: &SourceText) -> usize {
+    let is_specification = |line: &[u8]| line.trim_ascii_start().get(1..).and_then(recognise).is_some();
+    let lines = (1..=text.line_count()).map(|number| text.line(number).trim_ascii_end());
+    let long_lines = lines.filter(|line| line.len() > USUAL_WIDTHS[0] && !is_specification(line));
+    let longest = long_lines.map(|line| String::from_utf8_lossy(line).chars().count()).max().unwrap_or(0);
+    let [.., widest] = USUAL_WIDTHS;
+    USUAL_WIDTHS.into_iter().find(|&width| longest <= width).unwrap_or(widest)
+}
+
+/// Merges the printed specifications that differ only in their arrays. The result is sorted by the first array, but a
+/// plain `pointed` comes last.
+pub fn merged_specifications<'t>(texts: impl IntoIterator<Item = &'t str>) -> Vec<String> {
+    let mut names_by_head: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (head, names) in texts.into_iter().filter_map(|text| text.rsplit_once(" :: ")) {
+        names_by_head.entry(head).or_default().extend(names.split(", "));
+    }
+    let mut specifications = Vec::new();
+    for (head, mut names) in names_by_head {
+        names.sort_by_cached_key(|name| name.to_ascii_lowercase());
+        names.dedup_by(|left, right| left.eq_ignore_ascii_case(right));
+        specifications.push((is_plain_pointed(head), names[0].to_ascii_lowercase(), head, names));
+    }
+    // For one array, the lower bound comes first, because `atLeast` sorts before `atMost`.
+    specifications.sort();
+    specifications.into_iter().map(|(.., head, names)| format!("{head} :: {}", names.join(", "))).collect()
+}
+
+/// Returns the text of a specification with another list of arrays, or `None` if that list is empty.
+pub fn with_variables(text: &str, variables: &[&SpelledName]) -> Option<String> {
+    let (head, _) = text.rsplit_once("::").filter(|_| !variables.is_empty())?;
+    Some(format!("{head}:: {}", Vec::from_iter(variables.iter().map(|name| name.text.as_str())).join(", ")))
+}
+
+/// Returns whether the part of a printed specification before `::` has the region `pointed`.
+pub fn is_plain_pointed(head: &str) -> bool {
+    head.ends_with(" pointed") && !head.contains('(')
+}
+
+/// Breaks a comment into lines of at most `width` characters, where possible. `&` ends each continued line and starts
+/// the next one.
+fn wrapped(mut rest: &str, width: usize) -> Vec<String> {
+    let (mut lines, mut start) = (Vec::new(), "");
+    while start.len() + rest.len() > width {
+        let Some(position) = break_position(rest, width.saturating_sub(start.len() + " &".len())) else { break };
+        lines.push(format!("{start}{} &", rest[..position].trim_end()));
+        (start, rest) = ("& ", rest[position..].trim_start());
+    }
+    lines.push(format!("{start}{rest}"));
+    lines
+}
+
+/// Returns the last position after a blank, `*` or `+` that has at most `width` characters before it, preferably not in
+/// a list of attributes. If there is none, returns the first such position.
+fn break_position(text: &str, width: usize) -> Option<usize> {
+    let positions =
+        || text.match_indices([' ', '*', '+']).map(|(position, _)| position + 1).filter(|&end| end < text.len());
+    let fitting = || positions().take_while(|&end| text[..end].trim_end().len() <= width);
+    let is_in_attributes =
+        |end: usize| text[..end].ends_with(", ") && text[end..].matches(['(', ')']).next() == Some(")");
+    fitting().filter(|&end| !is_in_attributes(end)).last().or_else(|| fitting().last()).or_else(|| positions().next())
+}
+
+#[cfg(test)]
+mod tests {
+    use camfort_source::SourceTexts;
+
+    use super::*;
+
+    fn lines(specifications: &[&str], width: usize) -> Vec<String> {
+        let specifications: Vec<String> = specifications.iter().map(ToString::to_string).collect();
+        let lines = CommentLayout { width, joins: true }.lines(b"  != ", &specifications);
+        lines.into_iter().map(|line| String::from_utf8(line).expect("text")).collect()
+    }
+
+    #[test]
+    fn a_long_line_is_broken_between_constants() {
+        let text = "stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: a";
+        assert_eq!(lines(&[text], 80), [format!("  != {text}")]);
+        let expected = ["  != stencil readOnce, pointed(dim=1)* &", "  != & centered(depth=1, dim=2) :: a"];
+        assert_eq!(lines(&[text], 60), expected);
+        assert_eq!(lines(&["access readOnce"], 3), ["  != access &", "  != & readOnce"]);
+        assert!(lines(&[text], 26).iter().all(|line| line.len() <= 26));
+    }
+
+    #[test]
+    fn specifications_with_one_keyword_share_a_line_that_has_room() {
+        let texts =
+            ["stencil diff(dim=1) :: a", "access pointed :: m", "stencil diff(dim=2) :: b", "stencil pointed :: c"];
+        let expected = ["stencil diff(dim=1) :: a; pointed :: c", "access pointed :: m", "stencil diff(dim=2) :: b"];
+        assert_eq!(lines(&texts, 43), expected.map(|text| format!("  != {text}")));
+    }
+
+    #[test]
+    fn the_width_follows_the_lines_that_are_not_specifications() {
+        let width = |line: String| usual_width(SourceTexts::new("a.f90", line.into_bytes()).root());
+        assert_eq!([80, 81, 120, 121, 400].map(|length| width("é".repeat(length))), [80, 100, 120, 132, 132]);
+        assert_eq!(width(format!("  != stencil pointed :: {}", "a".repeat(100))), 80);
+    }
+}

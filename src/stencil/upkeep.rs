@@ -1,0 +1,215 @@
+//! The edits of `infer --update` and `infer --remove`.
+//!
+//! An update has two steps. The first deletes the claims that `check` rejects, and the second is an ordinary `infer`.
+//! The result therefore passes `check` in every configuration, and a comment that is still true is never deleted.
+//!
+//! The edits work on the lines of a file, so that they reach every preprocessor branch.
+
+use std::collections::BTreeSet;
+
+use camfort_diagnostics::edit::{LineChange, LineInsertion, apply_changes, apply_insertions};
+use camfort_source::{LineRole, SourceForm, SourceTexts, line_role};
+
+use crate::StencilOptions;
+use crate::attach::{CommentLines, comment_sign_offset};
+use crate::check::StaleClaim;
+use crate::spec::{
+    CommentText, Marker, Specification, SpecificationLine, SpecificationText, parse, specification_texts,
+    with_variables,
+};
+
+/// A source file with its specification comments.
+#[derive(Debug)]
+pub struct CommentedText {
+    texts: SourceTexts,
+    form: SourceForm,
+    comments: Vec<Comment>,
+}
+
+/// One specification comment with its continuation lines.
+#[derive(Debug)]
+struct Comment {
+    lines: CommentLines,
+    specifications: Vec<SpecificationText>,
+    /// The number of lines of code before the comment. Edits of comments do not change it.
+    anchor: u32,
+}
+
+/// A claim that an update has changed or deleted.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ChangedClaim {
+    /// The line of the comment before the update, from 1.
+    pub line: u32,
+    pub array: String,
+    /// The old specification, without its arrays.
+    pub old: String,
+    /// The new specification of the array, or `None` if it no longer has one.
+    pub new: Option<String>,
+}
+
+/// The specifications of one array above one statement.
+#[derive(Debug)]
+struct Claim {
+    anchor: u32,
+    line: u32,
+    array: String,
+    text: String,
+}
+
+impl CommentedText {
+    /// Finds the specification comments in the text of a file.
+    pub fn new(bytes: Vec<u8>, form: SourceForm) -> Self {
+        let texts = SourceTexts::new("", bytes);
+        let (root, mut lines, mut statements_before) = (texts.root(), Vec::new(), 0);
+        for number in 1..=root.line_count() {
+            let line = root.line(number);
+            if let Some(sign) = comment_sign_offset(form, line) {
+                let start = root.line_start(number) + sign as u32 + 1;
+                lines.push(CommentText { text: &line[sign + 1..], start, has_own_line: true, statements_before });
+            } else {
+                statements_before += u32::from(line_role(line, form) != LineRole::Comment);
+            }
+        }
+        let comment = |specifications: &[SpecificationText]| {
+            let (first, specifications) = (&specifications[0], specifications.to_vec());
+            let anchor = lines[first.comments.start].statements_before;
+            Some(Comment { lines: CommentLines::new(&texts, first)?, specifications, anchor })
+        };
+        let comments = specification_texts(&lines).chunk_by(|_, next| next.position > 0).filter_map(comment).collect();
+        CommentedText { texts, form, comments }
+    }
+
+    pub fn bytes(&self) -> &[u8] {
+        &self.texts.root().bytes
+    }
+
+    pub fn has_comments(&self) -> bool {
+        !self.comments.is_empty()
+    }
+
+    /// Returns another version of the same file.
+    pub fn with_bytes(&self, bytes: Vec<u8>) -> Self {
+        CommentedText::new(bytes, self.form)
+    }
+
+    /// Returns the text without its specifications and region declarations. A documentation comment that only looks
+    /// like a specification stays.
+    pub fn without_specifications(&self) -> Vec<u8> {
+        let is_specification = |text: &SpecificationText| text.marker == Marker::Equals || parse(&text.text).is_ok();
+        let comments = self.comments.iter().filter(|comment| comment.specifications.iter().any(is_specification));
+        apply_changes(self.bytes(), &Vec::from_iter(comments.map(|comment| deletion(&comment.lines))))
+    }
+
+    /// Returns the text without some of its claims.
+    pub fn without_claims(&self, claims: &BTreeSet<StaleClaim>, options: &StencilOptions) -> Vec<u8> {
+        let (layout, mut changes) = (options.layout(self.texts.root()), Vec::new());
+        for Comment { lines, specifications, .. } in &self.comments {
+            let is_stale = |array| claims.contains(&StaleClaim { line: lines.first_line, array });
+            let remainder = |(text, unchanged): (&SpecificationText, &String)| {
+                let variables = parsed(text).map_or_else(Vec::new, |specification| specification.variables);
+                let kept: Vec<_> =
+                    variables.iter().filter(|name| !is_stale(Some((text.position, name.key())))).collect();
+                if kept.len() == variables.len() { Some(unchanged.clone()) } else { with_variables(unchanged, &kept) }
+            };
+            let texts: Vec<String> = specifications.iter().zip(&lines.specifications).filter_map(remainder).collect();
+            if is_stale(None) {
+                changes.push(deletion(lines));
+            } else if texts != lines.specifications {
+                changes.push(lines.rewritten(&texts, layout));
+            }
+        }
+        apply_changes(self.bytes(), &changes)
+    }
+
+    /// Returns the text with new comment lines. Where they follow comments in the form that `infer` writes, all are
+    /// arranged together, as if they had been inferred at once.
+    pub fn with_merged(&self, insertions: &[LineInsertion], options: &StencilOptions) -> Vec<u8> {
+        let edited = self.with_bytes(apply_insertions(self.bytes(), insertions));
+        let new_lines: BTreeSet<u32> =
+            insertions.iter().zip(0..).map(|(line, count)| line.before_line + count).collect();
+        let is_mergeable = |previous: &Comment, next: &Comment| {
+            let (previous, next) = (&previous.lines, &next.lines);
+            previous.first_line + previous.line_count == next.first_line
+                && previous.prefix == next.prefix
+                && previous.has_inferred_form()
+                && next.has_inferred_form()
+        };
+        let (layout, mut changes) = (options.layout(self.texts.root()), Vec::new());
+        for group in edited.comments.chunk_by(is_mergeable) {
+            let is_new = |comment: &Comment| new_lines.contains(&comment.lines.first_line);
+            if !is_new(&group[0]) && group.iter().any(is_new) {
+                let texts: Vec<String> =
+                    group.iter().flat_map(|comment| comment.lines.specifications.clone()).collect();
+                changes.push(group[0].lines.rewritten(&texts, layout));
+                changes.extend(group[1..].iter().map(|comment| deletion(&comment.lines)));
+            }
+        }
+        apply_changes(edited.bytes(), &changes)
+    }
+
+    /// Returns the claims whose meaning differs in an updated text. A claim that has only moved to the next statement
+    /// that reads its array is not listed.
+    pub fn changed_claims(&self, updated: &CommentedText) -> Vec<ChangedClaim> {
+        let (mut old_claims, mut new_claims) = (self.claims(), updated.claims());
+        let key = |claim: &Claim| (claim.anchor, claim.array.to_ascii_lowercase(), claim.text.clone());
+        let (old_keys, new_keys): (BTreeSet<_>, BTreeSet<_>) =
+            (old_claims.iter().map(key).collect(), new_claims.iter().map(key).collect());
+        old_claims.retain(|claim| !new_keys.contains(&key(claim)));
+        new_claims.retain(|claim| !old_keys.contains(&key(claim)));
+        let change = |old: Claim| {
+            let later_claims = &new_claims[new_claims.partition_point(|new| new.anchor < old.anchor)..];
+            let mut nearby_claims = later_claims.iter().take_while(|new| new.anchor <= old.anchor + MAX_MOVE);
+            let new = nearby_claims.find(|new| new.array.eq_ignore_ascii_case(&old.array)).map(|new| new.text.clone());
+            (new.as_ref() != Some(&old.text)).then_some(ChangedClaim {
+                line: old.line,
+                array: old.array,
+                old: old.text,
+                new,
+            })
+        };
+        old_claims.into_iter().filter_map(change).collect()
+    }
+
+    /// Returns the claims in source order.
+    fn claims(&self) -> Vec<Claim> {
+        let mut claims = Vec::new();
+        for group in self.comments.chunk_by(|previous, next| previous.anchor == next.anchor) {
+            let first = claims.len();
+            for Comment { lines, specifications, anchor } in group {
+                for mut specification in specifications.iter().filter_map(parsed) {
+                    let names = std::mem::take(&mut specification.variables);
+                    let text = specification.to_string().trim_end_matches([' ', ':']).to_owned();
+                    for array in names.into_iter().map(|name| name.text) {
+                        match claims[first..]
+                            .iter_mut()
+                            .find(|claim: &&mut Claim| claim.array.eq_ignore_ascii_case(&array))
+                        {
+                            Some(claim) => claim.text.extend([" and ", &text]),
+                            None => claims.push(Claim {
+                                anchor: *anchor,
+                                line: lines.first_line,
+                                array,
+                                text: text.clone(),
+                            }),
+                        }
+                    }
+                }
+            }
+        }
+        claims
+    }
+}
+
+/// The number of lines of code by which a new claim may follow a deleted one, to count as its replacement.
+const MAX_MOVE: u32 = 8;
+
+fn parsed(text: &SpecificationText) -> Option<Specification> {
+    match parse(&text.text).ok()?.line {
+        SpecificationLine::Specification(specification) => Some(specification),
+        SpecificationLine::Declaration(_) => None,
+    }
+}
+
+fn deletion(lines: &CommentLines) -> LineChange {
+    LineChange { first_line: lines.first_line, line_count: lines.line_count, lines: Vec::new() }
+}
