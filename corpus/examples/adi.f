@@ -32,12 +32,12 @@ c        Lines along x.
                rhs = lam*t(i,j-1) + (1.0d0 - 2.0d0*lam)*t(i,j)
      &             + lam*t(i,j+1)
                if (i .eq. 1) then
-c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: t
+c= stencil value + 1/2*diff2(dim=2) :: t
                   dp(i,j) = rhs/(1.0d0 + 2.0d0*lam)
                else
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp
-c= stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: dp
-c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: t
+c= stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: dp
+c= stencil value + 1/2*diff2(dim=2) :: t
                   dp(i,j) = (rhs + lam*dp(i-1,j))
      &                    /(1.0d0 + 2.0d0*lam + lam*cp(i-1))
                end if
@@ -45,9 +45,8 @@ c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: t
 c= stencil readOnce, pointed(dim=2) :: dp
             half(n-1,j) = dp(n-1,j)
             do 35 i = n - 2, 1, -1
-c= stencil readOnce, pointed(dim=1) :: cp
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: dp
-c= stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: half
+c= stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed :: half
+c= stencil readOnce, pointed :: cp, dp
                half(i,j) = dp(i,j) - cp(i)*half(i+1,j)
    35       continue
    40    continue
@@ -57,12 +56,12 @@ c        Lines along y: the inner loop runs over the second index.
                rhs = lam*half(i-1,j) + (1.0d0 - 2.0d0*lam)*half(i,j)
      &             + lam*half(i+1,j)
                if (j .eq. 1) then
-c= stencil readOnce, centered(depth=1, dim=1)*pointed(dim=2) :: half
+c= stencil value + 1/2*diff2(dim=1) :: half
                   dp(i,j) = rhs/(1.0d0 + 2.0d0*lam)
                else
 c= stencil readOnce, backward(along=2, depth=1, dim=1, nonpointed) :: cp
-c= stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed) :: dp
-c= stencil readOnce, centered(depth=1, dim=1)*pointed(dim=2) :: half
+c= stencil readOnce, backward(depth=1, dim=2, nonpointed)*pointed :: dp
+c= stencil value + 1/2*diff2(dim=1) :: half
                   dp(i,j) = (rhs + lam*dp(i,j-1))
      &                    /(1.0d0 + 2.0d0*lam + lam*cp(j-1))
                end if
@@ -70,9 +69,8 @@ c= stencil readOnce, centered(depth=1, dim=1)*pointed(dim=2) :: half
 c= stencil readOnce, pointed(dim=1) :: dp
             t(i,n-1) = dp(i,n-1)
             do 55 j = n - 2, 1, -1
-c= stencil readOnce, pointed(along=2, dim=1) :: cp
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: dp
-c= stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed) :: t
+c= stencil readOnce, pointed(along=2, dim=1) :: cp; readOnce, pointed :: dp
+c= stencil readOnce, forward(depth=1, dim=2, nonpointed)*pointed :: t
                t(i,j) = dp(i,j) - cp(j)*t(i,j+1)
    55       continue
    60    continue

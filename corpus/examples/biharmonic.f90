@@ -14,13 +14,13 @@ program biharmonic
   w = 0d0
   do sweep = 1, sweeps
     do i = 1, n - 1
-      != stencil readOnce, pointed(dim=1)*shifted(by=2, dim=2) :: w
+      != stencil readOnce, shifted(by=2, dim=2)*pointed :: w
       w(i, -1) = w(i, 1)
-      != stencil readOnce, pointed(dim=1)*shifted(by=-2, dim=2) :: w
+      != stencil readOnce, shifted(by=-2, dim=2)*pointed :: w
       w(i, n+1) = w(i, n-1)
-      != stencil readOnce, shifted(by=2, dim=1)*pointed(dim=2) :: w
+      != stencil readOnce, shifted(by=2, dim=1)*pointed :: w
       w(-1, i) = w(1, i)
-      != stencil readOnce, shifted(by=-2, dim=1)*pointed(dim=2) :: w
+      != stencil readOnce, shifted(by=-2, dim=1)*pointed :: w
       w(n+1, i) = w(n-1, i)
     end do
     do j = 1, n - 1
@@ -29,7 +29,8 @@ program biharmonic
         diagonal = w(i-1, j-1) + w(i+1, j-1) + w(i-1, j+1) + w(i+1, j+1)
         far = w(i-2, j) + w(i+2, j) + w(i, j-2) + w(i, j+2)
         residual = load*h**4 - (20d0*w(i, j) - 8d0*near + 2d0*diagonal + far)
-        != stencil pointed(dim=1)*centered(depth=2, dim=2) + centered(depth=1, dim=1)*centered(depth=1, dim=2) + centered(depth=2, dim=1)*pointed(dim=2) :: w
+        != stencil (centered(depth=1, dim=1)*centered(depth=1, dim=2) + centered(depth=2, dim=1) + &
+        != & centered(depth=2, dim=2))*pointed :: w
         w(i, j) = w(i, j) + residual/20d0
       end do
     end do
@@ -39,10 +40,10 @@ program biharmonic
     do i = 1, n - 1
       wxx = (w(i+1, j) - 2d0*w(i, j) + w(i-1, j))/h**2
       wyy = (w(i, j+1) - 2d0*w(i, j) + w(i, j-1))/h**2
-      != stencil pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: w
+      != stencil -diff2(dim=1) - diff2(dim=2) :: w
       mxx(i, j) = -(wxx + poisson*wyy)
       ! Only the four corners: nonpointed in both dimensions.
-      != stencil readOnce, centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2, nonpointed) :: w
+      != stencil -diff(dim=1)*diff(dim=2) :: w
       mxy(i, j) = -(1d0 - poisson)*(w(i+1, j+1) - w(i-1, j+1) - w(i+1, j-1) + w(i-1, j-1))/(4d0*h**2)
     end do
   end do
@@ -50,14 +51,14 @@ program biharmonic
   ! The thirteen points are two five-point operators after one another.
   do j = 0, n
     do i = 0, n
-      != stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: w
+      != stencil diff2(dim=1) + diff2(dim=2) :: w
       lap(i, j) = (w(i-1, j) + w(i+1, j) + w(i, j-1) + w(i, j+1) - 4d0*w(i, j))/h**2
     end do
   end do
   worst = 0d0
   do j = 1, n - 1
     do i = 1, n - 1
-      != access readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: lap
+      != access readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: lap
       worst = max(worst, abs((lap(i-1, j) + lap(i+1, j) + lap(i, j-1) + lap(i, j+1) - 4d0*lap(i, j))/h**2 - load))
     end do
   end do

@@ -26,12 +26,11 @@ program burgers
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2) - 0.5*a*jump
     end do
     do i = 1, n
-      != stencil readOnce, backward(depth=1, dim=1) :: flux
-      != stencil centered(depth=1, dim=1) :: u
+      != stencil -diff(dim=1, at=-1/2) :: flux; value + diff2(dim=1) :: u
       u_new(i) = u(i) - dt/dx*(flux(i) - flux(i-1)) + dt*nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n
-      != stencil readOnce, pointed(dim=1) :: u_new
+      != stencil readOnce, pointed :: u_new
       u(i) = u_new(i)
     end do
     ! Periodic: the two ghost cells take the values of the other end.
@@ -52,16 +51,15 @@ program burgers
     dt = min(0.4*dx/umax, 0.4*dx**2/nu)
 
     do i = 0, n
-      != stencil readOnce, forward(depth=1, dim=1) :: u
+      != stencil interp(dim=1, at=1/2) :: u
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2)
     end do
     do i = 1, n
-      != stencil readOnce, centered(depth=1, dim=1) :: u
+      != stencil diff2(dim=1) :: u
       visc(i) = nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n
-      != stencil readOnce, backward(depth=1, dim=1) :: flux
-      != stencil readOnce, pointed(dim=1) :: u, visc
+      != stencil -diff(dim=1, at=-1/2) :: flux; readOnce, pointed :: u, visc
       u(i) = u(i) + dt*(visc(i) - (flux(i) - flux(i-1))/dx)
     end do
     != access readOnce, fixed(at=n, dim=1) :: u

@@ -20,7 +20,7 @@ program crank_nicolson
   do step = 1, steps
     ! Explicit half.
     do i = 1, n - 1
-      != stencil readOnce, centered(depth=1, dim=1) :: u
+      != stencil value + 1/2*diff2(dim=1) :: u
       rhs(i) = r*u(i-1) + (1d0 - 2d0*r)*u(i) + r*u(i+1)
     end do
 
@@ -31,14 +31,13 @@ program crank_nicolson
       pivot = 1d0 + 2d0*r + r*upper(i-1)
       != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: upper
       upper(i) = -r/pivot
-      != stencil readOnce, pointed(dim=1) :: rhs
       != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: upper, w
+      != stencil readOnce, pointed :: rhs
       w(i) = (rhs(i) + r*w(i-1))/pivot
     end do
     u(n-1) = w(n-1)
     do i = n - 2, 1, -1
-      != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: u
-      != stencil readOnce, pointed(dim=1) :: upper, w
+      != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: u; readOnce, pointed :: upper, w
       u(i) = w(i) - upper(i)*u(i+1)
     end do
   end do

@@ -25,8 +25,8 @@ c               half places rm and rp; on the axis the limit 4 (V2-V1).
          diff = 0.0
 c        The axis: no left neighbour.
          do 30 k = 2, nz - 1
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: rho
-c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: v
+c= stencil value + 2/3*diff(dim=1, at=1/2) + 1/6*diff2(dim=2) :: v
+c= stencil readOnce, pointed :: rho
             v(1,k) = (4.0*v(2,k) + v(1,k-1) + v(1,k+1)
      &             + h*h*rho(1,k))/6.0
    30    continue
@@ -39,11 +39,11 @@ c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + forwa
      &              + v(i,k-1) + v(i,k+1) + h*h*rho(i,k)
 c= access readOnce, centered(depth=1, dim=1) :: r
 c= access readOnce, pointed(dim=1)*pointed(dim=2) :: rho
-c= access readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: v
+c= access readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))* &
+c= & pointed :: v
                diff = max(diff, abs(0.25*vnew - v(i,k)))
-c= stencil readOnce, centered(depth=1, dim=1) :: r
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: rho
-c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + centered(depth=1, dim=1, nonpointed)*pointed(dim=2) :: v
+c= stencil 1/8*diff2(dim=1) :: r; readOnce, pointed :: rho
+c= stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: v
                v(i,k) = 0.25*vnew
    40       continue
    50    continue
@@ -54,9 +54,9 @@ c     Field and the charge within: an integral with the weight r.
       charge = 0.0
       do 90 k = 2, nz - 1
          do 80 i = 2, nr - 1
-c= stencil readOnce, centered(depth=1, dim=1, nonpointed)*pointed(dim=2) :: v
+c= stencil -diff(dim=1) :: v
             er(i,k) = (v(i-1,k) - v(i+1,k))/(2.0*h)
-c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) :: v
+c= stencil -diff(dim=2) :: v
             ez(i,k) = (v(i,k-1) - v(i,k+1))/(2.0*h)
 c= access readOnce, pointed(dim=1) :: r
 c= access readOnce, pointed(dim=1)*pointed(dim=2) :: rho

@@ -23,16 +23,14 @@ program gauss_seidel
     ! Forward: from the lower left corner.
     do j = 1, n - 1
       do i = 1, n - 1
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: f
-        != stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + centered(depth=1, dim=1, nonpointed)*pointed(dim=2) :: u
+        != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: u; readOnce, pointed :: f
         u(i, j) = 0.25d0*(u(i-1, j) + u(i, j-1) + u(i+1, j) + u(i, j+1) - h*h*f(i, j))
       end do
     end do
     ! Backward: the same stencil, the other order.
     do j = n - 1, 1, -1
       do i = n - 1, 1, -1
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: f
-        != stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + centered(depth=1, dim=1, nonpointed)*pointed(dim=2) :: u
+        != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: u; readOnce, pointed :: f
         u(i, j) = 0.25d0*(u(i-1, j) + u(i, j-1) + u(i+1, j) + u(i, j+1) - h*h*f(i, j))
       end do
     end do
@@ -42,7 +40,7 @@ program gauss_seidel
       do i = 1, n - 1
         residual = (u(i-1, j) + u(i+1, j) - 2d0*u(i, j))/h**2 + (u(i, j-1) + u(i, j+1) - 2d0*u(i, j))/h**2
         != access readOnce, pointed(dim=1)*pointed(dim=2) :: f
-        != access pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: u
+        != access (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: u
         worst = max(worst, abs(residual - f(i, j)))
       end do
     end do

@@ -22,14 +22,14 @@ program gaussian_blur
   ! Along the rows.
   do y = 1, h
     do x = 3, w - 2
-      != stencil readOnce, centered(depth=2, dim=1)*pointed(dim=2) :: image
+      != stencil readOnce, centered(depth=2, dim=1)*pointed :: image
       rows(x, y) = (image(x-2, y) + 4.0*image(x-1, y) + 6.0*image(x, y) + 4.0*image(x+1, y) + image(x+2, y))/16.0
     end do
   end do
   ! Along the columns.
   do y = 3, h - 2
     do x = 1, w
-      != stencil readOnce, pointed(dim=1)*centered(depth=2, dim=2) :: rows
+      != stencil readOnce, centered(depth=2, dim=2)*pointed :: rows
       both(x, y) = (rows(x, y-2) + 4.0*rows(x, y-1) + 6.0*rows(x, y) + 4.0*rows(x, y+1) + rows(x, y+2))/16.0
     end do
   end do
@@ -58,8 +58,7 @@ program gaussian_blur
   ! Unsharp mask: the image is read twice in one place, so it is not read once.
   do y = 3, h - 2
     do x = 3, w - 2
-      != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: full
-      != stencil pointed(dim=1)*pointed(dim=2) :: image
+      != stencil readOnce, pointed :: full; pointed :: image
       sharp(x, y) = image(x, y) + 0.7*(image(x, y) - full(x, y))
     end do
   end do

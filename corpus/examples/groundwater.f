@@ -28,7 +28,7 @@ C               transmissivity T between neighbouring cells, explicit.
          S(I,J) = 1.0
          Q(I,J) = 0.0
 C        The head on the rim stays as it is.
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: H
+c= stencil readOnce, pointed :: H
          HN(I,J) = H(I,J)
    10 CONTINUE
       Q(12,14) = 0.5
@@ -42,11 +42,11 @@ c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: H
 C     TX(I,J) belongs to the face between I and I+1.
       DO 10 J = 1, NY
       DO 10 I = 1, NX - 1
-c= stencil forward(depth=1, dim=1)*pointed(dim=2) :: T
+c= stencil forward(depth=1, dim=1)*pointed :: T
    10 TX(I,J) = 2.0*T(I,J)*T(I+1,J)/(T(I,J) + T(I+1,J))
       DO 20 J = 1, NY - 1
       DO 20 I = 1, NX
-c= stencil pointed(dim=1)*forward(depth=1, dim=2) :: T
+c= stencil forward(depth=1, dim=2)*pointed :: T
    20 TY(I,J) = 2.0*T(I,J)*T(I,J+1)/(T(I,J) + T(I,J+1))
       END
 
@@ -61,16 +61,14 @@ c= stencil pointed(dim=1)*forward(depth=1, dim=2) :: T
          FE = TX(I,J)*(H(I+1,J) - H(I,J))
          FS = TY(I,J-1)*(H(I,J-1) - H(I,J))
          FN = TY(I,J)*(H(I,J+1) - H(I,J))
-c= stencil pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: H
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: Q, S
-c= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: TX
-c= stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2) :: TY
+c= stencil value + diff2(dim=1) + diff2(dim=2) :: H; diff(dim=1, at=-1/2) :: TX
+c= stencil diff(dim=2, at=-1/2) :: TY; readOnce, pointed :: Q, S
          HN(I,J) = H(I,J) + DT/S(I,J)*(FW + FE + FS + FN - Q(I,J))
    10 CONTINUE
    20 CONTINUE
       DO 30 J = 2, NY - 1
       DO 30 I = 2, NX - 1
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: HN
+c= stencil readOnce, pointed :: HN
          H(I,J) = HN(I,J)
    30 CONTINUE
       END
@@ -83,7 +81,7 @@ c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: HN
       HMIN = 1.0E6
       DO 10 J = 2, NY - 1
 C        Flow over the eastern rim: two absolute columns.
-c= access readOnce, fixed(at=NX, dim=1)*pointed(dim=2) + fixed(at=NX-1, dim=1)*pointed(dim=2) :: H
+c= access readOnce, (fixed(at=NX, dim=1) + fixed(at=NX-1, dim=1))*pointed :: H
 c= access readOnce, fixed(at=NX-1, dim=1)*pointed(dim=2) :: TX
          OUT = OUT + TX(NX-1,J)*(H(NX-1,J) - H(NX,J))
          DO 10 I = 2, NX - 1

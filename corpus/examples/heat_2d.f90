@@ -23,28 +23,28 @@ program heat_2d
       do i = 2, nx - 1
         d2x = (temp(i+1, j) - 2.0*temp(i, j) + temp(i-1, j))/dx**2
         d2y = (temp(i, j+1) - 2.0*temp(i, j) + temp(i, j-1))/dy**2
-        != stencil pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: temp
+        != stencil value + diff2(dim=1) + diff2(dim=2) :: temp
         temp_new(i, j) = temp(i, j) + dt*kappa*(d2x + d2y)
       end do
     end do
 
     ! No flow through the sides.
     do i = 1, nx
-      != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed) :: temp_new
+      != stencil readOnce, forward(depth=1, dim=2, nonpointed)*pointed :: temp_new
       temp_new(i, 1) = temp_new(i, 2)
-      != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed) :: temp_new
+      != stencil readOnce, backward(depth=1, dim=2, nonpointed)*pointed :: temp_new
       temp_new(i, ny) = temp_new(i, ny-1)
     end do
     do j = 1, ny
-      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: temp_new
+      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed :: temp_new
       temp_new(1, j) = temp_new(2, j)
-      != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: temp_new
+      != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: temp_new
       temp_new(nx, j) = temp_new(nx-1, j)
     end do
 
     do j = 1, ny
       do i = 1, nx
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: temp_new
+        != stencil readOnce, pointed :: temp_new
         temp(i, j) = temp_new(i, j)
       end do
     end do

@@ -13,7 +13,7 @@ contains
     do k = 2, n - 1
       do j = 2, n - 1
         do i = 2, n - 1
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2)*centered(depth=1, dim=3) + pointed(dim=1)*centered(depth=1, dim=2)*pointed(dim=3) + centered(depth=1, dim=1)*pointed(dim=2)*pointed(dim=3) :: old
+          != stencil value + diff2(dim=1) + diff2(dim=2) + diff2(dim=3) :: old
           new(i, j, k) = (1.0 - 6.0*r)*old(i, j, k) &
                        + r*(old(i-1, j, k) + old(i+1, j, k)) &
                        + r*(old(i, j-1, k) + old(i, j+1, k)) &
@@ -37,7 +37,8 @@ contains
           north = 0.5*(cond(i, j, k) + cond(i, j+1, k))*(old(i, j+1, k) - old(i, j, k))
           below = 0.5*(cond(i, j, k) + cond(i, j, k-1))*(old(i, j, k) - old(i, j, k-1))
           above = 0.5*(cond(i, j, k) + cond(i, j, k+1))*(old(i, j, k+1) - old(i, j, k))
-          != stencil pointed(dim=1)*pointed(dim=2)*centered(depth=1, dim=3) + pointed(dim=1)*centered(depth=1, dim=2)*pointed(dim=3) + centered(depth=1, dim=1)*pointed(dim=2)*pointed(dim=3) :: cond, old
+          != stencil diff(dim=1) + diff(dim=2) + diff(dim=3) :: cond
+          != stencil value + diff2(dim=1) + diff2(dim=2) + diff2(dim=3) :: old
           new(i, j, k) = old(i, j, k) + r*(east - west + north - south + above - below)
         end do
       end do

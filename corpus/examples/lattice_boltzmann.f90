@@ -38,9 +38,9 @@ program lattice_boltzmann
         mx = f(i, j, 1) - f(i, j, 3) + f(i, j, 5) - f(i, j, 6) - f(i, j, 7) + f(i, j, 8)
         my = f(i, j, 2) - f(i, j, 4) + f(i, j, 5) + f(i, j, 6) - f(i, j, 7) - f(i, j, 8)
         rho(i, j) = mass
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: f
+        != stencil readOnce, pointed :: f
         ux(i, j) = mx/mass
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: f
+        != stencil readOnce, pointed :: f
         uy(i, j) = my/mass
       end do
     end do
@@ -50,23 +50,20 @@ program lattice_boltzmann
         do i = 1, nx
           cu = cx(k)*ux(i, j) + cy(k)*uy(i, j)
           feq = w(k)*rho(i, j)*(1.0 + 3.0*cu + 4.5*cu**2 - 1.5*(ux(i, j)**2 + uy(i, j)**2))
-          != stencil readOnce, pointed(along=3, dim=1) :: cx, cy, w
-          != stencil pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: f
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: rho
-          != stencil pointed(dim=1)*pointed(dim=2) :: ux, uy
+          != stencil readOnce, pointed(along=3, dim=1) :: cx, cy, w; pointed :: f, ux, uy; readOnce, pointed :: rho
           f(i, j, k) = f(i, j, k) - (f(i, j, k) - feq)/tau
         end do
       end do
       do j = 1, ny
-        != stencil readOnce, fixed(at=nx, dim=1)*pointed(dim=2)*pointed(dim=3) :: f
+        != stencil readOnce, fixed(at=nx, dim=1)*pointed :: f
         f(0, j, k) = f(nx, j, k)
-        != stencil readOnce, fixed(at=1, dim=1)*pointed(dim=2)*pointed(dim=3) :: f
+        != stencil readOnce, fixed(at=1, dim=1)*pointed :: f
         f(nx+1, j, k) = f(1, j, k)
       end do
       do i = 0, nx + 1
-        != stencil readOnce, pointed(dim=1)*fixed(at=ny, dim=2)*pointed(dim=3) :: f
+        != stencil readOnce, fixed(at=ny, dim=2)*pointed :: f
         f(i, 0, k) = f(i, ny, k)
-        != stencil readOnce, pointed(dim=1)*fixed(at=1, dim=2)*pointed(dim=3) :: f
+        != stencil readOnce, fixed(at=1, dim=2)*pointed :: f
         f(i, ny+1, k) = f(i, 1, k)
       end do
     end do
@@ -96,7 +93,7 @@ program lattice_boltzmann
     do k = 0, 8
       do j = 1, ny
         do i = 1, nx
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: g
+          != stencil readOnce, pointed :: g
           f(i, j, k) = g(i, j, k)
         end do
       end do

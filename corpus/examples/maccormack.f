@@ -21,7 +21,7 @@ C               differences; artificial viscosity of second order.
          IF (I .GT. N/2) RHO(I) = 0.125D0
          IF (I .GT. N/2) P(I) = 0.1D0
          RM(I) = 0.0D0
-c= stencil readOnce, pointed(dim=1) :: P
+c= stencil readOnce, pointed :: P
          EN(I) = P(I)/G1
          RHOP(I) = RHO(1)
          RMP(I) = 0.0D0
@@ -31,22 +31,20 @@ c= stencil readOnce, pointed(dim=1) :: P
 C        Pressure.
          DO 20 I = 1, N
             U = RM(I)/RHO(I)
-c= stencil readOnce, pointed(dim=1) :: EN, RHO
-c= stencil pointed(dim=1) :: RM
+c= stencil readOnce, pointed :: EN, RHO; pointed :: RM
             P(I) = G1*(EN(I) - 0.5D0*RM(I)*U)
    20    CONTINUE
 C        Predictor.
          DO 30 I = 1, N - 1
             U = RM(I)/RHO(I)
             UR = RM(I+1)/RHO(I+1)
-c= stencil readOnce, pointed(dim=1) :: RHO
-c= stencil readOnce, forward(depth=1, dim=1) :: RM
+c= stencil -diff(dim=1, at=1/2) :: RM; readOnce, pointed :: RHO
             RHOP(I) = RHO(I) - C*(RM(I+1) - RM(I))
-c= stencil readOnce, forward(depth=1, dim=1) :: P, RHO
-c= stencil forward(depth=1, dim=1) :: RM
+c= stencil -diff(dim=1, at=1/2) :: P; diff(dim=1, at=1/2) :: RHO
+c= stencil value - 2*diff(dim=1, at=1/2) :: RM
             RMP(I) = RM(I) - C*(RM(I+1)*UR + P(I+1) - RM(I)*U - P(I))
-c= stencil forward(depth=1, dim=1) :: EN
-c= stencil readOnce, forward(depth=1, dim=1) :: P, RHO, RM
+c= stencil value - diff(dim=1, at=1/2) :: EN; -diff(dim=1, at=1/2) :: P, RM
+c= stencil diff(dim=1, at=1/2) :: RHO
             ENP(I) = EN(I) - C*((EN(I+1) + P(I+1))*UR
      1                        - (EN(I) + P(I))*U)
    30    CONTINUE
@@ -55,34 +53,32 @@ C        The last cell keeps the state of the quiet gas.
          RMP(N) = RM(N)
          ENP(N) = EN(N)
          DO 40 I = 1, N
-c= stencil readOnce, pointed(dim=1) :: ENP, RHOP, RMP
+c= stencil readOnce, pointed :: ENP, RHOP, RMP
             PP(I) = G1*(ENP(I) - 0.5D0*RMP(I)**2/RHOP(I))
    40    CONTINUE
 C        Smoothing terms of the old state.
          DO 50 I = 2, N - 1
-c= stencil readOnce, centered(depth=1, dim=1) :: RHO
+c= stencil diff2(dim=1) :: RHO
             SR(I) = VIS*(RHO(I+1) - 2.0D0*RHO(I) + RHO(I-1))
-c= stencil readOnce, centered(depth=1, dim=1) :: RM
+c= stencil diff2(dim=1) :: RM
             SM(I) = VIS*(RM(I+1) - 2.0D0*RM(I) + RM(I-1))
-c= stencil readOnce, centered(depth=1, dim=1) :: EN
+c= stencil diff2(dim=1) :: EN
             SE(I) = VIS*(EN(I+1) - 2.0D0*EN(I) + EN(I-1))
    50    CONTINUE
 C        Corrector.
          DO 60 I = 2, N - 1
             U = RMP(I)/RHOP(I)
             UR = RMP(I-1)/RHOP(I-1)
-c= stencil readOnce, pointed(dim=1) :: RHO, RHOP, SR
-c= stencil readOnce, backward(depth=1, dim=1) :: RMP
+c= stencil -1/2*diff(dim=1, at=-1/2) :: RMP; readOnce, pointed :: RHO, RHOP, SR
             RHO(I) = 0.5D0*(RHO(I) + RHOP(I)
      1             - C*(RMP(I) - RMP(I-1))) + SR(I)
-c= stencil readOnce, backward(depth=1, dim=1) :: PP, RHOP
-c= stencil readOnce, pointed(dim=1) :: RM, SM
-c= stencil backward(depth=1, dim=1) :: RMP
+c= stencil -1/2*diff(dim=1, at=-1/2) :: PP; 1/2*diff(dim=1, at=-1/2) :: RHOP
+c= stencil 1/2*value - diff(dim=1, at=-1/2) :: RMP; readOnce, pointed :: RM, SM
             RM(I) = 0.5D0*(RM(I) + RMP(I) - C*(RMP(I)*U + PP(I)
      1            - RMP(I-1)*UR - PP(I-1))) + SM(I)
-c= stencil readOnce, pointed(dim=1) :: EN, SE
-c= stencil backward(depth=1, dim=1) :: ENP
-c= stencil readOnce, backward(depth=1, dim=1) :: PP, RHOP, RMP
+c= stencil 1/2*value - 1/2*diff(dim=1, at=-1/2) :: ENP
+c= stencil -1/2*diff(dim=1, at=-1/2) :: PP, RMP; readOnce, pointed :: EN, SE
+c= stencil 1/2*diff(dim=1, at=-1/2) :: RHOP
             EN(I) = 0.5D0*(EN(I) + ENP(I) - C*((ENP(I) + PP(I))*U
      1            - (ENP(I-1) + PP(I-1))*UR)) + SE(I)
    60    CONTINUE

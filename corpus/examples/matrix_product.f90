@@ -60,7 +60,7 @@ program matrix_product
     do i = 1, n
       != access readOnce, pointed(dim=1)*pointed(dim=2) :: c
       total = total + c(i, j)
-      != access pointed(dim=1)*pointed(dim=2) :: c
+      != access pointed :: c
       norm = norm + c(i, j)*c(i, j)
     end do
   end do
@@ -74,8 +74,7 @@ program matrix_product
   do i = 1, n
     s = 0d0
     do j = 1, m
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: c
-      != access readOnce, pointed(dim=1) :: y
+      != access readOnce, pointed(dim=1)*pointed(dim=2) :: c; readOnce, pointed(dim=1) :: y
       s = s + c(i, j)*y(j)
     end do
     z(i) = s
@@ -87,9 +86,7 @@ program matrix_product
   end do
   do j = 1, m
     do i = 1, n
-      != stencil readOnce, pointed(dim=1)*pointed(dim=2, free) :: c
-      != stencil readOnce, pointed(dim=1) :: x
-      != stencil readOnce, pointed(dim=1, free) :: y
+      != stencil readOnce, pointed(dim=2, free)*pointed :: c; readOnce, pointed(dim=1, free) :: y; readOnce, pointed :: x
       x(i) = x(i) + c(i, j)*y(j)
     end do
   end do
@@ -103,9 +100,7 @@ program matrix_product
   ! Rank-one update and transposition.
   do j = 1, m
     do i = 1, n
-      != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: c
-      != stencil readOnce, pointed(dim=1) :: x
-      != stencil readOnce, pointed(along=2, dim=1) :: y
+      != stencil readOnce, pointed(along=2, dim=1) :: y; readOnce, pointed :: c, x
       c(i, j) = c(i, j) + x(i)*y(j)
       != stencil readOnce, pointed(along=2, dim=1)*pointed(along=1, dim=2) :: c
       ct(j, i) = c(i, j)

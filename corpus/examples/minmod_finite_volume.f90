@@ -41,12 +41,11 @@ program minmod_finite_volume
       slope(i) = minmod(q(i) - q(i-1), q(i+1) - q(i))
     end do
     do i = 0, n
-      != stencil readOnce, pointed(dim=1) :: q, slope
+      != stencil readOnce, pointed :: q, slope
       flux(i) = nu*(q(i) + 0.5*(1.0 - nu)*slope(i))
     end do
     do i = 1, n
-      != stencil readOnce, backward(depth=1, dim=1) :: flux
-      != stencil readOnce, pointed(dim=1) :: q
+      != stencil -diff(dim=1, at=-1/2) :: flux; readOnce, pointed :: q
       q(i) = q(i) - (flux(i) - flux(i-1))
     end do
   end do

@@ -19,8 +19,7 @@ c               specification is an access.
       w(n) = 0.5d0
       do 20 j = 1, m
          do 20 i = 1, n
-c= stencil readOnce, pointed(dim=1) :: x
-c= stencil readOnce, pointed(along=2, dim=1) :: y
+c= stencil readOnce, pointed(along=2, dim=1) :: y; readOnce, pointed :: x
    20       a(i,j) = x(i)*y(j)
       s1 = 0.0d0
       s2 = 0.0d0
@@ -29,7 +28,7 @@ c= stencil readOnce, pointed(along=2, dim=1) :: y
       do 30 i = 1, n
 c= access readOnce, pointed(dim=1) :: x
          s1 = s1 + abs(x(i))
-c= access pointed(dim=1) :: x
+c= access pointed :: x
          s2 = s2 + x(i)*x(i)
 c= access readOnce, pointed(dim=1) :: x
          if (abs(x(i)) .gt. sinf) sinf = abs(x(i))
@@ -47,7 +46,7 @@ c= access readOnce, pointed(dim=1) :: y
       write (*,'(a,f12.6)')  ' mean of y:        ', mean
       var = 0.0d0
       do 50 i = 1, n
-c= access pointed(dim=1) :: y
+c= access pointed :: y
          var = var + y(i)**2/n - y(i)/n
    50 continue
       write (*,'(a,f12.6)')  ' mean of y(y-1):   ', var
@@ -57,7 +56,7 @@ c     Differences between neighbours and Simpson's rule by panels.
       do 60 i = 2, n - 1
 c= access readOnce, forward(depth=1, dim=1) :: x
          tv = tv + abs(x(i+1) - x(i))
-c= access readOnce, centered(depth=1, dim=1) :: y
+c= access value + 1/6*diff2(dim=1) :: y
          q = q + (y(i-1) + 4.0d0*y(i) + y(i+1))/6.0d0
    60 continue
       write (*,'(a,f12.6)')  ' variation of x:   ', tv

@@ -34,9 +34,8 @@ contains
           else
             north = v(i, j)*(c(i, j+1, k) - c(i, j, k))
           end if
-          != stencil pointed(dim=1)*centered(depth=1, dim=2)*pointed(dim=3) + centered(depth=1, dim=1)*pointed(dim=2)*pointed(dim=3) :: c
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: mask
-          != stencil pointed(dim=1)*pointed(dim=2) :: u, v
+          != stencil (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: c; readOnce, pointed :: mask
+          != stencil pointed :: u, v
           c_new(i, j, k) = c(i, j, k) - dt*mask(i, j)*(east + north)
         end do
       end do
@@ -55,8 +54,8 @@ contains
           east = mask(i+1, j)*(c(i+1, j, k) - c(i, j, k))
           south = mask(i, j-1)*(c(i, j-1, k) - c(i, j, k))
           north = mask(i, j+1)*(c(i, j+1, k) - c(i, j, k))
-          != stencil pointed(dim=1)*centered(depth=1, dim=2)*pointed(dim=3) + centered(depth=1, dim=1)*pointed(dim=2)*pointed(dim=3) :: c
-          != stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: mask
+          != stencil value + diff2(dim=1) + diff2(dim=2) :: c
+          != stencil readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: mask
           c_new(i, j, k) = c(i, j, k) + dt*kh*mask(i, j)*(west + east + south + north)
         end do
       end do
@@ -69,8 +68,7 @@ contains
     do j = 1, jm
       do i = 1, im
         do k = 1, km
-          != stencil pointed(dim=1)*pointed(dim=2)*centered(depth=1, dim=3) :: c
-          != stencil readOnce, backward(along=3, depth=1, dim=1) :: kz
+          != stencil value + diff2(dim=3) :: c; diff(dim=1, along=3, at=-1/2) :: kz
           c_new(i, j, k) = c(i, j, k) + dt*(kz(k)*(c(i, j, k+1) - c(i, j, k)) - kz(k-1)*(c(i, j, k) - c(i, j, k-1)))
         end do
       end do
@@ -83,7 +81,7 @@ contains
     do k = 1, km
       do j = 1, jm
         do i = 1, im
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: c_new
+          != stencil readOnce, pointed :: c_new
           c(i, j, k) = c_new(i, j, k)
         end do
       end do

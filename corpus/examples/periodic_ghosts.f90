@@ -22,8 +22,7 @@ program periodic_ghosts
     do i = 1, n
       mean = (u(i+1) + u(i) + u(i-1))/3d0
       third = (u(i+2) - 2d0*u(i+1) + 2d0*u(i-1) - u(i-2))/(2d0*dx**3)
-      != stencil centered(depth=2, dim=1) :: u
-      != stencil readOnce, pointed(dim=1) :: u_old
+      != stencil centered(depth=2, dim=1) :: u; readOnce, pointed :: u_old
       u_new(i) = u_old(i) - 2d0*dt*(mean*(u(i+1) - u(i-1))/(2d0*dx) + delta2*third)
     end do
     ! Ghost cells one by one, at fixed indices.
@@ -36,9 +35,9 @@ program periodic_ghosts
     != access readOnce, fixed(at=2, dim=1) :: u_new
     u_new(n+2) = u_new(2)
     do i = 1 - halo, n + halo
-      != stencil readOnce, pointed(dim=1) :: u
+      != stencil readOnce, pointed :: u
       u_old(i) = u(i)
-      != stencil readOnce, pointed(dim=1) :: u_new
+      != stencil readOnce, pointed :: u_new
       u(i) = u_new(i)
     end do
   end do
@@ -54,35 +53,35 @@ program periodic_ghosts
     ! Ghost rows by a loop: the other end is a whole period away, which only a bound can say.
     do j = 1, n
       do i = 1 - halo, 0
-        != stencil readOnce, shifted(by=64, dim=1)*pointed(dim=2) :: q
+        != stencil readOnce, shifted(by=64, dim=1)*pointed :: q
         q(i, j) = q(i+n, j)
       end do
       do i = 1, halo
-        != stencil readOnce, shifted(by=-64, dim=1)*pointed(dim=2) :: q
+        != stencil readOnce, shifted(by=-64, dim=1)*pointed :: q
         q(n+i, j) = q(i, j)
       end do
     end do
     do i = 1 - halo, n + halo
-      != stencil readOnce, pointed(dim=1)*fixed(at=n-1, dim=2) :: q
+      != stencil readOnce, fixed(at=n-1, dim=2)*pointed :: q
       q(i, -1) = q(i, n-1)
-      != stencil readOnce, pointed(dim=1)*fixed(at=n, dim=2) :: q
+      != stencil readOnce, fixed(at=n, dim=2)*pointed :: q
       q(i, 0) = q(i, n)
-      != stencil readOnce, pointed(dim=1)*fixed(at=1, dim=2) :: q
+      != stencil readOnce, fixed(at=1, dim=2)*pointed :: q
       q(i, n+1) = q(i, 1)
-      != stencil readOnce, pointed(dim=1)*fixed(at=2, dim=2) :: q
+      != stencil readOnce, fixed(at=2, dim=2)*pointed :: q
       q(i, n+2) = q(i, 2)
     end do
     do j = 1, n
       do i = 1, n
         dqdx = (8d0*(q(i+1, j) - q(i-1, j)) - q(i+2, j) + q(i-2, j))/12d0
         dqdy = (8d0*(q(i, j+1) - q(i, j-1)) - q(i, j+2) + q(i, j-2))/12d0
-        != stencil readOnce, pointed(dim=1)*centered(depth=2, dim=2) + centered(depth=2, dim=1)*pointed(dim=2) :: q
+        != stencil value - diff(dim=1, order=4) - diff(dim=2, order=4) :: q
         q_new(i, j) = q(i, j) - nu*(dqdx + dqdy)
       end do
     end do
     do j = 1, n
       do i = 1, n
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: q_new
+        != stencil readOnce, pointed :: q_new
         q(i, j) = q_new(i, j)
       end do
     end do

@@ -24,8 +24,7 @@ program red_black
       do j = 2, m - 1
         do i = 2 + mod(j + colour, 2), m - 1, 2
           star = t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1)
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: q
-          != stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: t
+          != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; readOnce, pointed :: q
           t(i, j) = (1.0 - omega)*t(i, j) + 0.25*omega*(star + q(i, j))
         end do
       end do
@@ -35,15 +34,13 @@ program red_black
   ! A two-colour sweep without over-relaxation, written as one loop for each colour.
   do j = 2, m - 1
     do i = 3 - mod(j, 2), m - 1, 2
-      != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: q
-      != stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + centered(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t
+      != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; readOnce, pointed :: q
       t(i, j) = 0.25*(t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1) + q(i, j))
     end do
   end do
   do j = 2, m - 1
     do i = 2 + mod(j, 2), m - 1, 2
-      != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: q
-      != stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + centered(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t
+      != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; readOnce, pointed :: q
       t(i, j) = 0.25*(t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1) + q(i, j))
     end do
   end do

@@ -32,20 +32,23 @@ C        Kirsch: the row above against the five other neighbours.
          UP = IMG(I-1,J-1) + IMG(I,J-1) + IMG(I+1,J-1)
          MID = IMG(I-1,J) + IMG(I+1,J)
          LO = IMG(I-1,J+1) + IMG(I,J+1) + IMG(I+1,J+1)
-c= stencil readOnce, centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: IMG
+c= stencil readOnce, centered(depth=1, dim=1)* &
+c= & centered(depth=1, dim=2, nonpointed) + &
+c= & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: IMG
          NORTH(I,J) = 5*UP - 3*(MID + LO)
    30 CONTINUE
 C     Along one diagonal only: two points.
       DO 40 J = 1, H - 1
       DO 40 I = 1, W - 1
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) + forward(depth=1, dim=1, nonpointed)*forward(depth=1, dim=2, nonpointed) :: IMG
+c= stencil readOnce, pointed + forward(depth=1, dim=1, nonpointed)* &
+c= & forward(depth=1, dim=2, nonpointed)*pointed :: IMG
    40 THIN(I,J) = IABS(IMG(I,J) - IMG(I+1,J+1))
 C     The middle one of three edge values in a row.
       DO 50 J = 1, H
       DO 50 I = 2, W - 1
          LO = MIN0(EDGE(I-1,J), EDGE(I,J))
          HI = MAX0(EDGE(I-1,J), EDGE(I,J))
-c= stencil centered(depth=1, dim=1)*pointed(dim=2) :: EDGE
+c= stencil centered(depth=1, dim=1)*pointed :: EDGE
          THIN(I,J) = MAX0(LO, MIN0(HI, EDGE(I+1,J)))
    50 CONTINUE
       NUM = 0

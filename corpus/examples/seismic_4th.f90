@@ -26,17 +26,16 @@ program seismic_4th
       do i = 3, nx - 2
         dxx = w2*(p(i-2, k) + p(i+2, k)) + w1*(p(i-1, k) + p(i+1, k)) + w0*p(i, k)
         dzz = w2*(p(i, k-2) + p(i, k+2)) + w1*(p(i, k-1) + p(i, k+1)) + w0*p(i, k)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: c2, p_old
-        != stencil pointed(dim=1)*centered(depth=2, dim=2) + centered(depth=2, dim=1)*pointed(dim=2) :: p
+        != stencil 2*value + diff2(dim=1, order=4) + diff2(dim=2, order=4) :: p; readOnce, pointed :: c2, p_old
         p_new(i, k) = 2.0*p(i, k) - p_old(i, k) + c2(i, k)*(dxx + dzz)
       end do
     end do
     p_new(50, 10) = p_new(50, 10) + exp(-0.05*(step - 15)**2)
     do k = 1, nz
       do i = 1, nx
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: p
+        != stencil readOnce, pointed :: p
         p_old(i, k) = p(i, k)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: p_new
+        != stencil readOnce, pointed :: p_new
         p(i, k) = p_new(i, k)
       end do
     end do
@@ -58,13 +57,11 @@ program seismic_4th
   end do
   do step = 1, 60
     do i = 2, nx - 2
-      != stencil readOnce, backward(depth=1, dim=1) + forward(depth=2, dim=1) :: pressure
-      != stencil readOnce, pointed(dim=1) :: velocity
+      != stencil -2/5*diff(dim=1, at=1/2, order=4) :: pressure; readOnce, pointed :: velocity
       velocity(i) = velocity(i) - 0.4*(9.0/8.0*(pressure(i+1) - pressure(i)) - (pressure(i+2) - pressure(i-1))/24.0)
     end do
     do i = 3, nx - 2
-      != stencil readOnce, pointed(dim=1) :: pressure
-      != stencil readOnce, backward(depth=2, dim=1) + forward(depth=1, dim=1) :: velocity
+      != stencil -2/5*diff(dim=1, at=-1/2, order=4) :: velocity; readOnce, pointed :: pressure
       pressure(i) = pressure(i) - 0.4*(9.0/8.0*(velocity(i) - velocity(i-1)) - (velocity(i+1) - velocity(i-2))/24.0)
     end do
   end do

@@ -17,7 +17,8 @@ contains
            - image(x-1, y-1) - 2*image(x-1, y) - image(x-1, y+1)
         gy = image(x-1, y+1) + 2*image(x, y+1) + image(x+1, y+1) &
            - image(x-1, y-1) - 2*image(x, y-1) - image(x+1, y-1)
-        != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: image
+        != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + &
+        != & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: image
         edges(x, y) = sqrt(gx**2 + gy**2)
       end do
     end do
@@ -31,7 +32,7 @@ contains
     do y = 2, h - 1
       do x = 2, w - 1
         ! One component only: the two outer columns.
-        != stencil readOnce, centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: image
+        != stencil 2*diff(dim=1) + 2/3*diff(dim=1)*diff2(dim=2) :: image
         edges(x, y) = (image(x+1, y-1) + image(x+1, y) + image(x+1, y+1) &
                     - image(x-1, y-1) - image(x-1, y) - image(x-1, y+1))/3.0
       end do

@@ -27,15 +27,17 @@ C     One sweep.
          DO 20 I = 2, NX - 1
             OLD = BX*(P(I-1,J) + P(I+1,J))
      1          + BY*(P(I,J-1) + P(I,J+1))
-c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: P
-c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: W
+c= stencil readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))* &
+c= & pointed :: P
+c= stencil readOnce, pointed :: W
             P(I,J) = (1.0 - OMEGA)*P(I,J) + OMEGA*(OLD + W(I,J))/DIAG
    20    CONTINUE
    30 CONTINUE
 C     The residual of the finished sweep.
       DO 40 J = 2, NY - 1
       DO 40 I = 2, NX - 1
-c= access readOnce, pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: P
+c= access readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))* &
+c= & pointed :: P
 c= access readOnce, pointed(dim=1)*pointed(dim=2) :: W
    40 DIFF = AMAX1(DIFF, ABS(BX*(P(I-1,J) + P(I+1,J))
      1     + BY*(P(I,J-1) + P(I,J+1)) + W(I,J) - DIAG*P(I,J)))

@@ -21,19 +21,18 @@ c     Elimination. Both results share the denominator.
       dp(1) = d(1)/b(1)
       do 20 i = 2, n
          denom = b(i) - a(i)*cp(i-1)
-c= stencil readOnce, pointed(dim=1) :: a, b, c
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp
+c= stencil readOnce, pointed :: a, b, c
          cp(i) = c(i)/denom
-c= stencil pointed(dim=1) :: a
-c= stencil readOnce, pointed(dim=1) :: b, d
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp, dp
+c= stencil pointed :: a; readOnce, pointed :: b, d
          dp(i) = (d(i) - a(i)*dp(i-1))/denom
    20 continue
 c     Back substitution.
       x(n) = dp(n)
       do 30 i = n - 1, 1, -1
-c= stencil readOnce, pointed(dim=1) :: cp, dp
 c= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: x
+c= stencil readOnce, pointed :: cp, dp
          x(i) = dp(i) - cp(i)*x(i+1)
    30 continue
 c     Residual.
@@ -54,16 +53,14 @@ c     neighbours x(i-1) and x(i+1).
 c= stencil readOnce, backward(depth=1, dim=1) :: a
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: b
          ar(i) = alpha*a(i-1)
-c= stencil readOnce, forward(depth=1, dim=1) :: a
+c= stencil -2*interp(dim=1, at=1/2) :: a; -2*interp(dim=1, at=-1/2) :: c
 c= stencil readOnce, centered(depth=1, dim=1) :: b
-c= stencil readOnce, backward(depth=1, dim=1) :: c
          br(i) = b(i) + alpha*c(i-1) + gamma*a(i+1)
 c= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: b
 c= stencil readOnce, forward(depth=1, dim=1) :: c
          cr(i) = gamma*c(i+1)
-c= stencil readOnce, pointed(dim=1) :: a, c
 c= stencil readOnce, centered(depth=1, dim=1, nonpointed) :: b
-c= stencil readOnce, centered(depth=1, dim=1) :: d
+c= stencil readOnce, centered(depth=1, dim=1) :: d; readOnce, pointed :: a, c
          dr(i) = d(i) + alpha*d(i-1) + gamma*d(i+1)
    50 continue
 c     What remains couples every second unknown: a gap on both sides of
@@ -71,7 +68,8 @@ c     the origin, so two bounds stand for the exact set.
       worst = 0.0d0
       do 60 i = 3, n - 2
 c= access readOnce, pointed(dim=1) :: ar, br, cr, dr
-c= access readOnce, pointed(dim=1) + shifted(by=-2, dim=1) + shifted(by=2, dim=1) :: x
+c= access readOnce, pointed(dim=1) + shifted(by=-2, dim=1) + &
+c= & shifted(by=2, dim=1) :: x
          worst = max(worst, abs(ar(i)*x(i-2) + br(i)*x(i)
      &         + cr(i)*x(i+2) - dr(i)))
    60 continue

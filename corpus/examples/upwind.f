@@ -22,16 +22,14 @@ C        Block IF.
             ELSE
                DQ = Q(I+1) - Q(I)
             END IF
-c= stencil centered(depth=1, dim=1) :: Q
-c= stencil readOnce, pointed(dim=1) :: S, U
+c= stencil centered(depth=1, dim=1) :: Q; readOnce, pointed :: S, U
             QN(I) = Q(I) - DTDX*U(I)*DQ + S(I)
    20    CONTINUE
 C        The same as a formula; both neighbours are always read.
          DO 30 I = 1, N
             UP = 0.5*(U(I) + ABS(U(I)))
             UM = 0.5*(U(I) - ABS(U(I)))
-c= stencil centered(depth=1, dim=1) :: QN
-c= stencil pointed(dim=1) :: U
+c= stencil value - diff(dim=1) + 1/2*diff2(dim=1) :: QN; pointed :: U
             Q(I) = QN(I) - DTDX*(UP*(QN(I) - QN(I-1))
      +                         + UM*(QN(I+1) - QN(I)))
    30    CONTINUE
@@ -44,12 +42,11 @@ C        The same once more with an arithmetic IF, on half the step.
             GO TO 70
    60       DQ = Q(I) - Q(I-1)
    70       CONTINUE
-c= stencil centered(depth=1, dim=1) :: Q
-c= stencil readOnce, pointed(dim=1) :: U
+c= stencil centered(depth=1, dim=1) :: Q; readOnce, pointed :: U
             QN(I) = Q(I) - 0.5*DTDX*U(I)*DQ
    80    CONTINUE
          DO 90 I = 1, N
-c= stencil readOnce, pointed(dim=1) :: QN
+c= stencil readOnce, pointed :: QN
    90    Q(I) = QN(I)
   100 CONTINUE
       TOP = 0.0

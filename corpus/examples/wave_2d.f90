@@ -28,7 +28,7 @@ program wave_2d
   end do
   do j = 0, n
     do i = 0, n
-      != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: now
+      != stencil readOnce, pointed :: now
       before(i, j) = now(i, j)
     end do
   end do
@@ -38,17 +38,15 @@ program wave_2d
       do i = 1, n - 1
         lap = now(i-1, j) + now(i+1, j) + now(i, j-1) + now(i, j+1) - 4.0*now(i, j)
         loss = 0.5*sponge(i)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: before
-        != stencil pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2) :: now
-        != stencil readOnce, pointed(dim=1) :: sponge
+        != stencil 2*value + diff2(dim=1) + diff2(dim=2) :: now; readOnce, pointed :: before, sponge
         after(i, j) = (2.0*now(i, j) - (1.0 - loss)*before(i, j) + c2*lap)/(1.0 + loss)
       end do
     end do
     do j = 1, n - 1
       do i = 1, n - 1
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: now
+        != stencil readOnce, pointed :: now
         before(i, j) = now(i, j)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: after
+        != stencil readOnce, pointed :: after
         now(i, j) = after(i, j)
       end do
     end do

@@ -16,7 +16,7 @@ program wave_3d
   do k = 0, n + 1
     do j = 0, n + 1
       do i = 0, n + 1
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: p
+        != stencil readOnce, pointed :: p
         p_old(i, j, k) = p(i, j, k)
       end do
     end do
@@ -29,8 +29,7 @@ program wave_3d
           sum_x = p(i-1, j, k) + p(i+1, j, k)
           sum_y = p(i, j-1, k) + p(i, j+1, k)
           sum_z = p(i, j, k-1) + p(i, j, k+1)
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2)*centered(depth=1, dim=3) + pointed(dim=1)*centered(depth=1, dim=2)*pointed(dim=3) + centered(depth=1, dim=1)*pointed(dim=2)*pointed(dim=3) :: p
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: p_old
+          != stencil 2*value + diff2(dim=1) + diff2(dim=2) + diff2(dim=3) :: p; readOnce, pointed :: p_old
           p_new(i, j, k) = (2.0 - 6.0*lambda2)*p(i, j, k) - p_old(i, j, k) + lambda2*(sum_x + sum_y + sum_z)
         end do
       end do
@@ -39,17 +38,17 @@ program wave_3d
     walls: do k = 1, n
       do j = 1, n
         ! Three pairs of walls; the loop variables stand for different axes in turn.
-        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2)*pointed(dim=3) :: p_new
+        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed :: p_new
         p_new(0, j, k) = p_new(1, j, k)
-        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2)*pointed(dim=3) :: p_new
+        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: p_new
         p_new(n+1, j, k) = p_new(n, j, k)
-        != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed)*pointed(dim=3) :: p_new
+        != stencil readOnce, forward(depth=1, dim=2, nonpointed)*pointed :: p_new
         p_new(j, 0, k) = p_new(j, 1, k)
-        != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed)*pointed(dim=3) :: p_new
+        != stencil readOnce, backward(depth=1, dim=2, nonpointed)*pointed :: p_new
         p_new(j, n+1, k) = p_new(j, n, k)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2)*forward(depth=1, dim=3, nonpointed) :: p_new
+        != stencil readOnce, forward(depth=1, dim=3, nonpointed)*pointed :: p_new
         p_new(j, k, 0) = p_new(j, k, 1)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2)*backward(depth=1, dim=3, nonpointed) :: p_new
+        != stencil readOnce, backward(depth=1, dim=3, nonpointed)*pointed :: p_new
         p_new(j, k, n+1) = p_new(j, k, n)
       end do
     end do walls
@@ -57,9 +56,9 @@ program wave_3d
     do k = 0, n + 1
       do j = 0, n + 1
         do i = 0, n + 1
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: p
+          != stencil readOnce, pointed :: p
           p_old(i, j, k) = p(i, j, k)
-          != stencil readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: p_new
+          != stencil readOnce, pointed :: p_new
           p(i, j, k) = p_new(i, j, k)
         end do
       end do

@@ -26,24 +26,20 @@ program yee_2d
 
     do j = 1, ny - 1
       do i = 0, nx - 1
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: ca, ex
-        != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2) :: hz
+        != stencil diff(dim=2, at=1/2) :: hz; readOnce, pointed :: ca, ex
         ex(i, j) = ex(i, j) + ca(i, j)*(hz(i, j+1) - hz(i, j))
       end do
     end do
     do j = 0, ny - 1
       do i = 1, nx - 1
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: ca, ey
-        != stencil readOnce, forward(depth=1, dim=1)*pointed(dim=2) :: hz
+        != stencil -diff(dim=1, at=1/2) :: hz; readOnce, pointed :: ca, ey
         ey(i, j) = ey(i, j) - ca(i, j)*(hz(i+1, j) - hz(i, j))
       end do
     end do
     do j = 1, ny - 1
       do i = 1, nx - 1
         curl = ex(i, j) - ex(i, j-1) - ey(i, j) + ey(i-1, j)
-        != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2) :: ex
-        != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: ey
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: hz
+        != stencil diff(dim=2, at=-1/2) :: ex; -diff(dim=1, at=-1/2) :: ey; readOnce, pointed :: hz
         hz(i, j) = hz(i, j) + courant*curl
       end do
     end do
@@ -53,8 +49,7 @@ program yee_2d
   do j = 1, ny - 1
     do i = 1, nx - 1
       ! Fields are averaged to the cell's centre before they are squared.
-      != access readOnce, pointed(dim=1)*backward(depth=1, dim=2) :: ex
-      != access readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: ey
+      != access 2*interp(dim=2, at=-1/2) :: ex; 2*interp(dim=1, at=-1/2) :: ey
       != access readOnce, pointed(dim=1)*pointed(dim=2) :: hz
       energy = energy + hz(i, j)**2 + (0.5*(ex(i, j) + ex(i, j-1)))**2 + (0.5*(ey(i, j) + ey(i-1, j)))**2
     end do

@@ -14,11 +14,11 @@ use super::server::ServerArguments;
 use super::shapes::{SHAPES_EXAMPLES, ShapesArguments};
 use super::survey::arguments::{SURVEY_EXAMPLES, SurveyArguments};
 
-/// Finds array bugs in Fortran programs. Start with `camfort-rs lint`
+/// Verifies the stencils in Fortran programs. Start with `camfort-rs infer --diff`
 ///
-/// `camfort-rs lint` checks the Fortran files in the current directory (fixed and free form, FORTRAN 77 to Fortran
-/// 2023). It needs no annotations, configuration or build. To protect correct code from later mistakes, `infer` records
-/// the neighbours that each statement reads in a comment, and `guard` checks changes of array layouts.
+/// `infer` records what each stencil computes in a comment, such as `!= stencil diff(dim=1, order=4) :: q`, and `check`
+/// then catches a wrong sign, weight or subscript. `guard` reviews a change, and `lint` finds bugs without annotations.
+/// No command needs a configuration or a build (fixed and free form, FORTRAN 77 to Fortran 2023).
 #[derive(Parser, Debug)]
 #[command(name = "camfort-rs", bin_name = "camfort-rs", version, max_term_width = 100, subcommand_required = true)]
 pub(super) struct Arguments {
@@ -30,6 +30,29 @@ pub(super) struct Arguments {
 /// The commands. The hidden ones are the names that CamFort gives them, and [`super::help`] groups the others.
 #[derive(Subcommand, Debug)]
 pub(super) enum Command {
+    /// Infer stencil specifications and insert them as comments above their statements
+    ///
+    /// A statement is annotated if it reads a neighbour, such as `a(i+1)`. All its arrays then get a specification.
+    ///
+    /// Files are modified in place unless you pass --diff, --report or --output. Only comment lines change. A file
+    /// whose existing specifications contradict its code is not modified, unless you pass --update.
+    #[command(after_help = INFER_EXAMPLES)]
+    Infer(InferArguments),
+    /// Check the stencil specifications in comments against the code
+    ///
+    /// The offsets that the code reads must equal the specified ones. With `atMost` they must be a subset, and with
+    /// `atLeast` a superset. With an operator, the weights must agree too. Z3 verifies each specification. A
+    /// specification that cannot be verified is an error.
+    #[command(after_help = CHECK_EXAMPLES)]
+    Check(CheckArguments),
+    /// Show changed formulas, reads and ranges, and find uses that miss a new layout
+    ///
+    /// When an array gains or loses a dimension, two dimensions are swapped, or a lower bound moves, every use must be
+    /// updated. This command compares each use with an older version of the program, and reports it if it is stale or
+    /// changed unexpectedly. It also lists the stencil formulas, offsets and ranges that differ in each changed
+    /// procedure.
+    #[command(after_help = GUARD_EXAMPLES)]
+    Guard(GuardArguments),
     /// Find array bugs, with no annotations or configuration
     ///
     /// Runs all rule families in one pass, and verifies the specifications that are present. An error marks a statement
@@ -37,27 +60,6 @@ pub(super) enum Command {
     /// but worth a look in a review.
     #[command(after_help = LINT_EXAMPLES)]
     Lint(LintArguments),
-    /// Infer stencil specifications and insert them as comments above their statements
-    ///
-    /// A statement is annotated if it reads a neighbour, such as `a(i+1)`. All its arrays then get a specification.
-    ///
-    /// Files are modified in place unless you pass --diff, --report or --output. Only comment lines are added. A file
-    /// whose existing specifications contradict its code is not modified.
-    #[command(after_help = INFER_EXAMPLES)]
-    Infer(InferArguments),
-    /// Check the stencil specifications in comments against the code
-    ///
-    /// The offsets that the code reads must equal the specified ones. With `atMost` they must be a subset, and with
-    /// `atLeast` a superset. Z3 verifies each specification. A specification that cannot be verified is an error.
-    #[command(after_help = CHECK_EXAMPLES)]
-    Check(CheckArguments),
-    /// Show changed reads and ranges, and find array uses that miss a new layout
-    ///
-    /// When an array gains or loses a dimension, two dimensions are swapped, or a lower bound moves, every use must be
-    /// updated. This command compares each use with an older version of the program, and reports it if it is stale or
-    /// changed unexpectedly. It also lists the offsets and ranges that differ in each changed procedure.
-    #[command(after_help = GUARD_EXAMPLES)]
-    Guard(GuardArguments),
     /// Classify every array computation and print the tables of an empirical study
     ///
     /// Each PATH is a package. The tables count array computations by the classes that the CamFort paper on stencil

@@ -10,7 +10,7 @@ use super::command::Arguments;
 
 /// The headings of the list of commands, each with its commands.
 const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
-    ("Daily use", &["lint", "infer", "check", "guard", "explain"]),
+    ("Daily use", &["infer", "check", "guard", "lint", "explain"]),
     ("Further analyses", &["shapes", "requires", "inputs", "survey"]),
     ("Tooling", &["server", "clean", "completions", "man", "parse", "debug"]),
 ];

@@ -11,14 +11,14 @@ use anyhow::{Context, anyhow, bail, ensure};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineInsertion};
 use camfort_diagnostics::render::quotation::{self, printable};
-use camfort_diagnostics::{Contents, Entry, Format, Report};
+use camfort_diagnostics::{Contents, Entry, Format, Report, Severity};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::infer::{
     IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
 };
 use camfort_stencil::upkeep::{ChangedClaim, CommentedText};
-use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
+use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts, slips};
 use clap::Args;
 
 use super::Exit;
@@ -194,6 +194,9 @@ impl InferTask {
             .map_err(|error| anyhow!("{error}; add --report"))?;
         output_settings.syntax.take_if(|_| mode == InferMode::Filter);
         output_settings.summarise_reading_problems(options);
+        if !options.quiet {
+            output_settings.output.lowest_severity = Severity::Note;
+        }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
         infer_options.neighbours_only &= !arguments.all;
         Ok(InferTask {
@@ -275,7 +278,8 @@ impl InferTask {
         Ok(())
     }
 
-    /// Writes an edit. That of an included file waits for the end of the run, so that other files still read the original.
+    /// Writes an edit. That of an included file waits for the end of the run, so that other files still read the
+    /// original.
     fn write_or_defer(
         &self,
         edit: FileEdit,
@@ -343,7 +347,8 @@ impl Task for InferTask {
     type Counts = InferenceCounts;
 
     fn options(&self) -> InferOptions {
-        self.options.clone()
+        let requested_arrays = (self.upkeep == Some(Upkeep::Update)).then(|| self.revisions.lost_arrays());
+        InferOptions { requested_arrays: requested_arrays.unwrap_or_default(), ..self.options.clone() }
     }
 
     fn process_file(
@@ -361,7 +366,11 @@ impl Task for InferTask {
             return outcome;
         }
         let mut result = session.analyse(view);
-        let findings = std::mem::take(&mut result.findings);
+        let mut findings = std::mem::take(&mut result.findings);
+        let shows_all_notes = self.output_settings.output.gaps.is_listed;
+        findings.retain(|finding| {
+            shows_all_notes || finding.severity > Severity::Note || slips::RULES.contains(&finding.rule)
+        });
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,

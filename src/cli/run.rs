@@ -159,7 +159,7 @@ impl OutputSettings {
         let is_listed = options.verbose || settings.format.includes_all_findings();
         let summarised_rules = unselected_rules(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
         let output = Output {
-            gaps: GapPolicy { summarised_rules, is_listed },
+            gaps: GapPolicy { summarised_rules, is_listed, ..GapPolicy::default() },
             format: settings.format,
             registry: RULES,
             levels: settings.stencils.levels.clone(),
@@ -173,11 +173,12 @@ impl OutputSettings {
         Ok(OutputSettings { output, contents, prints_diff_or_text, syntax, writes_files, verbose: options.verbose })
     }
 
-    /// Leaves the problems in reading the source to the closing line. One that keeps a specification from being checked
-    /// has its own finding at that specification.
+    /// Leaves the problems in reading the source to the closing line. They are reported only in a file with a
+    /// specification that cannot be checked.
     pub(super) fn summarise_reading_problems(&mut self, options: &OutputArguments) {
         let problems = [&rules::STATEMENT_NOT_UNDERSTOOD, &rules::UNBALANCED_CONSTRUCT, &rules::AMBIGUOUS_INCLUDE];
-        self.output.gaps.summarised_rules.extend(unselected_rules(&problems, options));
+        self.output.gaps.possible_causes = unselected_rules(&problems, options);
+        self.output.gaps.consequences = camfort_stencil::rules::UNCHECKED.to_vec();
     }
 
     /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited

@@ -19,7 +19,7 @@ use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
 use camfort_solve::DecisionProcedure;
 use camfort_stencil::check::Require;
-use camfort_stencil::infer::{InferenceFilter, describe_reads};
+use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
 use super::arguments::{FormArgument, MarkerArgument};
@@ -189,8 +189,8 @@ impl Settings {
     pub(super) fn infer_options(&self) -> InferOptions {
         InferOptions {
             stencils: self.stencils.clone(),
-            filter: InferenceFilter::default(),
             neighbours_only: !self.stencils.paper,
+            ..InferOptions::default()
         }
     }
 

@@ -9,8 +9,9 @@ use anyhow::ensure;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::check::StaleClaim;
+use camfort_stencil::infer::RequestedArrays;
 use camfort_stencil::upkeep::CommentedText;
-use camfort_stencil::{Check, CheckOptions, StencilOptions};
+use camfort_stencil::{Check, CheckOptions, StencilOptions, rules};
 
 /// The specifications that are deleted before inference.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -99,6 +100,14 @@ impl Revisions {
         Ok(has_changes.then(|| project.options().files.clone().with_overlay(overlay)))
     }
 
+    /// Returns the arrays whose specifications were deleted.
+    pub(super) fn lost_arrays(&self) -> RequestedArrays {
+        let arrays =
+            |Revision { original, revised, .. }: &Revision| original.lost_arrays(&original.with_bytes(revised.clone()));
+        let revisions = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        revisions.iter().map(|(path, revision)| (path.clone(), BTreeSet::from_iter(arrays(revision)))).collect()
+    }
+
     /// Removes and returns the revision of a file.
     pub(super) fn take(&self, path: &Path) -> Option<Revision> {
         let mut revisions = self.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -113,7 +122,13 @@ impl Revisions {
 
 /// Returns the files with specifications to delete, among a file and those that it includes.
 fn find_candidates(upkeep: Upkeep, session: &Session<'_, Check>, view: &FileView<'_>) -> Vec<Candidate> {
-    let stale_claims = (upkeep == Upkeep::Update).then(|| session.analyse(view).verdicts.stale_claims);
+    let outcome = (upkeep == Upkeep::Update).then(|| session.analyse(view));
+    let mistakes = [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE];
+    if outcome.iter().flat_map(|outcome| &outcome.findings).any(|finding| mistakes.contains(&finding.rule)) {
+        // `infer` reports these at their places on the disk, and leaves the file alone.
+        return Vec::new();
+    }
+    let stale_claims = outcome.map(|outcome| outcome.verdicts.stale_claims);
     let mut candidates = Vec::new();
     for file in view.all_texts().all() {
         let claims = stale_claims.iter().flatten().filter(|(path, _)| *path == file.path);

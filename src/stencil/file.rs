@@ -229,6 +229,7 @@ impl Stencils {
             is_compiled_elsewhere: &|path, line| {
                 file.view.is_active(path, line) || self.is_compiled_by_includer(context.project, path, line)
             },
+            has_all_branches: context.project.options().max_configurations > 0,
             filter,
         };
         check::check(

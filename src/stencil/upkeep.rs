@@ -14,8 +14,8 @@ use crate::StencilOptions;
 use crate::attach::{CommentLines, comment_sign_offset};
 use crate::check::StaleClaim;
 use crate::spec::{
-    CommentText, Marker, Specification, SpecificationLine, SpecificationText, parse, specification_texts,
-    with_variables,
+    CommentLayout, CommentText, Marker, Specification, SpecificationLine, SpecificationText, parse,
+    specification_texts, with_variables,
 };
 
 /// A source file with its specification comments.
@@ -24,6 +24,8 @@ pub struct CommentedText {
     texts: SourceTexts,
     form: SourceForm,
     comments: Vec<Comment>,
+    /// The number of each line that is not a comment, or `None` if it is a directive.
+    code_lines: Vec<Option<u32>>,
 }
 
 /// One specification comment with its continuation lines.
@@ -60,14 +62,17 @@ impl CommentedText {
     /// Finds the specification comments in the text of a file.
     pub fn new(bytes: Vec<u8>, form: SourceForm) -> Self {
         let texts = SourceTexts::new("", bytes);
-        let (root, mut lines, mut statements_before) = (texts.root(), Vec::new(), 0);
+        let (root, mut lines, mut code_lines) = (texts.root(), Vec::new(), Vec::new());
         for number in 1..=root.line_count() {
             let line = root.line(number);
-            if let Some(sign) = comment_sign_offset(form, line) {
-                let start = root.line_start(number) + sign as u32 + 1;
+            // Deleting the end of a C comment would change the program.
+            if let Some(sign) = comment_sign_offset(form, line).filter(|_| memchr::memmem::find(line, b"*/").is_none())
+            {
+                let (start, statements_before) = (root.line_start(number) + sign as u32 + 1, code_lines.len() as u32);
                 lines.push(CommentText { text: &line[sign + 1..], start, has_own_line: true, statements_before });
             } else {
-                statements_before += u32::from(line_role(line, form) != LineRole::Comment);
+                let role = line_role(line, form);
+                code_lines.extend((role != LineRole::Comment).then_some((role == LineRole::Code).then_some(number)));
             }
         }
         let comment = |specifications: &[SpecificationText]| {
@@ -76,7 +81,7 @@ impl CommentedText {
             Some(Comment { lines: CommentLines::new(&texts, first)?, specifications, anchor })
         };
         let comments = specification_texts(&lines).chunk_by(|_, next| next.position > 0).filter_map(comment).collect();
-        CommentedText { texts, form, comments }
+        CommentedText { texts, form, comments, code_lines }
     }
 
     pub fn bytes(&self) -> &[u8] {
@@ -92,10 +97,13 @@ impl CommentedText {
         CommentedText::new(bytes, self.form)
     }
 
-    /// Returns the text without its specifications and region declarations. A documentation comment that only looks
-    /// like a specification stays.
+    /// Returns the text without its specifications and region declarations. Prose that only looks like a specification
+    /// stays.
     pub fn without_specifications(&self) -> Vec<u8> {
-        let is_specification = |text: &SpecificationText| text.marker == Marker::Equals || parse(&text.text).is_ok();
+        let is_specification = |text: &SpecificationText| {
+            text.marker == Marker::Equals && text.text.windows(2).any(|bytes| bytes == b"::")
+                || parse(&text.text).is_ok()
+        };
         let comments = self.comments.iter().filter(|comment| comment.specifications.iter().any(is_specification));
         apply_changes(self.bytes(), &Vec::from_iter(comments.map(|comment| deletion(&comment.lines))))
     }
@@ -170,6 +178,16 @@ impl CommentedText {
         old_claims.into_iter().filter_map(change).collect()
     }
 
+    /// Returns the arrays that have lost their specification in a revised text, each as the line of its statement in
+    /// that text and its lower-case name.
+    pub fn lost_arrays(&self, revised: &CommentedText) -> Vec<(u32, String)> {
+        let key = |claim: Claim| (claim.anchor, claim.array.to_ascii_lowercase());
+        let remaining: BTreeSet<_> = revised.claims().into_iter().map(key).collect();
+        let lost = self.claims().into_iter().map(key).filter(|key| !remaining.contains(key));
+        let statement_line = |anchor: u32| revised.code_lines[anchor as usize..].iter().find_map(|line| *line);
+        lost.filter_map(|(anchor, name)| Some((statement_line(anchor)?, name))).collect()
+    }
+
     /// Returns the claims in source order.
     fn claims(&self) -> Vec<Claim> {
         let mut claims = Vec::new();
@@ -211,5 +229,5 @@ fn parsed(text: &SpecificationText) -> Option<Specification> {
 }
 
 fn deletion(lines: &CommentLines) -> LineChange {
-    LineChange { first_line: lines.first_line, line_count: lines.line_count, lines: Vec::new() }
+    lines.rewritten(&[], CommentLayout::ONE_LINE)
 }

@@ -62,7 +62,8 @@ fn fortran_files(folder: &Path) -> Vec<PathBuf> {
 fn is_specification(line: &[u8]) -> bool {
     let text = line.trim_ascii_start();
     [b"!= ".as_slice(), b"c= "].iter().any(|sign| {
-        text.strip_prefix(*sign).is_some_and(|rest| rest.starts_with(b"stencil ") || rest.starts_with(b"access "))
+        let starts = [b"stencil ".as_slice(), b"access ", b"& "];
+        text.strip_prefix(*sign).is_some_and(|rest| starts.iter().any(|start| rest.starts_with(start)))
     })
 }
 

@@ -25,6 +25,7 @@ mod round_trip;
 mod shapes_oracle;
 mod stencil_oracle;
 mod undefined_oracle;
+mod weights_oracle;
 
 use std::process::{Command, ExitCode};
 
@@ -114,6 +115,7 @@ fn main() -> ExitCode {
         trial!(round_trip::a_macro_may_follow_the_prefix_module, Needs::Nothing),
         trial!(round_trip::a_second_type_is_no_macro, Needs::Nothing),
         trial!(shapes_oracle::what_is_said_of_shapes_is_what_happens, Needs::Gfortran),
+        trial!(weights_oracle::operators_have_the_weights_that_kernels_compute, Needs::Gfortran),
         trial!(stencil_oracle::specifications_match_the_elements_that_kernels_read, Needs::Gfortran),
         trial!(undefined_oracle::undefined_values_stop_random_programs, Needs::Gfortran),
     ];

@@ -30,10 +30,10 @@ fn a_report_on_many_files_prints_counts() {
     src/star.f90: 1 array without one
     ");
     let listing = folder.run(&["infer", "--report", "--list", "src"]).output;
-    assert!(listing.contains("= stencil readOnce, backward(depth=1, dim=1) :: a"), "{listing}");
+    assert!(listing.contains("= stencil 2*interp(dim=1, at=-1/2) :: a"), "{listing}");
     for options in [&["--why"][..], &["--procedure", "step"], &["--array", "a"], &["--format", "concise"]] {
         let outcome = folder.run(&[&["infer", "--report", "src"], options].concat());
-        assert!(outcome.output.contains("backward(depth=1, dim=1) :: a"), "{options:?}: {}", outcome.output);
+        assert!(outcome.output.contains("at=-1/2) :: a"), "{options:?}: {}", outcome.output);
     }
     folder.run(&["infer", "src"]);
     assert_eq!(folder.run(&["infer", "--report", "src"]).output, "src/star.f90: 1 array without one\n");
@@ -331,7 +331,7 @@ fn an_array_that_shares_its_specification_is_specified_alone() {
     let shared = KERNEL.replace("a(i) + a(i-1)", "a(i) + c(i)").replace("b(n)", "b(n), c(n)");
     let folder = Folder::with(&[("a.f90", &shared)]);
     let outcome = folder.run(&["infer", "--all", "--report", "--format", "concise", "--array", "c", "a.f90"]);
-    assert_eq!(outcome.output, "a.f90:5:5: stencil readOnce, pointed(dim=1) :: c\n");
+    assert_eq!(outcome.output, "a.f90:5:5: stencil readOnce, pointed :: c\n");
 }
 
 #[test]

@@ -167,7 +167,7 @@ fn infer_annotates_the_statements_on_which_all_configurations_agree() {
     assert_eq!(folder.run(&["infer"]).status, 0);
     let comment = "    != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
     assert_eq!(folder.text("s.F90"), SCHEMES.replace("    c(i)", &format!("{comment}    c(i)")));
-    assert!(folder.text("smooth.h").contains("!= stencil readOnce, backward(depth=1, dim=1) :: a"));
+    assert!(folder.text("smooth.h").contains("(dim=1, at=-1/2) :: a"));
     let checked = folder.run(&["check", "--require", "all"]);
     assert_eq!((checked.output.as_str(), checked.status), ("", 0));
     assert!(checked.notes.contains("2 specifications, all hold"), "{}", checked.notes);
@@ -180,9 +180,11 @@ fn a_specification_is_not_rewritten_for_one_configuration() {
     let comment = "    != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     let text = SCHEMES.replace("    b(i)", &format!("{comment}    b(i)"));
     let folder = Folder::with(&[("s.F90", &text), ("smooth.h", "")]);
-    let outcome = folder.run(&["check", "--fix", "--fix-specs"]);
+    let outcome = folder.run(&["check", "--format", "json"]);
     assert!(outcome.status == 1 && outcome.output.contains("when AHEAD is defined"), "{}", outcome.output);
-    assert_eq!(folder.text("s.F90"), text);
+    assert!(!outcome.output.contains("\"changes\""), "{}", outcome.output);
+    assert_eq!((folder.run(&["infer", "--update"]).status, folder.run(&["check"]).status), (0, 0));
+    assert!(!folder.text("s.F90").contains("backward"), "{}", folder.text("s.F90"));
 }
 
 #[test]

@@ -9,7 +9,7 @@ fn specified(comment: &str) -> String {
     KERNEL.replace("    b(i)", &format!("    {comment}\n    b(i)"))
 }
 
-const RIGHT: &str = "!= stencil readOnce, backward(depth=1, dim=1) :: a";
+const RIGHT: &str = "!= stencil 2*interp(dim=1, at=-1/2) :: a";
 const WRONG: &str = "!= stencil readOnce, forward(depth=1, dim=1) :: a";
 
 #[test]
@@ -27,7 +27,11 @@ fn the_exit_status_says_whether_all_hold() {
     );
     let outcome = folder.run(&["check", "."]);
     assert_eq!(outcome.status, 1);
-    assert_eq!(outcome.notes, "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n");
+    assert_eq!(
+        outcome.notes,
+        "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n\
+        help: if the code is right, `camfort-rs infer --update` rewrites the comments\n"
+    );
     assert_eq!(folder.run(&["check", "missing.f90", "right.f90"]).status, 2);
     assert_eq!(folder.run(&["stencils-check", "right.f90"]).status, 0);
 }
@@ -61,58 +65,16 @@ fn every_solver_gives_the_same_answer() {
 }
 
 #[test]
-fn fixing_shows_the_change_and_makes_it() {
-    let folder = Folder::with(&[("wrong.f90", &specified(WRONG))]);
-    let diff_run = folder.run(&["check", "--diff", "--fix-specs", "wrong.f90"]);
-    assert_eq!(diff_run.status, 1);
-    assert!(diff_run.output.contains(&format!("-    {WRONG}\n+    {RIGHT}\n")), "{}", diff_run.output);
-    assert!(
-        diff_run.notes.contains("error[S010]") && diff_run.notes.ends_with("1 file would be fixed\n"),
-        "{}",
-        diff_run.notes
-    );
-    assert_eq!(folder.text("wrong.f90"), specified(WRONG));
-    let fixed = folder.run(&["check", "--fix", "--fix-specs", "wrong.f90"]);
-    assert_eq!((fixed.status, fixed.output.as_str()), (0, diff_run.output.as_str()));
-    assert_eq!(folder.text("wrong.f90"), specified(RIGHT));
-    let second_run = folder.run(&["check", "--fix", "--fix-specs", "wrong.f90"]);
-    assert_eq!((second_run.status, second_run.output.as_str()), (0, ""));
-    assert!(second_run.notes.ends_with("nothing to fix\n"));
-}
-
-#[test]
-fn fixing_changes_no_more_than_the_comments() {
-    // The file has a continued comment, CRLF line endings, Latin-1 text and no final newline.
-    let original = "      subroutine s(a, b, n)\r\n      real a(n), b(n)\r\nc caf\u{e9}\r\n      do 10 i = 2, n\r\n\
-                    c= stencil &\r\nc= & readOnce, pointed(dim=1) :: a\r\n10    b(i) = a(i-1)\r\n      end";
-    let latin = |text: &str| text.chars().map(|character| character as u8).collect::<Vec<u8>>();
-    let folder = Folder::with(&[]);
-    fs::write(folder.path("a.f"), latin(original)).unwrap();
-    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "--format", "json", "a.f"]).status, 0);
-    let fixed = fs::read(folder.path("a.f")).unwrap();
-    let right = "c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a";
-    let expected = original.replace("c= stencil &\r\nc= & readOnce, pointed(dim=1) :: a", right);
-    assert_eq!(fixed, latin(&expected));
-}
-
-#[test]
 fn only_safe_fixes_are_applied_by_default() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
     let outcome = folder.run(&["check", "--fix", "."]);
-    assert!(
-        outcome
-            .notes
-            .ends_with("2 findings could be fixed with --fix-specs, which accepts the code as it is\n1 file fixed\n"),
-        "{}",
-        outcome.notes
-    );
+    assert!(outcome.notes.ends_with("rewrites the comments\n1 file fixed\n"), "{}", outcome.notes);
     // Only the safe part of a comment's fixes is applied.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
     // A missing `readOnce` may mean that the code should read an element twice.
     assert_eq!(folder.text("b.f90"), specified("!= stencil backward(depth=1, dim=1) :: a"));
-    assert_eq!(folder.run(&["check", "--fix-specs", "."]).status, 2);
-    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "."]).status, 0);
+    assert_eq!(folder.run(&["infer", "--update", "."]).status, 0);
     assert_eq!(folder.text("a.f90"), specified(RIGHT));
 }
 
@@ -139,121 +101,36 @@ fn code_is_repaired_on_request_if_the_repair_is_unique() {
 }
 
 #[test]
-fn each_fix_is_as_small_as_it_can_be() {
-    let fixed = |comments: &str, statement: &str| {
-        let text = format!(
-            "subroutine s(a, c, b, n)\n  integer :: n, i\n  real :: a(n), c(n), b(n)\n  do i = 2, n - 1\n{comments}    {statement}\n  end do\nend subroutine\n"
-        );
-        let folder = Folder::with(&[("a.f90", &text)]);
-        folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]);
-        assert_eq!(folder.run(&["check", "a.f90"]).status, 0, "{}", folder.text("a.f90"));
-        let after = folder.text("a.f90");
-        let (start, end) = (after.find("n - 1\n").unwrap() + 6, after.find(&format!("    {statement}")).unwrap());
-        after[start..end].to_owned()
-    };
-    // One of two arrays is wrong.
-    assert_eq!(
-        fixed("    !> STENCIL readOnce, Pointed(dim=1) :: a, c\n", "b(i) = a(i) + c(i+1)"),
-        "    !> STENCIL readOnce, Pointed(dim=1) :: a\n    !> stencil readOnce, forward(depth=1, dim=1, nonpointed) :: c\n"
-    );
-    // Two bounds of one array are replaced together.
-    assert_eq!(
-        fixed(
-            "    != stencil readOnce, atLeast, pointed(dim=1) :: a\n    ! between\n    != stencil readOnce, atMost, backward(depth=1, dim=1) :: a\n",
-            "b(i) = a(i) + a(i+1)"
+fn a_safe_fix_changes_only_its_own_specification() {
+    let overlong = "readOnce, backward(depth=1, dim=1) + forward(depth=1, dim=1) :: a";
+    for (comments, expected) in [
+        (format!("!= stencil {overlong}\n"), "!= stencil readOnce, centered(depth=1, dim=1) :: a\n"),
+        (
+            format!("!> STENCIL reflexive(dim=1) :: b; {overlong} ! why\n"),
+            "!> STENCIL pointed(dim=1) :: b ! why\n!> stencil readOnce, centered(depth=1, dim=1) :: a\n",
         ),
-        "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    ! between\n"
-    );
-    // A dimension that exceeds the rank: alone, in a pair of bounds, and next to a correct specification.
-    let rank_2 = "backward(depth=1, dim=1)*pointed(dim=2)";
-    let rank_1 = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n";
-    assert_eq!(
-        fixed(&format!("    != stencil readOnce, {rank_2} :: a, c\n"), "b(i) = a(i) + a(i-1) + c(i)"),
-        format!("{rank_1}    != stencil readOnce, pointed(dim=1) :: c\n")
-    );
-    let bounds = format!(
-        "    != stencil readOnce, atLeast, {rank_2} :: a\n    ! between\n    != stencil readOnce, atMost, {rank_2} :: a\n"
-    );
-    assert_eq!(fixed(&bounds, "b(i) = a(i) + a(i-1)"), format!("{rank_1}    ! between\n"));
-    let wrong_and_right = format!("    != stencil readOnce, {rank_2} :: a\n{rank_1}");
-    assert_eq!(fixed(&wrong_and_right, "b(i) = a(i) + a(i-1)"), rank_1);
-    // Old spellings, duplicates and overlong specifications.
-    assert_eq!(
-        fixed("    != stencil readOnce, reflexive(dim=1) :: a\n", "b(i) = a(i)"),
-        "    != stencil readOnce, pointed(dim=1) :: a\n"
-    );
-    assert_eq!(
-        fixed(
-            "    != stencil readOnce, pointed(dim=1) :: a\n    != stencil readOnce, pointed(dim=1) :: c, a\n",
-            "b(i) = a(i)*c(i)"
+        (
+            "!= stencil pointed :: b\n!= stencil 3*value + diff2(dim=1) :: a; pointed :: b\n".to_owned(),
+            "!= stencil pointed :: b\n!= stencil 3*value + diff2(dim=1) :: a\n",
         ),
-        "    != stencil readOnce, pointed(dim=1) :: a, c\n"
-    );
-    assert_eq!(
-        fixed(
-            "    != stencil readOnce, backward(depth=1, dim=1) + forward(depth=1, dim=1) :: a\n",
-            "b(i) = a(i-1) + a(i) + a(i+1)"
-        ),
-        "    != stencil readOnce, centered(depth=1, dim=1) :: a\n"
-    );
-    assert_eq!(
-        fixed("    != stencil pointed(dim=1) :: a\n", "b(i) = a(i)"),
-        "    != stencil readOnce, pointed(dim=1) :: a\n"
-    );
-    assert_eq!(
-        fixed(
-            "    != access readOnce, pointed(dim=1) :: a\n    != stencil readOnce, pointed(dim=1) :: c\n",
-            "b(i) = a(i)*c(i)"
-        ),
-        "    != stencil readOnce, pointed(dim=1) :: a, c\n"
-    );
-    // A group is rewritten as `infer` would write it, unless the user has worded it differently.
-    let unsorted =
-        "    != stencil readOnce, pointed(dim=1) :: c\n    ! between\n    != access readOnce, pointed(dim=1) :: a\n";
-    assert_eq!(
-        fixed(unsorted, "b(i) = a(i-1)*c(i)"),
-        "    != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n    ! between\n    != stencil readOnce, pointed(dim=1) :: c\n"
-    );
-    assert_eq!(
-        fixed(&unsorted.replace("pointed(dim=1) :: c", "pointed( dim=1 ) :: c"), "b(i) = a(i)*c(i)"),
-        unsorted.replace("pointed(dim=1) :: c", "pointed( dim=1 ) :: c").replace("access", "stencil")
-    );
+    ] {
+        assert_eq!(fixed_with(&comments, "b(i) = a(i-1) + a(i) + a(i+1) + b(i)*b(i)", ""), expected);
+    }
 }
 
 #[test]
-fn missing_specifications_are_inserted_in_order() {
-    let kernel = |group: &str| {
-        format!(
-            "subroutine s(a, b, c, d, n)\nreal a(n), b(n), c(n), d(n)\ndo i = 2, n\n{group}b(i) = a(i-1)*c(i)*d(i)\nend do\nend\n"
-        )
-    };
+fn missing_specifications_are_inserted_as_infer_inserts_them() {
     let after = |group: &str, command: &[&str]| {
-        let folder =
-            Folder::with(&[("a.f90", &kernel(group)), ("c.inc", "!= stencil readOnce, pointed(dim=1) :: c\n")]);
+        let kernel = format!(
+            "subroutine s(a, b, c, n)\nreal a(n), b(n), c(n)\ndo i = 2, n\n{group}b(i) = a(i-1)*c(i)\nend do\nend\n"
+        );
+        let folder = Folder::with(&[("a.f90", &kernel), ("c.inc", "!= stencil readOnce, pointed :: c\n")]);
         assert_eq!(folder.run(command).status, 0, "{group}");
         folder.text("a.f90")
     };
-    let fix = ["check", "--require", "all", "--fix", "--fix-specs", "a.f90"];
-    let (comment_c, comment_d) =
-        ("!= stencil readOnce, pointed(dim=1) :: c\n", "!= stencil readOnce, pointed(dim=1) :: d\n");
-    for group in [comment_d.to_owned(), format!("{comment_d}{comment_c}")] {
-        assert_eq!(after(&group, &fix), after("", &["infer", "a.f90"]), "{group}");
+    for group in ["", "!= stencil readOnce, pointed :: c ! mine\n", "include 'c.inc'\n"] {
+        assert_eq!(after(group, &["check", "--require", "all", "--fix", "a.f90"]), after(group, &["infer", "a.f90"]));
     }
-    // A group is unchanged if it has a trailing comment, intervening lines or its own finding, or is in an included
-    // file.
-    for group in [
-        comment_d.replace('\n', " ! mine\n"),
-        format!("{comment_c}! of d\n{comment_d}"),
-        format!("{comment_c}#ifndef X\n{comment_d}#endif\n"),
-        format!("! camfort: allow(S013)\n{}", comment_c.replace("stencil", "access")),
-        "include 'c.inc'\n".to_owned(),
-    ] {
-        assert_eq!(after(&group, &fix), after(&group, &["infer", "a.f90"]), "{group}");
-    }
-    // The fix for another finding must not move a specification into a preprocessor branch either.
-    let faulty_group = format!("{comment_d}#ifndef X\n{}#endif\n", comment_c.replace(":: c", ":: a"));
-    let fixed = after(&faulty_group, &["check", "--fix", "--fix-specs", "a.f90"]);
-    assert!(fixed.contains(&format!("{comment_d}#ifndef X\n!= stencil readOnce, backward")), "{fixed}");
 }
 
 #[test]
@@ -268,7 +145,7 @@ fn the_variable_of_a_loop_is_spelt_as_in_the_source() {
 fn line_numbers_are_not_part_of_the_program() {
     let text = specified(WRONG).replace("end subroutine", "  if (n < 0) call fail(__LINE__)\nend subroutine");
     let folder = Folder::with(&[("a.F90", &text), ("b.F90", &text.replace(&format!("    {WRONG}\n"), ""))]);
-    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "a.F90"]).status, 0);
+    assert_eq!(folder.run(&["infer", "--update", "a.F90"]).status, 0);
     assert_eq!(folder.run(&["infer", "b.F90"]).status, 0);
     assert_eq!(folder.text("b.F90"), folder.text("a.F90"));
 }
@@ -288,16 +165,15 @@ fn an_inactive_branch_of_an_included_file_is_reported_once() {
     assert_eq!(locations(&["main.F90"]), ["step.inc:6:8: S009"]);
     // The main file counts its active specification and the one in the inactive include.
     let notes = folder.run(&["check", "--primary-only", "."]).notes;
-    assert!(notes.ends_with(": 2 specifications, 1 hold, 1 not checked; 1 error\n"), "{notes}");
+    assert!(notes.contains(": 2 specifications, 1 hold, 1 not checked; 1 error\n"), "{notes}");
 }
 
 #[test]
 fn standard_input_is_filtered() {
     let folder = Folder::with(&[]);
-    let fixed =
-        folder.run_with_input(&["check", "--fix", "--fix-specs", "-", "--stdin-filename", "a.f90"], &specified(WRONG));
+    let fixed = folder.run_with_input(&["infer", "--update", "-", "--stdin-filename", "a.f90"], &specified(WRONG));
     assert_eq!((fixed.status, fixed.output), (0, specified(RIGHT)));
-    let unchanged = folder.run_with_input(&["check", "--fix", "--fix-specs", "-", "--stdin-filename", "a.f90"], KERNEL);
+    let unchanged = folder.run_with_input(&["check", "--fix", "-", "--stdin-filename", "a.f90"], KERNEL);
     assert_eq!((unchanged.status, unchanged.output.as_str()), (0, KERNEL));
     assert_eq!(folder.run_with_input(&["check", "--fix", "--format", "json", "-"], KERNEL).status, 2);
     let checked = folder.run_with_input(&["check", "-", "--stdin-filename", "a.f90"], &specified(WRONG));
@@ -336,11 +212,11 @@ fn severities_are_a_matter_of_configuration() {
 
 #[test]
 fn a_warning_that_fails_the_run_is_printed_even_when_quiet() {
-    let folder = Folder::with(&[("a.f90", "x = +*\nend\n")]);
+    let folder = Folder::with(&[("a.f90", "!= stensil\nend\n")]);
     let quiet = folder.run(&["check", "-q", "a.f90"]);
     assert_eq!((quiet.status, quiet.output.as_str(), quiet.notes.as_str()), (0, "", ""));
     let strict = folder.run(&["check", "-q", "--error-on-warning", "a.f90"]);
-    assert!(strict.status == 1 && strict.output.starts_with("warning[F001]"), "{}{}", strict.output, strict.notes);
+    assert!(strict.status == 1 && strict.output.starts_with("warning[S022]"), "{}{}", strict.output, strict.notes);
 }
 
 #[test]
@@ -349,16 +225,10 @@ fn unwritable_files_are_reported_and_left_unchanged() {
     let mut permissions = fs::metadata(folder.path("a.f90")).unwrap().permissions();
     permissions.set_readonly(true);
     fs::set_permissions(folder.path("a.f90"), permissions).unwrap();
-    let outcome = folder.run(&["check", "--fix", "--fix-specs", "."]);
+    let outcome = folder.run(&["infer", "--update", "."]);
     assert!(outcome.status == 2 && outcome.notes.contains("a.f90"), "{}", outcome.notes);
     // A change that was not made is not reported.
-    assert!(outcome.output.contains("+++ b/b.f90") && !outcome.output.contains("+++ b/a.f90"), "{}", outcome.output);
-    assert!(
-        outcome.notes.ends_with("1 file fixed\n") && outcome.output.contains("S010"),
-        "{}{}",
-        outcome.output,
-        outcome.notes
-    );
+    assert!(outcome.notes.contains("b.f90:5: 'a' was") && !outcome.notes.contains("a.f90:5"), "{}", outcome.notes);
     assert_eq!((folder.text("a.f90"), folder.text("b.f90")), (specified(WRONG), specified(RIGHT)));
 }
 
@@ -367,7 +237,7 @@ fn fixed_with(comments: &str, statement: &str, config: &str) -> String {
     let before = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 2, n - 1\n";
     let following = format!("{statement}\n  end do\nend subroutine\n");
     let folder = Folder::with(&[("a.f90", &format!("{before}{comments}{following}")), ("camfort.toml", config)]);
-    let outcome = folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]);
+    let outcome = folder.run(&["check", "--fix", "-q", "--format", "json", "a.f90"]);
     assert!(outcome.status < 2, "{}", outcome.notes);
     let after = folder.text("a.f90");
     after.strip_prefix(before).and_then(|rest| rest.strip_suffix(&following)).unwrap().to_owned()
@@ -378,33 +248,15 @@ fn fixing_changes_nothing_that_is_allowed_or_off() {
     let allowed = "! camfort: allow(S010)\n";
     let old_word = "!= stencil readOnce, reflexive(dim=1) :: a\n";
     let new_word = "!= stencil readOnce, pointed(dim=1) :: a\n";
-    let replaced = "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
     let rule_off = "[rules]\nS010 = \"off\"\n";
     assert_eq!(fixed_with(&[allowed, old_word].concat(), "b(i) = a(i+1)", ""), [allowed, new_word].concat());
     assert_eq!(fixed_with(old_word, "b(i) = a(i+1)", rule_off), new_word);
-    assert_eq!(fixed_with(old_word, "b(i) = a(i+1)", ""), replaced);
     // The reverse case: the old spelling and the overlong expression are both allowed.
     let missing = "!= stencil reflexive(dim=1) :: a\n";
     let words_off = "[rules]\nS017 = \"off\"\n";
     assert_eq!(fixed_with("!= stencil reflexive(dim=1) :: a, a\n", "b(i) = a(i) + a(i)", words_off), missing);
     let long = "!= stencil readOnce, reflexive(dim=1) + pointed(dim=1) :: a\n";
     assert_eq!(fixed_with(long, "b(i) = a(i)", "[rules]\nS021 = \"off\"\n"), long.replace("reflexive", "pointed"));
-}
-
-#[test]
-fn the_wrong_one_of_two_contradictory_specifications_is_removed() {
-    let right = "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
-    let wrong_comment = "!= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
-    let worse = "!= stencil readOnce, pointed(dim=1) :: a\n";
-    for config in ["", "[rules]\nS010 = \"off\"\n"] {
-        assert_eq!(fixed_with(&[right, wrong_comment].concat(), "b(i) = a(i+1)", config), right);
-        assert_eq!(fixed_with(&[wrong_comment, right].concat(), "b(i) = a(i+1)", config), right);
-    }
-    // Both specifications are wrong, so the inferred one replaces them, even if their contradiction is allowed.
-    for config in ["", "[rules]\nS008 = \"off\"\n"] {
-        assert_eq!(fixed_with(&[wrong_comment, worse].concat(), "b(i) = a(i+1)", config), right);
-        assert_eq!(fixed_with(&[worse, right].concat(), "b(i) = a(i+1)", config), right);
-    }
 }
 
 #[test]
@@ -556,7 +408,7 @@ fn findings_in_an_included_file_are_reported_once() {
     ] {
         let outcome = folder.run(&["check", "--format", format, "."]);
         assert_eq!((outcome.status, outcome.output.matches(sign).count()), (1, 1), "{format}: {}", outcome.output);
-        assert!(outcome.notes.ends_with("; 1 error\n"), "{format}: {}", outcome.notes);
+        assert!(outcome.notes.contains("; 1 error\n"), "{format}: {}", outcome.notes);
     }
     // A different finding at the same location is still reported.
     let variant_source =
@@ -592,7 +444,7 @@ fn lines_may_end_with_a_carriage_return() {
         let folder = Folder::with(&[("a.f90", &text(WRONG))]);
         let outcome = folder.run(&["check", "--format", "concise", "a.f90"]);
         assert!(outcome.output.starts_with("a.f90:6:5: S010"), "{}", outcome.output);
-        assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]).status, 0);
+        assert_eq!(folder.run(&["infer", "--update", "-q", "--format", "json", "a.f90"]).status, 0);
         assert_eq!(folder.text("a.f90"), text(RIGHT));
         let unspecified_source = KERNEL.replace('\n', end);
         let folder = Folder::with(&[("a.f90", &unspecified_source)]);
@@ -604,17 +456,6 @@ fn lines_may_end_with_a_carriage_return() {
     let folder = Folder::with(&[("a.F90", &branch)]);
     let output = folder.run(&["check", "--format", "concise", "a.F90"]).output;
     assert!(output.starts_with("a.F90:6:8: S009"), "{output}");
-}
-
-#[test]
-fn a_comment_that_is_replaced_joins_its_equal_however_it_was_worded() {
-    let text =
-        |comments: &str| format!("real a(9), b(9), z(9)\ndo i = 1, 9\n{comments}b(i) = a(i) + z(i)\nend do\nend\n");
-    let faulty_comments =
-        "!= stencil readOnce, pointed(dim=1) :: z\n!= stencil readOnce, forward(depth=1,dim=1) :: a\n";
-    let folder = Folder::with(&[("a.f90", &text(faulty_comments))]);
-    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "a.f90"]).status, 0);
-    assert_eq!(folder.text("a.f90"), text("!= stencil readOnce, pointed(dim=1) :: a, z\n"));
 }
 
 #[test]

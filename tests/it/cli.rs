@@ -10,7 +10,7 @@ use camfort_rs::RULES;
 
 use crate::common::{Folder, KERNEL};
 
-const SPECIFICATION: &str = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n";
+const SPECIFICATION: &str = "    != stencil 2*interp(dim=1, at=-1/2) :: a\n";
 
 fn specified_kernel() -> String {
     KERNEL.replace("    b(i)", &format!("{SPECIFICATION}    b(i)"))
@@ -18,7 +18,7 @@ fn specified_kernel() -> String {
 
 /// A kernel with a specification that its code contradicts.
 fn contradicted_kernel() -> String {
-    specified_kernel().replace("backward", "centered")
+    specified_kernel().replace("2*interp(dim=1, at=-1/2)", "readOnce, centered(depth=1, dim=1)")
 }
 
 fn contains_line(text: &str, line: &str) -> bool {
@@ -133,12 +133,12 @@ fn a_diff_is_all_that_standard_output_holds() {
        integer :: n, i
        real :: a(n), b(n)
        do i = 2, n
-    +    != stencil readOnce, backward(depth=1, dim=1) :: a
+    +    != stencil 2*interp(dim=1, at=-1/2) :: a
          b(i) = a(i) + a(i-1)
        end do
      end subroutine
     ");
-    assert!(outcome.notes.contains("F001") && outcome.notes.contains("1 include file is missing"), "{}", outcome.notes);
+    assert!(outcome.notes.contains("1 line could not be parsed; 1 include file is missing"), "{}", outcome.notes);
     assert_eq!(folder.text("src/a.f90"), KERNEL);
 }
 
@@ -149,7 +149,7 @@ fn a_report_shows_specifications_under_their_statements() {
     insta::assert_snapshot!(outcome.output, @r"
     a.f90:5:5  step
        5 | b(i) = a(i) + a(i-1)
-         = stencil readOnce, backward(depth=1, dim=1) :: a
+         = stencil 2*interp(dim=1, at=-1/2) :: a
     ");
     assert_eq!(
         outcome.notes,
@@ -161,7 +161,7 @@ fn a_report_shows_specifications_under_their_statements() {
     annotated.run(&["infer", "a.f90"]);
     assert_eq!(annotated.run(&["infer", "--report", "a.f90"]).output, "");
     let concise = folder.run(&["infer", "--report", "--format", "concise", "a.f90"]);
-    assert_eq!(concise.output, "a.f90:5:5: stencil readOnce, backward(depth=1, dim=1) :: a\n");
+    assert_eq!(concise.output, "a.f90:5:5: stencil 2*interp(dim=1, at=-1/2) :: a\n");
 }
 
 #[test]
@@ -219,7 +219,7 @@ fn an_unreadable_path_is_f002_and_the_others_go_on() {
 
 #[test]
 fn warnings_count_when_asked() {
-    let folder = Folder::with(&[("a.f90", "x = +*\nend\n")]);
+    let folder = Folder::with(&[("a.f90", "!= stensil\nend\n")]);
     assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
     assert_eq!(folder.run(&["infer", "--error-on-warning", "a.f90"]).status, 1);
     assert_eq!(folder.run(&["infer", "-q", "a.f90"]).output, "");
@@ -234,7 +234,7 @@ fn standard_input_goes_to_standard_output() {
     let diff = folder.run_with_input(&["infer", "-", "--diff", "--stdin-filename", "src/a.f90"], KERNEL);
     assert!(diff.output.starts_with("--- a/src/a.f90\n+++ b/src/a.f90\n"), "{}", diff.output);
     let report = folder.run_with_input(&["infer", "-", "--report", "--format", "concise"], KERNEL);
-    assert_eq!(report.output, "standard-input:5:5: stencil readOnce, backward(depth=1, dim=1) :: a\n");
+    assert_eq!(report.output, "standard-input:5:5: stencil 2*interp(dim=1, at=-1/2) :: a\n");
 }
 
 #[test]
@@ -481,11 +481,11 @@ fn every_command_has_a_man_page() {
 fn the_names_of_camfort_are_known() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
     let report = folder.run(&["stencils-infer", "--format", "concise", "a.f90"]);
-    assert_eq!(report.output, "a.f90:5:5: stencil readOnce, backward(depth=1, dim=1) :: a\n");
+    assert_eq!(report.output, "a.f90:5:5: stencil 2*interp(dim=1, at=-1/2) :: a\n");
     assert_eq!(folder.text("a.f90"), KERNEL);
     folder.run(&["stencils-synth", "a.f90"]);
     assert_eq!(folder.text("a.f90"), specified_kernel());
-    assert!(!folder.run(&["--help"]).output.contains("stencils"));
+    assert!(!folder.run(&["--help"]).output.contains("stencils-"));
 }
 
 #[test]
@@ -532,7 +532,7 @@ fn the_report_says_that_a_border_is_left_out() {
     insta::assert_snapshot!(outcome.output, @r"
     a.f90:5:5  step
        5 | b(i) = a(i) + a(min(i+1, n))
-         = stencil readOnce, forward(depth=1, dim=1) :: a
+         = stencil 2*interp(dim=1, at=1/2) :: a
          = the specification of 'a' covers interior points only: 'min(i+1, n)' differs at the boundary
     ");
 }
@@ -642,11 +642,7 @@ fn after_the_edit_a_file_is_read_in_the_form_it_had() {
     let folder = Folder::with(&[("a.f", &format!("{code}{comments}end subroutine\n"))]);
     let outcome = folder.run(&["infer", "a.f"]);
     assert_eq!(outcome.status, 0, "{}", outcome.notes);
-    assert!(
-        folder.text("a.f").contains("        != stencil readOnce, backward(depth=1, dim=1) :: a\n"),
-        "{}",
-        outcome.notes
-    );
+    assert!(folder.text("a.f").contains("        != stencil 2*interp(dim=1, at=-1/2) :: a\n"), "{}", outcome.notes);
 }
 
 #[test]

@@ -164,7 +164,7 @@ fn some_files_are_read_in_another_form() {
     ]);
     let report_for =
         |arguments: &[&str]| folder.run(&[&["infer", "--report", "--format", "concise"], arguments].concat()).output;
-    let expected = "free.f:5:5: stencil readOnce, backward(depth=1, dim=1) :: a\n\
+    let expected = "free.f:5:5: stencil 2*interp(dim=1, at=-1/2) :: a\n\
                     old/wide.f:5:4: stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     assert_eq!(report_for(&["free.f", "old"]), expected);
     // `debug` reads the files with the same settings as `infer`.
@@ -189,7 +189,7 @@ fn directories_and_macros_count_from_the_file() {
         ("src/vendor/c.f90", KERNEL),
     ]);
     let report = ["infer", "--report", "--format", "concise", "-v"];
-    let specification = "stencil readOnce, backward(depth=1, dim=1) :: a\n";
+    let specification = "stencil 2*interp(dim=1, at=-1/2) :: a\n";
     assert_eq!(folder.run(&[&report[..], &["src"]].concat()).output, format!("src/a.F90:6:5: {specification}"));
     let nested_run = folder.run_in("src/gen", &[&report[..], &[".."]].concat());
     assert_eq!(nested_run.output, format!("../a.F90:6:5: {specification}"));
@@ -203,7 +203,7 @@ fn directories_and_macros_count_from_the_file() {
 #[test]
 fn severities_change_the_output_and_the_exit_status() {
     let contradicted = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
-    let folder = Folder::with(&[("a.f90", &contradicted), ("b.f90", "x = +*\nend\n")]);
+    let folder = Folder::with(&[("a.f90", &contradicted), ("b.f90", "!= stensil\nend\n")]);
     let run_with = |config: &str| {
         fs::write(folder.path("camfort.toml"), config).unwrap();
         let outcome = folder.run(&["infer", "--format", "concise", "a.f90", "b.f90"]);
@@ -211,13 +211,13 @@ fn severities_change_the_output_and_the_exit_status() {
             outcome.output.lines().map(|line| line.split(": ").nth(1).unwrap_or_default().to_owned()).collect();
         (codes.join(", "), outcome.status)
     };
-    assert_eq!(run_with(""), ("S010 error, F001 warning".into(), 1));
-    assert_eq!(run_with("[rules]\ns010 = \"warning\"\n"), ("S010 warning, F001 warning".into(), 0));
+    assert_eq!(run_with(""), ("S010 error, S022 warning".into(), 1));
+    assert_eq!(run_with("[rules]\ns010 = \"warning\"\n"), ("S010 warning, S022 warning".into(), 0));
     assert_eq!(
         run_with("error-on-warning = true\n[rules]\nS010 = \"warning\"\n"),
-        ("S010 warning, F001 warning".into(), 1)
+        ("S010 warning, S022 warning".into(), 1)
     );
-    assert_eq!(run_with("[rules]\nregion-differs = \"off\"\nF001 = \"error\"\n"), ("F001 error".into(), 1));
+    assert_eq!(run_with("[rules]\nregion-differs = \"off\"\nS022 = \"error\"\n"), ("S022 error".into(), 1));
     // A file with a wrong specification is never edited, whatever the rule's severity.
     assert_eq!(fs::read_to_string(folder.path("a.f90")).unwrap(), contradicted);
     // Turning F002 off hides the message, but the run still fails.
@@ -329,7 +329,7 @@ fn rules_have_other_severities_in_some_files() {
     assert!(outcome.output.starts_with("./a.f90:6:5: S010 warning"), "{}", outcome.output);
     assert!(settings(&folder, &["."]).contains("rules = { \"region-differs\" = \"off\" }"));
     // A rule that is turned off is not fixed either.
-    folder.run(&["check", "--fix", "--fix-specs", "."]);
+    folder.run(&["infer", "--update", "."]);
     assert_eq!(folder.text("old/a.f90"), faulty_source);
     assert_ne!(folder.text("a.f90"), faulty_source);
 }

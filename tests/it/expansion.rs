@@ -67,15 +67,15 @@ fn the_commands_of_a_configuration_that_was_found_are_not_run() {
 fn expanded_text_is_read_and_the_file_is_edited() {
     let folder = folder();
     let report = folder.run(&["infer", "--report", "--why", "src", "--allow-commands", "--format", "concise"]).output;
-    assert!(report.contains("src/a.fypp:7:5: stencil readOnce, backward(depth=1, dim=1) :: a"), "{report}");
+    assert!(report.contains("src/a.fypp:7:5: stencil 2*interp(dim=1, at=-1/2) :: a"), "{report}");
     assert!(report.contains("src/a.fypp:11:5:") && report.contains("inside-macro"), "{report}");
     let outcome = folder.run(&["infer", "src", "--allow-commands"]);
     assert_eq!(outcome.status, 0, "{}{}", outcome.output, outcome.notes);
-    let specification = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n";
+    let specification = "    != stencil 2*interp(dim=1, at=-1/2) :: a\n";
     assert_eq!(folder.text("src/a.fypp"), SOURCE.replace("    b(i)", &format!("{specification}    b(i)")));
     let checked = folder.run(&["check", "src", "--allow-commands", "--error-on-warning"]);
     assert_eq!(checked.status, 0, "{}{}", checked.output, checked.notes);
-    std::fs::write(folder.path("src/a.fypp"), folder.text("src/a.fypp").replace("backward", "forward")).unwrap();
+    std::fs::write(folder.path("src/a.fypp"), folder.text("src/a.fypp").replace("at=-1/2", "at=1/2")).unwrap();
     let checked = folder.run(&["check", "src", "--allow-commands", "--format", "concise"]);
     assert!(checked.output.contains("src/a.fypp:8:5: S010") && checked.status == 1, "{}", checked.output);
 }
@@ -90,9 +90,9 @@ fn without_a_working_command_the_file_is_read_unexpanded() {
     ] {
         let configuration = format!("files = [{{ glob = \"*.fypp\", preprocess = \"{command}\" }}]\n");
         let folder = Folder::with(&[("a.fypp", SOURCE), ("camfort.toml", &configuration)]);
-        let outcome = folder.run(&["infer", "--report", "a.fypp", "--allow-commands", "--format", "concise"]);
+        let outcome = folder.run(&["infer", "--report", "a.fypp", "--allow-commands", "--format", "concise", "-v"]);
         assert!(outcome.output.contains("F001") && outcome.output.contains(reason), "{command}: {}", outcome.output);
-        assert!(outcome.output.contains("backward(depth=1, dim=1) :: a"), "{command}: {}", outcome.output);
+        assert!(outcome.output.contains("at=-1/2) :: a"), "{command}: {}", outcome.output);
     }
     let identity_folder =
         Folder::with(&[("a.fypp", SOURCE), ("camfort.toml", "files = [{ glob = \"*\", preprocess = \"cat\" }]\n")]);
@@ -140,7 +140,7 @@ define = [\"N_LAST=9\"]
     let tree = |path: &str| folder.run(&["debug", "unparse", path]).output.to_lowercase();
     let (tree_a, tree_b, fixed_form_tree) = (tree("a.f90"), tree("b.f90"), tree("a.f"));
     assert!(tree_a.contains("do i = 1, 9") && tree_b.contains("do i = 1, n_last"), "{tree_a}{tree_b}");
-    let findings_in = |path: &str| folder.run(&["check", "--format", "concise", path]).output;
+    let findings_in = |path: &str| folder.run(&["check", "--select", "F001", "--format", "concise", path]).output;
     assert_eq!(findings_in("a.f90"), "");
     assert!(findings_in("b.f90").contains("b.f90:3:3: F001 warning"), "{}", findings_in("b.f90"));
     assert_eq!(findings_in("a.f"), "");

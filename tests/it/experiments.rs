@@ -7,7 +7,7 @@ use std::path::Path;
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_stencil::{Check, CheckOptions, Infer, InferOptions, Verdict};
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions, StencilOptions, Verdict};
 
 /// The rules that may report a wrong kernel.
 const CAUGHT: [&str; 2] = ["S010", "S012"];
@@ -46,8 +46,11 @@ fn program(rank: usize, specification: &str, variants: &[Reads]) -> (String, Vec
 fn caught(rank: usize, right: &Reads, variants: &[Reads]) -> Vec<bool> {
     let project = Project::load(&[], SourceOptions::default());
     let (unspecified_source, _) = program(rank, "", std::slice::from_ref(right));
-    let inferred =
-        analyse::<Infer>(&project.view(Path::new("right.f90"), unspecified_source.as_bytes()), InferOptions::default());
+    let options = InferOptions {
+        stencils: StencilOptions { paper: true, ..StencilOptions::default() },
+        ..InferOptions::default()
+    };
+    let inferred = analyse::<Infer>(&project.view(Path::new("right.f90"), unspecified_source.as_bytes()), options);
     let specifications = &inferred.inference.computations[0].specifications;
     assert_eq!(specifications.len(), 1, "{specifications:?}");
     let (text, lines) = program(rank, &specifications[0].text, variants);

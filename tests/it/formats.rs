@@ -247,7 +247,7 @@ fn a_file_that_two_files_include_is_reported_once() {
 /// Returns a folder with a fixable finding, an unfixable finding and a clean file.
 fn checked_folder() -> Folder {
     let faulty_source = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\r\n    b(i)");
-    let right = KERNEL.replace("    b(i)", "    != stencil readOnce, backward(depth=1, dim=1) :: a\n    b(i)");
+    let right = KERNEL.replace("    b(i)", "    != stencil 2*interp(dim=1, at=-1/2) :: a\n    b(i)");
     let malformed = KERNEL.replace("    b(i)", "    != stencil \u{1b} :: a\n    b(i)");
     Folder::with(&[("a/wrong.f90", &faulty_source), ("a/right.f90", &right), ("b c.f90", &malformed)])
 }
@@ -260,7 +260,7 @@ fn the_output_of_check_has_its_fixes() {
     let finding = &json["findings"][0];
     assert_eq!(finding["code"], "S010");
     let change = &finding["fix"]["changes"][0];
-    assert_eq!(change["lines"][0], "    != stencil readOnce, backward(depth=1, dim=1) :: a");
+    assert_eq!(change["lines"][0], "    != stencil 2*interp(dim=1, at=-1/2) :: a");
     // SARIF has the same fix, with the file's own line ending.
     let sarif: Value = serde_json::from_str(&output_in("sarif")).unwrap();
     let replacement = &sarif["runs"][0]["results"][0]["fixes"][0]["artifactChanges"][0]["replacements"][0];
@@ -298,7 +298,7 @@ fn a_fault_in_an_included_file_is_reported_once() {
         ("uses.f90", uses),
     ]);
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit"] {
-        let printed = folder.run(&["check", ".", "--format", format]).output;
+        let printed = folder.run(&["check", ".", "--select", "F001", "--format", format]).output;
         let marker = if format == "junit" { "<failure" } else { "-D _OPENMP" };
         assert_eq!(printed.matches(marker).count(), 1, "{format}: {printed}");
         assert!(!printed.contains("Expected"), "{format}: {printed}");

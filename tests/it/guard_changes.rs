@@ -88,7 +88,7 @@ fn the_configuration_makes_the_notes_errors() {
 #[test]
 fn the_summary_states_the_assumptions_and_the_limits() {
     let notes = guard(&versions("interchange", "interchange.f90"), "concise", &[]).notes;
-    assert!(notes.contains("'wet' is now 'moisture'") && notes.contains("scalars are not compared"), "{notes}");
+    assert!(notes.contains("'wet' is now 'moisture'") && notes.contains("pointwise formulas are not"), "{notes}");
 }
 
 #[test]

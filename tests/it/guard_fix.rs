@@ -13,8 +13,9 @@ impl Refactoring {
             [(format!("before/{name}"), (*before).to_owned()), (format!("now/{name}"), (*after).to_owned())]
         });
         let owned_files: Vec<(String, String)> = versions.collect();
-        let borrowed_files: Vec<(&str, &str)> =
+        let mut borrowed_files: Vec<(&str, &str)> =
             owned_files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+        borrowed_files.push(("camfort.toml", "line-length = 200\n"));
         Refactoring(Folder::with(&borrowed_files))
     }
 
@@ -82,17 +83,14 @@ fn the_comment_of_a_statement_that_follows_gets_the_inferred_specification() {
     );
     assert_eq!(
         to("t(nz,nx,ny)", "b(i,j) = t(1,i,j) - t(1,i-1,j)"),
-        format!("{old}+!= stencil readOnce, backward(depth=1, dim=2)*pointed(dim=3) :: t\n")
+        format!("{old}+!= stencil diff(dim=2, at=-1/2) :: t\n")
     );
     // A dimension is removed.
-    assert_eq!(
-        to("t(nx)", "b(i,j) = t(i) - t(i-1)"),
-        format!("{old}+!= stencil readOnce, backward(depth=1, dim=1) :: t\n")
-    );
+    assert_eq!(to("t(nx)", "b(i,j) = t(i) - t(i-1)"), format!("{old}+!= stencil diff(dim=1, at=-1/2) :: t\n"));
     // A lower bound moves, and the loop stays the same.
     assert_eq!(
         to("t(0:nx-1,ny)", "b(i,j) = t(i-1,j) - t(i-2,j)"),
-        format!("{old}+!= stencil readOnce, backward(depth=2, dim=1, nonpointed)*pointed(dim=2) :: t\n")
+        format!("{old}+!= stencil diff(dim=1, at=-3/2) :: t\n")
     );
     // If the code has another fault, the specification is not changed to match it.
     let after = program("t(ny,nx)", "", ROW, "b(i,j) = t(j,i) - t(j,i+1)");
@@ -128,8 +126,8 @@ fn only_the_arrays_that_changed_are_rewritten() {
     assert_eq!(
         Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n\
-         +!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
+         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t; \
+         readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
     );
 }
 
@@ -142,8 +140,8 @@ fn faults_of_an_unchanged_array_are_left_to_check() {
     assert_eq!(
         lines_changed(&refactoring.guard(&["--diff"]).output),
         "-!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n\
-         +!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
+         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t; \
+         readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
     );
 }
 
@@ -252,8 +250,8 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
     assert_eq!(
         Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, r :: t, u\n\
-         +!= stencil readOnce, r :: u\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n"
+         +!= stencil readOnce, r :: u; \
+         readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n"
     );
     // Both arrays changed, in different ways.
     let after =
@@ -262,8 +260,8 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r :: t, u\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n\
-         +!= stencil readOnce, backward(depth=1, dim=2)*pointed(dim=3) :: u\n"
+         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t; \
+         diff(dim=2, at=-1/2) :: u\n"
     );
 }
 
@@ -281,7 +279,7 @@ fn indices_that_moved_leave_a_region_variable_as_it_is() {
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r :: t\n\
-         +!= stencil readOnce, backward(depth=2, dim=1, nonpointed)*pointed(dim=2) :: t\n"
+         +!= stencil diff(dim=1, at=-3/2) :: t\n"
     );
 }
 
@@ -299,7 +297,7 @@ fn a_region_variable_that_becomes_empty_is_reported() {
     );
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
-        "-!= stencil readOnce, r*pointed(dim=1) :: t\n+!= stencil readOnce, pointed(dim=1) :: t\n"
+        "-!= stencil readOnce, r*pointed(dim=1) :: t\n+!= stencil readOnce, pointed :: t\n"
     );
     assert_eq!(refactoring.0.run(&["check", "now", "--format", "concise"]).output.lines().count(), 1);
 }
@@ -439,7 +437,7 @@ fn a_file_that_cannot_be_written_holds_up_no_other() {
 
 #[test]
 fn two_arrays_of_one_statement_are_rewritten_at_once() {
-    let comments = format!("{ROW}{}", ROW.replace(":: t", ":: u"));
+    let comments = ROW.replace(":: t", ":: t; readOnce, backward(depth=1, dim=1)*pointed :: u");
     let before = program("t(nx,ny), u(nx,ny)", "", &comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j) - u(i-1,j)");
     let after = program("t(ny,nx), u(ny,nx)", "", &comments, "b(i,j) = t(j,i) - t(j,i-1) + u(j,i) - u(j,i-1)");
     let fixed = Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]);

@@ -35,7 +35,7 @@ const FULL_DISK: &str = "trap '' XFSZ; ulimit -f 0";
 
 #[test]
 fn on_a_full_disk_files_stay_as_they_are() {
-    for arguments in ["infer a.f90", "infer --output out b.f90", "check --fix --fix-specs c.f90"] {
+    for arguments in ["infer a.f90", "infer --output out b.f90", "infer --update c.f90"] {
         let contradicted =
             KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
         let folder = Folder::with(&[("a.f90", KERNEL), ("b.f90", KERNEL), ("c.f90", &contradicted)]);
@@ -290,7 +290,7 @@ fn no_name_of_a_file_begins_a_line_with_a_command() {
     let folder =
         Folder::with(&[("x\n::error::y\u{1b}[31m.f90", "x = = 1\nend\n"), ("::error::z.f90", "x = = 1\nend\n")]);
     fs::write(folder.path("--no\n::error::w"), "").unwrap();
-    for arguments in ["check --show-files", "check --format junit", "check --format concise -- *.f90", "check *"] {
+    for arguments in ["check --show-files", "check --format junit", "check -v --format concise -- *.f90", "check *"] {
         let outcome = after(&folder, "true", &format!("{arguments} 2>&1")).output().unwrap();
         let printed = String::from_utf8(outcome.stdout).unwrap();
         assert!(printed.contains("::error::") && !printed.contains('\u{1b}'), "{arguments}: {printed}");

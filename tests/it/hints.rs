@@ -116,7 +116,7 @@ fn a_read_that_another_statement_confirms_is_not_changed() {
     for definition in
         ["t = x(i+1)\ny(i) = x(i) - t\nz(i) = x(i) + t", "m = i+1\ny(i) = x(i) - x(m)\nz(i) = x(i) + x(m)"]
     {
-        let (right, faulty_text) = ("forward(depth=1, dim=1) :: x\ny", "backward(depth=1, dim=1) :: x\ny");
+        let (right, faulty_text) = ("-diff(dim=1, at=1/2) :: x\ny", "diff(dim=1, at=-1/2) :: x\ny");
         let output = checked(definition, right, faulty_text);
         assert!(
             output.contains("S010") && !output.contains("made 'x(i-1)'") && !output.contains("made 'i-1'"),
@@ -131,7 +131,7 @@ fn one_finding_does_not_blame_the_left_side_alone() {
     assert!(output.contains("matches the specification if 'i+1' in line 7 is changed to 'i-1'\n"), "{output}");
     let output = checked("y(i) = x(i) - x(max(i-1,1))", "max(i-1,1)", "min(i+1,n)");
     assert!(output.contains("S010") && !output.contains("matches the specification if"), "{output}");
-    let output = checked("y(i+1) = x(i+1) - x(i)", "x(i)", "x(i+2)");
+    let output = checked("y(i+1) = max(x(i+1), x(i))", "x(i)", "x(i+2)");
     assert!(
         output.contains(
             "matches the specification if 'x(i+2)' is changed to 'x(i)', or 'y(i+1)' is changed to 'y(i+2)'\n"

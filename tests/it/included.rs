@@ -3,7 +3,7 @@
 use crate::common::Folder;
 
 const BODY: &str = "    b(i) = a(i) - a(i-1)\n";
-const ANNOTATED: &str = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n    b(i) = a(i) - a(i-1)\n";
+const ANNOTATED: &str = "    != stencil diff(dim=1, at=-1/2) :: a\n    b(i) = a(i) - a(i-1)\n";
 
 /// Returns a subroutine that includes its body inside `loops` loops.
 fn includer(name: &str, loops: usize, declaration: &str) -> String {
@@ -78,7 +78,7 @@ fn branches_that_a_file_does_not_compile_do_not_count() {
     let folder = Folder::with(&[("one.F90", &first), ("two.F90", &second), ("body.inc", &body)]);
     folder.run(&["infer", "--all", "."]);
     let expected =
-        format!("#ifdef ONE\n{ANNOTATED}#endif\n    != stencil readOnce, pointed(dim=1) :: b\n    b(i) = 2 * b(i)\n");
+        format!("#ifdef ONE\n{ANNOTATED}#endif\n    != stencil readOnce, pointed :: b\n    b(i) = 2 * b(i)\n");
     assert_eq!(folder.text("body.inc"), expected);
     let faulty_includer = second.replace("  do i", "  != region :: nonsense = centre(1)\n  do i");
     let folder = Folder::with(&[("one.F90", &first), ("two.F90", &faulty_includer), ("body.inc", &body)]);
@@ -95,7 +95,7 @@ fn a_named_file_must_agree_with_its_includers() {
     let including_source = "#define SHIFT 2\n#define WORK work_by_two\n#include \"work.F90\"\n";
     let folder = Folder::with(&[("work.F90", work), ("twice.F90", including_source)]);
     folder.run(&["infer", "--all", "."]);
-    let expected = work.replace("    b(i) = 2", "    != stencil readOnce, pointed(dim=1) :: b\n    b(i) = 2");
+    let expected = work.replace("    b(i) = 2", "    != stencil readOnce, pointed :: b\n    b(i) = 2");
     assert_eq!(folder.text("work.F90"), expected);
     assert_eq!(folder.run(&["check", "."]).output, "");
     assert!(folder.run(&["infer", "--all", "."]).notes.contains("nothing to insert"));

@@ -20,12 +20,13 @@ use camfort_math::region::DecodedIndex;
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_semantics::names::Resolved;
-use camfort_source::{SourceTexts, Span};
+use camfort_source::{SourceForm, SourceTexts, Span};
 use camfort_stencil::check::Require;
 use camfort_stencil::computations::{
     self, AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, WrittenSubscript,
 };
 use camfort_stencil::spec::ComputationKind;
+use camfort_stencil::upkeep::CommentedText;
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 use camfort_syntax::{StatementId, Tree};
 
@@ -219,13 +220,7 @@ fn check_of(project: &Project, path: &Path, bytes: &[u8]) -> Vec<Finding> {
 
 /// The text without the lines that inference writes.
 fn without_specifications(text: &[u8]) -> Vec<u8> {
-    let is_specification = |line: &&[u8]| {
-        let line = line.trim_ascii_start();
-        [b"!= stencil ".as_slice(), b"!= access ", b"c= stencil ", b"c= access "]
-            .iter()
-            .any(|sign| line.starts_with(sign))
-    };
-    text.split_inclusive(|&byte| byte == b'\n').filter(|line| !is_specification(line)).flatten().copied().collect()
+    CommentedText::new(text.to_vec(), SourceForm::Fixed).without_specifications()
 }
 
 fn is_told(finding: &Finding) -> bool {

@@ -1,8 +1,9 @@
-//! Tests the default selection of `infer`, and the origins other than DO variables.
+//! Tests the default selection of `infer`, its short forms, and the origins other than DO variables.
 //!
-//! In `tests/fixtures/origins`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, which
+//! In `tests/fixtures/edits`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, which
 //! `check` must report. `!keep OLD => NEW` is an edit that it must accept.
-//! `!comments at most N` limits the number of inserted lines.
+//! `!comments at most N` and `!characters at most N` limit the inserted comments, and `!writes TEXT` asks for a text in
+//! them. In `operators`, `guard` must tell the two kinds of edits apart too, without any comment.
 
 use std::path::Path;
 
@@ -32,34 +33,67 @@ fn procedure(body: &str) -> String {
     )
 }
 
+/// Returns the edits that a text asks for: whether each is a slip, the text that it replaces, and the edited text.
+fn edits(text: &str) -> Vec<(bool, &str, String)> {
+    let lines: Vec<&str> = text.lines().map(str::trim).collect();
+    let mut edits = Vec::new();
+    for (number, line) in lines.iter().enumerate() {
+        let Some((mark @ ("!slip" | "!keep"), edit)) = line.split_once(' ') else { continue };
+        let (old, new) = edit.split_once(" => ").unwrap();
+        let index = lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
+        let edited = [lines[..index].join("\n"), lines[index].replacen(old, new, 1), lines[index + 1..].join("\n")];
+        edits.push((mark == "!slip", old, edited.join("\n")));
+    }
+    edits
+}
+
+fn assert_comments_are_as_asked(text: &str) {
+    let comments: Vec<&str> = text.lines().map(str::trim).filter(|line| line.starts_with("!= ")).collect();
+    for line in text.lines().map(str::trim) {
+        let limit = |prefix| line.strip_prefix(prefix).map_or(usize::MAX, |number: &str| number.parse().unwrap());
+        let count = comments.iter().filter(|comment| !comment.starts_with("!= &")).count();
+        assert!(count <= limit("!comments at most "), "{text}");
+        assert!(comments.concat().len() <= limit("!characters at most "), "{text}");
+        assert!(
+            line.strip_prefix("!writes ").is_none_or(|wanted| comments.concat().contains(wanted)),
+            "{line}\n{text}"
+        );
+    }
+}
+
 #[test]
 fn each_slip_is_caught_and_each_harmless_edit_is_accepted() {
     let (mut slip_count, mut hint_count) = (0, 0);
-    for path in fortran_files(&root().join("tests/fixtures/origins")) {
+    for path in fortran_files(&root().join("tests/fixtures/edits")) {
         let text = annotated(&std::fs::read_to_string(path).unwrap());
-        let lines: Vec<&str> = text.lines().map(str::trim).collect();
-        if let Some(max_comments) = lines.iter().find_map(|line| line.strip_prefix("!comments at most ")) {
-            assert!(text.matches("!= ").count() <= max_comments.parse::<usize>().unwrap(), "{text}");
-        }
-        for (number, line) in lines.iter().enumerate() {
-            let Some((mark @ ("!slip" | "!keep"), edit)) = line.split_once(' ') else { continue };
-            let (old, new) = edit.split_once(" => ").unwrap();
-            let index = lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
-            let edited = [lines[..index].join("\n"), lines[index].replacen(old, new, 1), lines[index + 1..].join("\n")];
-            let checked = run(&edited.join("\n"), &["check"]);
-            assert_eq!(checked.status, i32::from(mark == "!slip"), "{line}\n{text}\n{}", checked.output);
-            slip_count += usize::from(mark == "!slip");
+        assert_comments_are_as_asked(&text);
+        for (is_slip, old, edited) in edits(&text) {
+            let checked = run(&edited, &["check"]);
+            assert_eq!(checked.status, i32::from(is_slip), "{old}\n{edited}\n{}", checked.output);
+            slip_count += usize::from(is_slip);
             hint_count += usize::from(checked.output.contains(&format!("changed to '{old}'")));
         }
     }
-    assert_eq!((slip_count, hint_count), (59, 29), "the numbers of slips, and of hints that undo them");
+    assert_eq!((slip_count, hint_count), (104, 42), "the numbers of slips, and of hints that undo them");
+}
+
+#[test]
+fn guard_reports_each_slip_in_a_formula_and_no_harmless_edit() {
+    for path in fortran_files(&root().join("tests/fixtures/edits/operators")) {
+        let text = std::fs::read_to_string(path).unwrap();
+        for (is_slip, old, edited) in edits(&text) {
+            let folder = Folder::with(&[("old/a.f90", &text), ("new/a.f90", &edited)]);
+            let output = folder.run(&["guard", "--base", "old", "new"]).output;
+            assert_eq!(output.contains("[G0"), is_slip, "{old}\n{edited}\n{output}");
+        }
+    }
 }
 
 #[test]
 fn a_slip_next_to_an_origin_is_explained() {
     for (body, right, faulty_text, expected) in [
         ("d(m,j) = c(j)*f(m-1,j)", "c(j)*", "c(m)*", "dimension 1 runs over 'm', as dimension 1 of the left side"),
-        ("d(m,j) = f(m,j) - f(m-1,j)", "m-1,j", "m-2,j", "offset (-1, 0), that is 'f(m-1,j)'"),
+        ("d(m,j) = f(m,j) - f(m-1,j)", "m-1,j", "m-2,j", "changed to 'f(m-1,j)'"),
         ("d(1,j) = f(2,j) - f(m-1,j)", "m-1,j", "m-2,j", "(fixed index 'm-1', 0), that is 'f(m-1,j)'"),
         ("d(1,j) = f(2,j) - f(top-1,j)", "top-1,j", "top-2,j", "changed to 'f(top-1,j)'"),
         ("d(m,j) = f(m,j) - f(m-1,j)", "d(m,j)", "d(m-1,j)", "changed to 'd(m,j)'"),
@@ -91,7 +125,7 @@ fn a_specification_chooses_its_origins() {
 fn a_wrong_specification_is_replaced_by_the_one_that_infer_writes() {
     let faulty_source = procedure("!= stencil readOnce, forward(depth=1, dim=2) :: f\nd(m,j) = f(m-1,j)");
     let folder = Folder::with(&[("a.f90", &faulty_source)]);
-    folder.run(&["check", "--fix", "--fix-specs"]);
+    folder.run(&["infer", "--update"]);
     assert_eq!(folder.text("a.f90"), annotated(&procedure("d(m,j) = f(m-1,j)")));
 }
 
@@ -104,7 +138,7 @@ fn a_pointwise_statement_is_annotated_only_on_request() {
         default_run.output.contains("left alone") && default_run.notes.contains("1 pointwise computation left alone")
     );
     for flag in ["--all", "--paper"] {
-        assert!(run(&procedure("c(j) = 2*c(j)"), &["infer", "--diff", flag]).output.contains("pointed(dim=1) :: c"));
+        assert!(run(&procedure("c(j) = 2*c(j)"), &["infer", "--diff", flag]).output.contains("readOnce, pointed"));
     }
 }
 
@@ -120,7 +154,7 @@ fn an_editor_shows_the_offsets_of_a_row_and_offers_a_pointwise_comment_only_on_r
         .iter()
         .map(|computation| (computation.insertions.len(), computation.is_annotated_by_default))
         .collect();
-    assert_eq!(offers, [(1, true), (1, false)]);
+    assert_eq!(offers, [(2, true), (1, false)]);
 }
 
 #[test]

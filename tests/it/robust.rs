@@ -67,7 +67,7 @@ fn kept_files() {
         let expects_spec = ["nul_bytes", "self_include", "recursive_macro", "circular_modules"];
         let stem = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
         if expects_spec.contains(&stem.as_str()) {
-            assert!(printed.contains("stencil readOnce, backward(depth=1, dim=1) :: a"), "{stem}: {printed}");
+            assert!(printed.contains("stencil 2*interp(dim=1, at=-1/2) :: a"), "{stem}: {printed}");
         }
     }
 }
@@ -190,7 +190,7 @@ fn a_long_line() {
 #[test]
 fn many_labels() {
     let printed = run_text("labels.f", crate::large_inputs::many_labels(20_000));
-    assert!(printed.contains("stencil readOnce, backward(depth=1, dim=1) :: A"), "{printed}");
+    assert!(printed.contains("stencil 2*interp(dim=1, at=-1/2) :: A"), "{printed}");
 }
 
 /// Each assignment is searched exactly once, however many paths lead around the loop.

@@ -71,12 +71,12 @@ fn run_session(session: &str, directory: &str, name: &str) -> usize {
 
 #[test]
 fn the_tutorial_shows_what_happens() {
-    assert_eq!(run_session(&read("docs/tutorial.md"), "docs", "basin.f90"), 9);
+    assert_eq!(run_session(&read("docs/tutorial.md"), "docs", "basin.f90"), 7);
 }
 
 #[test]
 fn the_readme_shows_what_happens() {
-    assert_eq!(run_session(&read("README.md"), "docs", "basin.f90"), 3);
+    assert_eq!(run_session(&read("README.md"), "docs", "basin.f90"), 6);
 }
 
 #[test]

@@ -64,7 +64,7 @@ fn an_access_out_of_bounds_is_shown_with_its_region() {
                 b(i) = a(i) + a(i-1)\n  end do\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
     let outcome = folder.run(&["shapes", "a.f90"]);
-    assert!(outcome.output.contains("inferred: stencil readOnce, backward(depth=1, dim=1) :: a"), "{}", outcome.output);
+    assert!(outcome.output.contains("inferred: stencil 2*interp(dim=1, at=-1/2) :: a"), "{}", outcome.output);
 }
 
 #[test]

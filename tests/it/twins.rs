@@ -30,28 +30,6 @@ fn the_fix_transposes_the_offsets_and_keeps_the_letter_case() {
 }
 
 #[test]
-fn infer_reports_a_slip_and_still_annotates_the_statement() {
-    let folder = Folder::with(&[("a.f90", FLUXES)]);
-    let outcome = folder.run(&["infer", "a.f90"]);
-    assert!(outcome.status == 0 && outcome.output.contains("T001"), "{}", outcome.output);
-    assert_eq!(folder.text("a.f90").matches("!= stencil").count(), 4);
-}
-
-#[test]
-fn infer_reports_a_slip_in_an_inactive_branch() {
-    let text = format!("subroutine other\nend\n#ifdef OCEAN\n{FLUXES}#endif\n");
-    let outcome = Folder::with(&[("a.F90", &text)]).run(&["infer", "--report", "--format", "json", "a.F90"]);
-    assert!(outcome.output.contains("T001"), "{}", outcome.output);
-}
-
-#[test]
-fn infer_respects_an_allow_comment() {
-    let allowed = FLUXES.replace("      fy(", "      ! camfort: allow(T001)\n      fy(");
-    let outcome = Folder::with(&[("a.f90", &allowed)]).run(&["infer", "a.f90"]);
-    assert!(!outcome.output.contains("T001"), "{}", outcome.output);
-}
-
-#[test]
 fn a_subscript_that_is_written_through_another_scalar_gets_no_fix() {
     let clamped = FLUXES.replace("h(i-1,J)", "h(im,J)").replace("      fx(", "      im = max(i - 1, 1)\n      fx(");
     let outcome = Folder::with(&[("a.f90", &clamped)]).run(&["lint", "--select", "T"]);

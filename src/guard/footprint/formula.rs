@@ -37,7 +37,7 @@ impl FootprintFormula {
 
     fn fingerprint_of(&self, formula: &Formula) -> u64 {
         let hashes: IndexVec<ElementId, u64> = self.elements.iter().map(|element| text_hash(&element.text())).collect();
-        formula.fingerprint(&|element| hashes[element], &text_hash)
+        formula.fingerprint(&|element| hashes[element])
     }
 
     /// Renames the arrays and the scalars.

@@ -5,8 +5,7 @@ use camfort_diagnostics::{Example, Harm, Level, Rule};
 /// All T rules, ordered by code.
 pub const RULES: &[&Rule] = &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWIN_RANGE_DIFFERS, &ODD_ONE_OUT];
 
-const TWIN_RULE: Rule =
-    Rule { level: Level::Warning, harm: Harm::Value, commands: &["lint", "infer"], ..Rule::DEFAULT };
+const TWIN_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Value, commands: &["lint"], ..Rule::DEFAULT };
 
 pub(super) static TWIN_OFFSET_DIFFERS: Rule = Rule {
     code: "T001",

@@ -59,19 +59,24 @@ impl CommentLines {
     }
 
     /// Returns the change that replaces the whole comment with some specifications. They are merged if they are all in
-    /// the form that `infer` writes. The first new line keeps the trailing comment.
+    /// the form that `infer` writes. A trailing comment stays, at the end of the first new line or on its own.
     pub fn rewritten(&self, specifications: &[String], layout: CommentLayout) -> LineChange {
         let printed_forms: Option<Vec<String>> = specifications.iter().map(|text| printed_form(text)).collect();
         let merged = printed_forms.map(|texts| merged_specifications(texts.iter().map(String::as_str)));
         let mut lines = layout.lines(&self.prefix, merged.as_deref().unwrap_or(specifications));
-        if let Some(first) = lines.first_mut().filter(|_| !self.trailing_comment.is_empty()) {
-            first.extend([b" ", self.trailing_comment.as_slice()].concat());
+        if !self.trailing_comment.is_empty() {
+            let indentation = &self.prefix[..self.prefix.len() - self.prefix.trim_ascii_start().len()];
+            match lines.first_mut() {
+                Some(first) => first.extend([b" ", self.trailing_comment.as_slice()].concat()),
+                None => lines.push([indentation, &self.trailing_comment].concat()),
+            }
         }
         LineChange { first_line: self.first_line, line_count: self.line_count, lines }
     }
 }
 
-/// Returns a specification as it is printed, if its text differs from that only in blanks and it has no region variable.
+/// Returns a specification as it is printed, if its text differs from that only in blanks and it has no region
+/// variable.
 fn printed_form(text: &str) -> Option<String> {
     let SpecificationLine::Specification(specification) = parse(text.as_bytes()).ok()?.line else { return None };
     let printed = specification.to_string();

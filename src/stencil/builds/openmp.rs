@@ -7,7 +7,7 @@ use camfort_source::{Span, is_conditional_line};
 use camfort_syntax::{StatementId, Tree};
 
 use crate::computations::{ArrayAccess, Computation, ComputationId, Offsets, Reason, parts_of};
-use crate::formula::{Obstacle, text_hash};
+use crate::formula::Obstacle;
 
 /// The computations of a file when it is compiled with OpenMP.
 pub(crate) struct OpenMpBuild<'t> {
@@ -56,7 +56,7 @@ impl<'t> OpenMpBuild<'t> {
             Some(has_same_reads(access, &parallel.describe(array, &access.interpretation).ok()?))
         };
         let fingerprint = |computation: &Computation| {
-            Some(computation.formula.as_ref().ok()?.formula.fingerprint(&|element| element.raw().into(), &text_hash))
+            Some(computation.formula.as_ref().ok()?.formula.fingerprint(&|element| element.raw().into()))
         };
         if computation.formula.is_ok()
             && fingerprint(computation) != index.and_then(|index| fingerprint(&self.computations[index]))

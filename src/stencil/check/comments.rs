@@ -66,7 +66,8 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
     let specification_count = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
     let findings = spans.into_iter().map(|span| {
         let (path, start, _) = texts.locate(span);
-        let stale_claims = vec![(path.to_path_buf(), StaleClaim { line: start.line, array: None })];
+        let claim = (path.to_path_buf(), StaleClaim { line: start.line, array: None });
+        let stale_claims = Vec::from_iter(request.has_all_branches.then_some(claim));
         let finding = finding(tree, &rules::INACTIVE_SPECIFICATION, span, message);
         AttributedFinding { stale_claims, ..AttributedFinding::unattached(finding) }
     });

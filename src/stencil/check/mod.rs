@@ -86,7 +86,8 @@ pub fn check(
                     verdicts[number] = verdicts[number].max(Verdict::from_rule(finding.rule));
                     checker.record_missing(attachment, variable, &finding);
                     let mut finding = AttributedFinding::for_statement(*finding, attachment.statement, &[number]);
-                    finding.stale_claims.push(StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable)));
+                    let claim = StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable));
+                    finding.stale_claims.extend((finding.finding.rule != &rules::NOT_CHECKED).then_some(claim));
                     checker.findings.push(finding);
                 }
             }
@@ -129,12 +130,18 @@ pub fn check(
     }
 }
 
-/// Records which of the claims on one array a finding makes stale: those that its fix removes, or else all. A claim with
-/// a mistake that only its author can correct is not stale.
+/// Records which of the claims on one array a finding makes stale, unless that is known already: those that its fix
+/// removes, or else all. A claim is not stale if only its author can correct it, or if it may be true and nothing could
+/// replace it.
 fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut AttributedFinding) {
-    if [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE, &rules::UNDECIDED]
-        .contains(&entry.finding.rule)
-    {
+    let AttributedFinding { finding, stale_claims, .. } = entry;
+    let needs_author =
+        [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE, &rules::UNDECIDED].contains(&finding.rule);
+    let has_operator = claims.iter().any(|claim| claim.attached.specification.operator().is_some());
+    let is_replaceable = has_operator && finding.inferred_specifications().next().is_some();
+    if needs_author || finding.rule == &rules::NOT_CHECKED && !is_replaceable {
+        return stale_claims.clear();
+    } else if !stale_claims.is_empty() {
         return;
     }
     let is_removed = |claim: &Claim<'_>| {
@@ -375,6 +382,17 @@ impl<'s> Checker<'s, '_> {
                     CommentEdits::new()
                 };
                 self.report(finding, &first.claim, edits);
+                let violated = group
+                    .consistent
+                    .iter()
+                    .filter(|claim| conformance::claim_violation(access, claim, self.solver).is_some());
+                let stale = |DenotedClaim { claim, .. }: &DenotedClaim<'_>| {
+                    StaleClaim::new(self.input.scopes.tree, &claim.attached.text, Some(claim.variable))
+                };
+                let stale_claims = violated.map(stale).collect();
+                if let Some(entry) = self.findings.last_mut() {
+                    entry.stale_claims = stale_claims;
+                }
                 self.record_checked(&remaining_claims, violation.is_fixable_in_code());
                 verdict
             }

@@ -125,7 +125,7 @@ fn consistency_fault(terms: &[Term], specified: &Weights, actual: &Weights) -> O
         ))
     };
     let (k, found, wanted) = (0..MAX_POINTS).map_while(coefficients).find(|(_, found, wanted)| found != wanted)?;
-    let (name, order) = (operator.name(), operator.accuracy()?);
+    let (name, order) = (operator.name(), operator.order.or(operator.accuracy())?);
     match k.checked_sub(operator.derivative) {
         None => Some(format!("The weights include {found} times the derivative of order {k}, which should cancel")),
         Some(0) => Some(format!("The code approximates {} times the specified '{name}'", found.over(wanted)?)),

@@ -63,7 +63,7 @@ pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
 pub use subscript::{ArrayReference, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
-pub use weights::{GridFormula, grid_reads};
+pub use weights::GridFormula;
 
 use std::collections::BTreeSet;
 

@@ -163,7 +163,13 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
                 .windows(2)
                 .any(|pair| matches!(pair, [Measure::Free(first), Measure::Free(second)] if first != second))
     };
-    let row_count = left.bases().filter(|(_, index)| index.kind == BaseKind::Fixed).count();
+    // A dummy argument on the left side is often a time level. But beside a free loop, it may be a slip for that loop.
+    let has_free_loop = measures
+        .iter()
+        .zip(&reads[0].coordinates)
+        .any(|(measures, coordinate)| matches!(measures[0], Measure::Free(_)) && coordinate.axis().is_some());
+    let is_row = |kind| kind == BaseKind::Fixed || kind == BaseKind::Point && has_free_loop;
+    let row_count = left.bases().filter(|(_, index)| is_row(index.kind)).count();
     access.skips_left_dimension =
         measures.iter().filter(follows_left).count() < left.moving_dimensions().count() + row_count;
     // Different sums may denote the same element away from the boundary.

@@ -30,30 +30,33 @@ impl GridFormula {
     ///
     /// The reason why the array has none.
     pub fn weights(&self, access: &ArrayAccess) -> Result<ArrayWeights, Obstacle> {
-        ArrayWeights::new(&self.formula, &self.samples, grid_reads(access)?)
+        ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?)
     }
-}
 
-/// Returns the reads of an array as elements of its formula.
-///
-/// # Errors
-///
-/// If a read is not an element, or a reference may denote several elements.
-pub fn grid_reads(access: &ArrayAccess) -> Result<Vec<GridRead>, Obstacle> {
-    let (mut reads, mut elements) = (Vec::with_capacity(access.reads.len()), FxHashSet::default());
-    for read in &access.reads {
-        let codes: Option<Vec<i64>> = read.offsets.iter().copied().collect();
-        let element = read.element.filter(|&element| elements.insert(element));
-        let (element, codes) = element.zip(codes).ok_or(Obstacle::IndirectRead(read.span))?;
-        let offset = |&code: &i64| DecodedIndex::decode(code).offset();
-        let fixed_indices = codes.iter().map(|code| if offset(code).is_some() { 0 } else { *code }).collect();
-        reads.push(GridRead {
-            element,
-            offsets: codes.iter().map(|code| offset(code).unwrap_or(0)).collect(),
-            fixed_indices,
-        });
+    /// Returns the reads of an array as elements of its formula.
+    ///
+    /// # Errors
+    ///
+    /// If a read is not an element, or a reference may denote several elements.
+    pub fn reads(&self, access: &ArrayAccess) -> Result<Vec<GridRead>, Obstacle> {
+        let (mut reads, mut elements) = (Vec::with_capacity(access.reads.len()), FxHashSet::default());
+        for read in &access.reads {
+            let codes: Option<Vec<i64>> = read.offsets.iter().copied().collect();
+            let element = read.element.filter(|&element| elements.insert(element));
+            let (element, codes) = element.zip(codes).ok_or(Obstacle::IndirectRead(read.span))?;
+            let offset = |&code: &i64| DecodedIndex::decode(code).offset();
+            let mut fixed_indices: Point =
+                codes.iter().map(|code| if offset(code).is_some() { 0 } else { *code }).collect();
+            let is_unknown = codes.iter().any(|&code| DecodedIndex::decode(code) == DecodedIndex::UnknownFixed);
+            fixed_indices.extend(is_unknown.then_some(self.samples[element].field as i64));
+            reads.push(GridRead {
+                element,
+                offsets: codes.iter().map(|code| offset(code).unwrap_or(0)).collect(),
+                fixed_indices,
+            });
+        }
+        Ok(reads)
     }
-    Ok(reads)
 }
 
 /// The reference of a statement that makes some reads, and the age of these reads.
@@ -75,7 +78,7 @@ impl<'t> RootFormula<'t> {
     pub(super) fn new(unit: &UnitContext<'t>, root: &Root) -> Option<Self> {
         let (formula, sites) =
             Formula::new(&unit.values, unit.functions.procedures, root.position, Inlining::WithReads)?;
-        let mut by_site: FxHashMap<ReadSite<'_>, (Vec<*const Contribution>, Vec<ElementId>)> = FxHashMap::default();
+        let mut by_site: FxHashMap<ReadSite<'_>, (Vec<&Contribution>, Vec<ElementId>)> = FxHashMap::default();
         for contribution in root.contributions.iter().filter(|contribution| !contribution.read.is_alias) {
             let site = (contribution.position, contribution.read.span, &*contribution.distance);
             by_site.entry(site).or_default().0.push(contribution);
@@ -83,8 +86,18 @@ impl<'t> RootFormula<'t> {
         for (element, site) in sites.iter_enumerated() {
             by_site.entry((site.position, site.span, &site.distance)).or_default().1.push(element);
         }
-        let pairs = by_site.into_values().filter(|(reads, elements)| reads.len() == elements.len());
-        let elements = pairs.flat_map(|(reads, elements)| reads.into_iter().zip(elements)).collect();
+        let mut elements = FxHashMap::default();
+        for (mut reads, site_elements) in by_site.into_values() {
+            if reads.len() > site_elements.len() {
+                // The other reads may be those of index arrays in the subscripts.
+                reads.retain(|read| {
+                    !unit.values.resolved.symbol(read.read.array.symbol).type_.is_some_and(|type_| type_.is_integer())
+                });
+            }
+            if reads.len() == site_elements.len() {
+                elements.extend(reads.into_iter().map(std::ptr::from_ref).zip(site_elements));
+            }
+        }
         Some(RootFormula { formula, sites, elements })
     }
 

@@ -97,7 +97,7 @@ impl Formula {
             _ => {
                 let negation = if is_sum { format!("-({text})") } else { format!("-{text}") };
                 let replacement = (!statement.from_macro && !text.contains('\n')).then_some(negation);
-                edit(node.span, replacement, "should have the opposite sign", format!("{name} is negated"))
+                edit(node.span, replacement, "should be negated", format!("{name} is negated"))
             }
         }
     }

@@ -11,7 +11,7 @@ use camfort_math::operator::{Monomial, Point, Polynomial, Rational, Variable};
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{ElementId, Formula, Node, NodeId, Obstacle, Operation, text_hash};
+use super::{ElementId, Formula, Node, NodeId, Obstacle, Operation};
 
 /// The position of an element in a field.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,7 +25,7 @@ pub struct Sample {
 /// The meaning of a variable in a derivative.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Factor<'f> {
-    Symbol(&'f str),
+    Symbol(&'f str, u64),
     Field(usize),
     /// The relative slope of a field in one dimension.
     Slope(usize, usize),
@@ -84,7 +84,7 @@ impl Derivatives {
         for (factor, variable) in evaluation.variables {
             match factor {
                 Factor::Field(field) => drop(fields.insert(variable, field)),
-                Factor::Symbol(name) | Factor::Constant(name, _) => drop(names.insert(variable, name.to_owned())),
+                Factor::Symbol(name, _) | Factor::Constant(name, _) => drop(names.insert(variable, name.to_owned())),
                 Factor::Slope(..) | Factor::Opaque(_) | Factor::Sum(_) => {}
             }
         }
@@ -173,7 +173,9 @@ impl<'f> Evaluation<'f> {
         let (formula, samples) = (self.formula, self.samples);
         let value = match &formula.nodes[id].operation {
             Operation::Number => Polynomial::constant(Rational::ONE),
-            Operation::Symbol(text) => Polynomial::variable(self.variable(Factor::Symbol(text))),
+            Operation::Symbol(text) => {
+                Polynomial::variable(self.variable(Factor::Symbol(text, formula.nodes[id].identity)))
+            }
             Operation::Constant(name, definition) => {
                 Polynomial::variable(self.variable(Factor::Constant(name, *definition)))
             }
@@ -196,8 +198,14 @@ impl<'f> Evaluation<'f> {
             }
             Operation::Opaque(name, arguments) => {
                 let uniform = |element: ElementId| samples[element].field as u64;
-                let fingerprints = self.fingerprints.get_or_init(|| formula.fingerprints(&uniform, &text_hash));
-                let identity = Factor::Opaque(Formula::call_fingerprint(name, arguments, fingerprints, &text_hash));
+                let fingerprints =
+                    self.fingerprints.get_or_init(|| formula.fingerprints(&uniform, |node| node.identity));
+                let identity = Factor::Opaque(Formula::call_fingerprint(
+                    name,
+                    formula.nodes[id].identity,
+                    arguments,
+                    fingerprints,
+                ));
                 Polynomial::variable(self.variable(identity))
             }
         };

@@ -6,7 +6,7 @@
 use camfort_math::operator::Rational;
 use oxc_index::IndexVec;
 
-use super::{CHOICE, ElementId, Formula, NodeId, Operation};
+use super::{CHOICE, ElementId, Formula, Node, NodeId, Operation};
 
 const PRIME: u64 = (1 << 61) - 1;
 
@@ -39,29 +39,31 @@ fn residue(number: Rational) -> u64 {
 }
 
 impl Formula {
-    /// Returns a number that identifies the function that the formula computes. `element` and `symbol` return hashes
-    /// that identify the leaves.
-    pub fn fingerprint(&self, element: &dyn Fn(ElementId) -> u64, symbol: &dyn Fn(&str) -> u64) -> u64 {
-        self.fingerprints(element, symbol).last().copied().unwrap_or(0)
+    /// Returns a number that identifies the function that the formula computes, with symbols identified by their text.
+    /// `element` returns a hash that identifies an element.
+    pub fn fingerprint(&self, element: &dyn Fn(ElementId) -> u64) -> u64 {
+        self.fingerprints(element, |_| 0).last().copied().unwrap_or(0)
     }
 
-    /// Returns the fingerprint of each node.
+    /// Returns the fingerprint of each node. `identity` distinguishes symbols and opaque operations with one text.
     pub(super) fn fingerprints(
         &self,
         element: &dyn Fn(ElementId) -> u64,
-        symbol: &dyn Fn(&str) -> u64,
+        identity: fn(&Node) -> u64,
     ) -> IndexVec<NodeId, u64> {
         let mut values: IndexVec<NodeId, u64> = IndexVec::with_capacity(self.nodes.len());
         for node in &self.nodes {
             let value = match &node.operation {
                 Operation::Number => 1,
-                Operation::Symbol(text) => hash_pair(0, symbol(text)),
+                Operation::Symbol(text) => hash_pair(identity(node), text_hash(text)),
                 Operation::Element(id) => hash_pair(1, element(*id)),
                 Operation::Sum(terms) => terms.iter().fold(0, |sum, &term| (sum + values[term]) % PRIME),
                 Operation::Product(factors) => factors
                     .iter()
                     .fold(1, |result, &(factor, exponent)| product(result, power(values[factor], exponent))),
-                Operation::Opaque(name, arguments) => Formula::call_fingerprint(name, arguments, &values, symbol),
+                Operation::Opaque(name, arguments) => {
+                    Formula::call_fingerprint(name, identity(node), arguments, &values)
+                }
                 Operation::Constant(_, definition) => values[*definition],
             };
             values.push(product(residue(node.coefficient), value));
@@ -72,9 +74,9 @@ impl Formula {
     /// Returns the fingerprint of an opaque operation, given the fingerprints of the nodes before it.
     pub(super) fn call_fingerprint(
         name: &str,
+        identity: u64,
         arguments: &[NodeId],
         values: &IndexVec<NodeId, u64>,
-        symbol: &dyn Fn(&str) -> u64,
     ) -> u64 {
         let mut arguments: Vec<u64> = arguments.iter().map(|&argument| values[argument]).collect();
         match name {
@@ -82,6 +84,6 @@ impl Formula {
             "abs" => arguments.iter_mut().for_each(|argument| *argument = power(*argument, 2)),
             _ => {}
         }
-        arguments.into_iter().fold(symbol(name) % PRIME, hash_pair)
+        arguments.into_iter().fold(hash_pair(identity, text_hash(name)), hash_pair)
     }
 }

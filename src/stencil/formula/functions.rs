@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use camfort_math::operator::Rational;
 use camfort_semantics::flow::{canonical_symbol, scalar_variable, selector_of};
-use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, SymbolKind, TypeCategory};
 use camfort_source::limits;
 use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
 use camfort_syntax::visit::walk_subexpressions;
@@ -44,11 +44,13 @@ impl<'t> Lowering<'_, 't> {
         {
             return self.copy(value, span);
         }
-        let is_constant = symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_)));
-        if let Some(value) = is_constant.then(|| resolved.real_constant(tree, statement, whole)).flatten() {
+        let constant = symbol.filter(|&symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_)));
+        if let Some((symbol, value)) =
+            constant.and_then(|symbol| Some((symbol, resolved.real_constant(tree, statement, whole)?)))
+        {
             let name =
                 if reference.as_name().is_some() { reference_name(scope, reference) } else { context.text(span) };
-            return self.named_constant(&name, value, span, is_integer(scope, reference));
+            return self.named_constant((symbol, name), value, span, is_integer(scope, reference));
         }
         if let Some((symbol, components)) = scalar_variable(tree, resolved, statement, reference) {
             let selector = selector_of(tree, resolved, symbol).filter(|_| components.is_empty());
@@ -85,8 +87,9 @@ impl<'t> Lowering<'_, 't> {
                 ),
             };
         }
-        if classes[0] == PartClass::Constant && classes.len() == 1 || !self.is_in_root_nest(scope.reader) {
-            return self.symbol(&context.text(span), span, is_integer(scope, reference));
+        let is_set_up = self.inlining == Inlining::WithReads && !self.is_in_root_nest(scope.reader);
+        if classes[0] == PartClass::Constant && classes.len() == 1 || is_set_up {
+            return self.unknown(scope, whole, is_integer(scope, reference));
         }
         let site = ElementSite {
             reference,
@@ -109,15 +112,13 @@ impl<'t> Lowering<'_, 't> {
         let first = function.arguments.first().and_then(|first| function.argument(first.name, arguments, names));
         let moves_elements =
             matches!(function.shape, ResultShape::Shifted | ResultShape::Spread | ResultShape::Transposed);
+        let has_category =
+            |expression, category| scope.context.type_of(expression).is_some_and(|type_| type_.category == category);
         match (function.name, first) {
-            _ if function.is_inquiry() => {
-                let is_integer = scope
-                    .context
-                    .type_of(whole)
-                    .is_some_and(|type_| type_.category == camfort_semantics::names::TypeCategory::Integer);
-                self.symbol(&scope.context.text(span), span, is_integer)
-            }
-            ("real" | "dble" | "float" | "dfloat" | "sngl", Some(operand)) => {
+            _ if function.is_inquiry() => self.unknown(scope, whole, has_category(whole, TypeCategory::Integer)),
+            ("real" | "dble" | "float" | "dfloat" | "sngl", Some(operand))
+                if !has_category(operand, TypeCategory::Complex) =>
+            {
                 let operand = self.expression(scope, operand)?;
                 self.typed(Operation::Sum([operand].into_iter().collect()), span, false)
             }
@@ -131,14 +132,17 @@ impl<'t> Lowering<'_, 't> {
                 self.copy(operand, span)
             }
             _ => {
-                let kind = function.argument("kind", arguments, names);
+                let position = |operand: &Expression| {
+                    let is_operand = |name| {
+                        function.argument(name, arguments, names).is_some_and(|found| std::ptr::eq(found, operand))
+                    };
+                    let position = function.arguments.iter().position(|dummy| is_operand(dummy.name));
+                    (!is_operand("kind")).then_some(position.unwrap_or(usize::MAX))
+                };
                 let operands = arguments.items.iter().filter_map(Argument::expression);
-                self.call(
-                    scope,
-                    function.name,
-                    operands.filter(|&operand| !kind.is_some_and(|kind| std::ptr::eq(kind, operand))),
-                    whole,
-                )
+                let mut operands = Vec::from_iter(operands.filter(|operand| position(operand).is_some()));
+                operands.sort_by_cached_key(|operand| position(operand));
+                self.call(scope, function.name, operands, whole)
             }
         }
     }

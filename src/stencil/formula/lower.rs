@@ -1,15 +1,17 @@
 //! Converts an expression to the nodes of a formula.
 
 use std::collections::BTreeMap;
+use std::hash::BuildHasher;
 
 use camfort_math::operator::{CheckedArithmetic, Rational, simple_rational};
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, VariableId};
 use camfort_semantics::names::{ExpressionContext, OperatorName, SymbolId, TypeCategory};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{Span, limits};
+use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator};
 use oxc_index::IndexVec;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::{SmallVec, smallvec};
 
 use super::{CHOICE, ElementId, Formula, Node, NodeId, Operation};
@@ -87,8 +89,8 @@ pub(super) struct Lowering<'a, 't> {
     pub sites: IndexVec<ElementId, ElementSite<'t>>,
     /// The value of each assignment that was inlined, by its position and its age.
     pub assigned_values: FxHashMap<(FlowPosition, Distance), NodeId>,
-    /// The value of each named constant that was used, by its text.
-    pub constants: FxHashMap<String, NodeId>,
+    /// The value of each named constant that was used, by its symbol and its text.
+    pub constants: FxHashMap<(SymbolId, String), NodeId>,
     /// The assignments that are being inlined.
     pub open_assignments: Vec<FlowPosition>,
     depth: usize,
@@ -164,7 +166,7 @@ impl<'t> Lowering<'_, 't> {
             | ExpressionKind::PercentFunction(..)
             | ExpressionKind::Nil
             | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => self.symbol(&scope.context.text(span), span, false),
+            | ExpressionKind::Repeat(..) => self.unknown(scope, expression, false),
         };
         self.depth -= 1;
         node
@@ -276,6 +278,35 @@ impl<'t> Lowering<'_, 't> {
         self.typed(Operation::Symbol(text.into()), span, is_integer)
     }
 
+    /// Adds a symbol for the value that an expression has in a scope.
+    pub(super) fn unknown(
+        &mut self,
+        scope: Scope<'_, 't>,
+        expression: &Expression,
+        is_integer: bool,
+    ) -> Option<NodeId> {
+        let ExpressionContext { resolved, statement, .. } = scope.context;
+        let mut identities = Vec::new();
+        walk_subexpressions(expression, &mut |subexpression| {
+            let ExpressionKind::Reference(reference) = &subexpression.kind else { return };
+            let symbol = resolved.symbol_at(statement, reference.parts[0].name.name);
+            identities.extend(symbol.map(|symbol| self.identity(scope, symbol, None)));
+        });
+        let id = self.symbol(&scope.context.text(expression.span), expression.span, is_integer)?;
+        self.nodes[id].identity = FxBuildHasher.hash_one(identities);
+        Some(id)
+    }
+
+    /// Returns a number that is equal for two uses of a variable if they see the same value. `scalar` selects a
+    /// component.
+    pub(super) fn identity(&self, scope: Scope<'_, '_>, symbol: SymbolId, scalar: Option<VariableId>) -> u64 {
+        let (values, position) = (self.values, scope.position.unwrap_or(scope.reader));
+        let version = values.version(position, symbol, scalar);
+        let varies = values.is_loop_counter(position, symbol)
+            || scope.distance.iter().any(|&(id, _)| values.begins_in(id, version));
+        FxBuildHasher.hash_one((symbol, version, varies.then_some(scope.distance)))
+    }
+
     /// Adds a use of a value. It needs a node of its own, because it may get a sign.
     pub(super) fn copy(&mut self, value: NodeId, span: Span) -> Option<NodeId> {
         self.push(Operation::Sum(smallvec![value]), span)
@@ -311,7 +342,7 @@ impl<'t> Lowering<'_, 't> {
         };
         let is_integer = operand_facts().all(|facts| facts.is_integer);
         self.facts.push(NodeFacts { form: if value.is_some() { Form::Monomial } else { form }, value, is_integer });
-        let id = self.nodes.push(Node { coefficient: Rational::ONE, operation, span, is_term: false });
+        let id = self.nodes.push(Node { coefficient: Rational::ONE, operation, span, is_term: false, identity: 0 });
         (!limits::exceeds!(self.nodes.len(), MAX_NODES)).then_some(id)
     }
 }

@@ -61,6 +61,9 @@ pub struct Node {
     pub span: Span,
     /// Whether the node is a term of a sum or a whole right side, and so has a sign of its own.
     pub is_term: bool,
+    /// A number that distinguishes symbols, or opaque operations, that have the same text but may have different
+    /// values: in another scope, after an assignment, or in another iteration. It means nothing outside one formula.
+    pub identity: u64,
 }
 
 /// The kinds of operations in a formula.

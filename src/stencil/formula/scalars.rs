@@ -12,7 +12,7 @@ use camfort_source::Span;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::{Reference, StatementKind};
 
-use super::lower::{Form, Lowering, Scope};
+use super::lower::{Form, Inlining, Lowering, Scope};
 use super::{CHOICE, NodeId, Operation};
 use crate::indices::{Distance, add_distances};
 
@@ -55,19 +55,32 @@ impl<'t> Lowering<'_, 't> {
     }
 
     /// Converts a use of a named constant, or of an element of one, that has a known value.
-    pub(super) fn named_constant(&mut self, name: &str, value: f64, span: Span, is_integer: bool) -> Option<NodeId> {
-        if !self.constants.contains_key(name) {
+    pub(super) fn named_constant(
+        &mut self,
+        key: (SymbolId, String),
+        value: f64,
+        span: Span,
+        is_integer: bool,
+    ) -> Option<NodeId> {
+        if !self.constants.contains_key(&key) {
             let number = self.number(value, span, is_integer)?;
-            self.constants.insert(name.to_owned(), number);
+            self.constants.insert(key.clone(), number);
         }
-        self.named_value(name, self.constants[name], span)
+        self.named_value(&key.1, self.constants[&key], span)
     }
 
     /// Adds a use of a name that has a known definition.
     fn named_value(&mut self, name: &str, value: NodeId, span: Span) -> Option<NodeId> {
         let facts = self.facts[value];
         match (facts.form, facts.value) {
-            (Form::Monomial | Form::Sum, _) if is_spacing(name) => self.symbol(name, span, facts.is_integer),
+            // The 2 in `dx = 2*pi/n` is not part of a weight, but a comparison of formulas must see it.
+            (Form::Monomial, number)
+                if is_spacing(name) && (number.is_some() || self.inlining == Inlining::WithReads) =>
+            {
+                let id = self.symbol(name, span, facts.is_integer)?;
+                self.nodes[id].identity = value.raw().into();
+                Some(id)
+            }
             (Form::Monomial, Some(number)) if is_numeral(name, *number.numer(), *number.denom()) => {
                 self.copy(value, span)
             }
@@ -86,14 +99,19 @@ impl<'t> Lowering<'_, 't> {
     ) -> Option<NodeId> {
         let (values, is_integer) = (self.values, is_integer(scope, reference));
         let name = reference_name(scope, reference);
-        let Some(position) = scope.position else { return self.symbol(&name, span, is_integer) };
-        if values.is_loop_counter(position, symbol) {
+        let unknown = |lowering: &mut Self, operation| {
+            let id = lowering.typed(operation, span, is_integer)?;
+            lowering.nodes[id].identity = lowering.identity(scope, symbol, variable);
+            Some(id)
+        };
+        if scope.position.is_some_and(|position| values.is_loop_counter(position, symbol)) {
             // Formulas are compared regardless of the names and the order of their loops.
-            return self.symbol("a loop variable", span, true);
+            return unknown(self, Operation::Symbol("a loop variable".into()));
         }
-        let use_index = variable.and_then(|variable| values.use_index(position, variable));
+        let use_index =
+            scope.position.zip(variable).and_then(|(position, variable)| values.use_index(position, variable));
         let Some((use_index, sources)) = use_index.and_then(|index| Some((index, self.sources(index)?))) else {
-            return self.symbol(&name, span, is_integer);
+            return unknown(self, Operation::Symbol(name.into()));
         };
         if let Some(source) = self.only_source(use_index, symbol, &sources) {
             let value = self.assignment(source.position, add_distances(scope.distance, &source.distance))?;
@@ -105,8 +123,8 @@ impl<'t> Lowering<'_, 't> {
         }
         let is_choice = inputs.len() == sources.len() && sources.iter().all(|source| source.is_assignment);
         match inputs.len() {
-            0 => self.symbol(&name, span, is_integer),
-            _ => self.typed(Operation::Opaque(if is_choice { CHOICE } else { &name }.into(), inputs), span, is_integer),
+            0 => unknown(self, Operation::Symbol(name.into())),
+            _ => unknown(self, Operation::Opaque(if is_choice { CHOICE } else { &name }.into(), inputs)),
         }
     }
 

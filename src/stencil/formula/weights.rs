@@ -4,8 +4,11 @@
 //! holds if it holds in some reading, because each reading is a true description of the code.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::BitOr;
 
-use camfort_math::operator::{Mismatch, Monomial, OperatorSum, Point, Polynomial, Rational, WeightGroup, Weights};
+use camfort_math::operator::{
+    Mismatch, Monomial, OperatorSum, Point, Polynomial, Rational, Term, WeightGroup, Weights,
+};
 use camfort_source::limits;
 use oxc_index::IndexSlice;
 
@@ -14,6 +17,8 @@ use super::{ElementId, Formula, Obstacle, Sample};
 
 /// The maximum number of constants for which every reading is tried.
 const MAX_CONSTANTS: usize = 8;
+/// The same for constants that stand for sums, which multiply the number of terms.
+const MAX_SUMS: usize = 3;
 
 /// One read of the array whose weights are wanted.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -64,21 +69,35 @@ impl ArrayWeights {
         Ok(ArrayWeights { reads, derivatives })
     }
 
+    /// Returns the sets of constants, as bits of their indices, that stand for their definitions in each reading.
+    fn defined_sets(&self) -> Vec<u64> {
+        let constants = self.derivatives.constants.iter().enumerate();
+        let (sums, numbers): (Vec<_>, Vec<_>) = constants.partition(|(_, (_, value))| value.terms().len() > 1);
+        let mut switches: Vec<u64> = Vec::new();
+        for (constants, limit) in [(&sums, MAX_SUMS), (&numbers, MAX_CONSTANTS - sums.len().min(MAX_SUMS))] {
+            let bits = constants.iter().map(|&(index, _)| 1 << index.min(63));
+            if limits::exceeds!(constants.len(), limit) {
+                switches.push(bits.fold(0, u64::bitor))
+            } else {
+                switches.extend(bits)
+            }
+        }
+        let mut sets = vec![0];
+        for switch in switches {
+            sets.extend(Vec::from_iter(sets.iter().map(|set| set | switch)));
+        }
+        sets.sort_by_key(|set| (set.count_ones(), *set));
+        sets
+    }
+
     /// Returns the number of readings that are tried.
     pub fn reading_count(&self) -> usize {
-        let count = self.derivatives.constants.len();
-        if count > MAX_CONSTANTS { 2 } else { 1 << count }
+        self.defined_sets().len()
     }
 
     /// Returns the groups in each reading that is not too large, with the fewest definitions first.
     pub fn readings(&self) -> impl Iterator<Item = Vec<WrittenGroup>> {
-        let count = self.derivatives.constants.len();
-        let mut sets: Vec<u64> = match limits::exceeds!(count, MAX_CONSTANTS) {
-            true => vec![0, u64::MAX],
-            false => (0..1 << count).collect(),
-        };
-        sets.sort_by_key(|set| set.count_ones());
-        sets.into_iter().filter_map(|set| self.groups(|index| set & (1 << index.min(63)) != 0))
+        self.defined_sets().into_iter().filter_map(|set| self.groups(|index| set & (1 << index.min(63)) != 0))
     }
 
     /// Returns the groups when the constants that `is_defined` selects by their indices stand for their definitions.
@@ -125,17 +144,24 @@ impl ArrayWeights {
     }
 
     /// Returns the operator that describes the weights, if each group has a name and each reference has a weight, so
-    /// that a slip in any subscript changes the operator. A reading in which all factors are 1 or -1 is preferred.
+    /// that a slip in any subscript changes the operator. A reading in which all factors are 1 or -1 is preferred,
+    /// unless the constants multiply different derivatives, as a Courant number does.
     pub fn operator(&self) -> Option<OperatorSum> {
         let mut first = None;
         for groups in self.readings().take_while(|_| self.derivatives.has_sum) {
             let weighted: BTreeSet<ElementId> =
                 groups.iter().flat_map(|group| &group.occurrences).map(|occurrence| occurrence.element).collect();
+            let group_count = groups.len();
             let Some(sum) = OperatorSum::from_groups(&merged(groups)).filter(|_| weighted.len() == self.reads.len())
             else {
                 continue;
             };
-            if sum.terms.iter().all(|term| term.factor == Rational::ONE || term.factor == -Rational::ONE) {
+            let derivative = |term: &Term| term.operators.iter().map(|operator| operator.derivative).sum::<u32>();
+            let has_parameter = sum.terms.len() == group_count
+                && sum.terms.iter().any(|term| derivative(term) != derivative(&sum.terms[0]));
+            let has_unit_factors =
+                sum.terms.iter().all(|term| term.factor == Rational::ONE || term.factor == -Rational::ONE);
+            if has_unit_factors || has_parameter && first.is_none() {
                 return Some(sum);
             }
             first.get_or_insert(sum);

@@ -1,13 +1,13 @@
 //! The analysis `infer`: finds the specifications of a file's computations, and selects the ones to insert.
 
-use std::collections::BTreeSet;
-use std::path::Path;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Rule, Severity};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
 use camfort_source::SourceNote;
-use camfort_syntax::Tree;
+use camfort_syntax::{StatementId, Tree};
 
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
 use super::outcome::InferOutcome;
@@ -25,7 +25,12 @@ pub struct InferOptions {
     pub filter: InferenceFilter,
     /// Whether to annotate only the statements that read a neighbour, as the command does without `--all`.
     pub neighbours_only: bool,
+    /// The arrays to annotate in spite of `neighbours_only`.
+    pub requested_arrays: RequestedArrays,
 }
+
+/// Arrays by the resolved path of a file, each as the first line of a statement and a lower-case name.
+pub type RequestedArrays = BTreeMap<PathBuf, BTreeSet<(u32, String)>>;
 
 /// Infers specifications.
 #[derive(Debug)]
@@ -33,6 +38,7 @@ pub struct Infer {
     stencils: Stencils,
     filter: InferenceFilter,
     neighbours_only: bool,
+    requested_arrays: RequestedArrays,
     inclusions: PerFile<Vec<Inclusion>>,
 }
 
@@ -45,9 +51,9 @@ impl Analysis for Infer {
     type Outcome = InferOutcome;
 
     fn new(options: InferOptions) -> Self {
-        let InferOptions { stencils, filter, neighbours_only } = options;
+        let InferOptions { stencils, filter, neighbours_only, requested_arrays } = options;
         let inclusions = PerFile::default();
-        Infer { stencils: Stencils::new(stencils), filter, neighbours_only, inclusions }
+        Infer { stencils: Stencils::new(stencils), filter, neighbours_only, requested_arrays, inclusions }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -95,8 +101,19 @@ impl Infer {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
         let mut checked_file = self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None);
         remove_check_only_findings(&mut checked_file);
-        let inference =
-            if self.neighbours_only { file.inference.selected(&checked_file.covered) } else { file.inference.roots() };
+        if !self.neighbours_only {
+            return (file.inference.roots(), checked_file);
+        }
+        let (tree, texts) = (view.tree(), view.texts());
+        let requests = |path: &Path| self.requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
+        let requests: Vec<_> =
+            texts.all().iter().filter(|_| !self.requested_arrays.is_empty()).map(|text| requests(&text.path)).collect();
+        let is_requested = |statement: StatementId, name: &str| {
+            let span = tree.statements[statement].span;
+            let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
+            arrays.is_some_and(|arrays| arrays.contains(&(texts.locate(span).1.line, name.to_owned())))
+        };
+        let inference = file.inference.selected_with(&checked_file.covered, is_requested);
         (inference, checked_file)
     }
 

@@ -102,8 +102,9 @@ impl ReadPattern {
         let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
         let draft = |(approximation, region)| {
-            let expression = union_to_short_region(&region, &name, &self.implied);
-            let expression = expression.or_else(|| union_to_region(&region, &name))?;
+            let expressions =
+                [Some(union_to_region(&region, &name)?), union_to_short_region(&region, &name, &self.implied)];
+            let expression = expressions.into_iter().flatten().min_by_key(|expression| expression.to_string().len())?;
             let text =
                 Specification { kind, read_once, approximation, region: expression, variables: Vec::new() }.to_string();
             let (variables, constant_names) = (Vec::new(), constant_names.clone());

@@ -17,7 +17,7 @@ mod selection;
 #[cfg(test)]
 mod tests;
 
-pub use analysis::{Infer, InferOptions};
+pub use analysis::{Infer, InferOptions, RequestedArrays};
 pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, specifications_of, subscript_scheme};
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;

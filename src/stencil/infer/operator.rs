@@ -105,8 +105,8 @@ fn measured_as<'a>(
     computation.describe(index, interpretation).ok().filter(|measured| measured.kind == access.kind).map(Cow::Owned)
 }
 
-/// Returns whether a slip in a dimension is caught although a short form does not say whether it is free or fixed, or at
-/// which index. That is so if the region does not say it either, or if two references must agree.
+/// Returns whether a slip in a dimension is caught although a short form does not say whether it is free or fixed, or
+/// at which index. That is so if it follows the left side, or if two references must agree.
 fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
     let index = |read: &RelativeRead| read.offsets[dimension].map(DecodedIndex::decode);
     let first = &access.reads[0];
@@ -115,8 +115,13 @@ fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
     if access.reads.iter().any(is_fixed) {
         let is_uniform = access.reads.iter().all(|read| index(read) == index(first));
         // In an `access`, only the name of an index shows which dimension it belongs to.
-        return is_uniform && has_two_references() && access.kind == ComputationKind::Stencil
-            || !access.interpretation.dimension(dimension).uses_fixed && access.reads.iter().all(is_fixed);
+        let is_named = access.interpretation.dimension(dimension).uses_fixed;
+        return has_two_references()
+            && if is_named {
+                is_uniform && access.kind == ComputationKind::Stencil
+            } else {
+                access.reads.iter().all(is_fixed)
+            };
     }
     // Without a dimension of the left side to follow, `a(i,1)` would pass for `a(i,j)`.
     let is_free = |read: &RelativeRead| index(read) == Some(DecodedIndex::Offset(Direction::Free, 0));

@@ -44,7 +44,17 @@ impl Inference {
 
     /// Returns the computations with the specifications that `infer` writes by default. An array that already has a
     /// specification at its root needs none at the parts.
-    pub(crate) fn selected(mut self, covered_arrays: &CoveredArrays) -> Self {
+    pub(crate) fn selected(self, covered_arrays: &CoveredArrays) -> Self {
+        self.selected_with(covered_arrays, |_, _| false)
+    }
+
+    /// Like [`Inference::selected`], but keeps the specifications for which `is_requested` accepts the statement below
+    /// them and the lower-case name of the array.
+    pub(super) fn selected_with(
+        mut self,
+        covered_arrays: &CoveredArrays,
+        is_requested: impl Fn(StatementId, &str) -> bool,
+    ) -> Self {
         let mut parts = BTreeMap::new();
         for part in self.computations.iter_mut().filter(|computation| !computation.is_root) {
             let statement = part.statement;
@@ -56,9 +66,12 @@ impl Inference {
         let mut needed_parts = BTreeSet::<StatementId>::new();
         for root in self.computations.iter_mut().filter(|computation| computation.is_root) {
             let (covered_names, had_specifications) = (covered_arrays.get(&root.id()), !root.specifications.is_empty());
+            let statement = root.insertion_statement;
+            let is_requested = |name: &str| is_requested(statement, &name.to_ascii_lowercase());
             root.retain_arrays(|array| {
                 let name = array.name.to_ascii_lowercase();
-                if !array.is_distant || covered_names.is_some_and(|names| names.contains(&name)) {
+                if !array.is_distant || is_requested(&name) || covered_names.is_some_and(|names| names.contains(&name))
+                {
                     return true;
                 }
                 let is_specified_in = |statement| parts.get(statement).is_some_and(|names| names.contains(&name));
@@ -67,8 +80,8 @@ impl Inference {
                 array.reads_neighbour && !moves
             });
             if !root.reads_neighbour {
-                root.is_skipped = had_specifications;
-                root.specifications.clear();
+                root.remove_specifications(|name| !is_requested(name));
+                root.is_skipped = had_specifications && root.specifications.is_empty();
                 root.boundary_subscripts.clear();
             }
         }

@@ -40,7 +40,9 @@ fn lines(assignment: &str) -> Vec<String> {
     texts(inferred(assignment))
 }
 
-fn texts(computation: InferredComputation) -> Vec<String> {
+/// Returns the specifications of a computation, with regions in place of operators.
+fn texts(mut computation: InferredComputation) -> Vec<String> {
+    computation.use_regions(|_| true);
     computation.specifications.into_iter().map(|specification| specification.text).collect()
 }
 
@@ -78,7 +80,7 @@ fn loop_variables_and_fixed_indices_are_specified() {
     assert_eq!(lines("b(i) = a(i) - a(1)"), ["stencil readOnce, pointed(dim=1) + fixed(at=1, dim=1) :: a"]);
     assert_eq!(lines("b(i) = c(i,3)"), ["stencil readOnce, pointed(dim=1) :: c"]);
     let computation = inferred_in(Language { paper: false, fixed: true }, "b(i) = c(i,3)");
-    assert_eq!(texts(computation), ["stencil readOnce, pointed(dim=1)*fixed(at=3, dim=2) :: c"]);
+    assert_eq!(texts(computation), ["stencil readOnce, fixed(at=3, dim=2)*pointed :: c"]);
 }
 
 #[test]
@@ -88,10 +90,9 @@ fn lines_are_sorted_by_first_name_and_terms_by_dimension() {
     assert_eq!(
         inferred_lines,
         [
-            "stencil readOnce, pointed(dim=1) :: a, E",
             "stencil readOnce, pointed(along=2, dim=1) :: b",
-            "stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed) + \
-             backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: c"
+            "stencil readOnce, (backward(depth=1, dim=1, nonpointed) + backward(depth=1, dim=2, nonpointed))*pointed :: c",
+            "stencil readOnce, pointed :: a, E",
         ]
     );
 }
@@ -101,7 +102,7 @@ fn trivial_lines_can_be_left_out() {
     let is_trivial = |assignment: &str| -> Vec<bool> {
         inferred(assignment).specifications.iter().map(InferredSpecification::is_trivial).collect()
     };
-    assert_eq!(is_trivial("d(i,j) = c(i,j) + a(i)"), [true, true]);
+    assert_eq!(is_trivial("d(i,j) = c(i,j) + a(j)"), [true, true]);
     assert_eq!(is_trivial("b(i) = a(i+1)"), [false]);
 }
 

@@ -54,3 +54,6 @@ subroutine step(a, b, n)
   end do
 end subroutine
 ";
+
+/// The rules that report a specification which cannot be checked.
+pub const UNCHECKED: [&Rule; 3] = [&UNATTACHED_SPECIFICATION, &NOT_SPECIFIABLE, &NOT_CHECKED];

@@ -11,7 +11,6 @@ use camfort_source::limits;
 
 use super::Stencil;
 use crate::check::weight_table;
-use crate::computations::grid_reads;
 use crate::formula::{ArrayWeights, Formula, Occurrence, WrittenGroup};
 use crate::rules;
 
@@ -98,7 +97,8 @@ impl Stencil<'_> {
         let elements =
             |group: &WrittenGroup| Vec::from_iter(group.occurrences.iter().map(|occurrence| occurrence.element));
         let error = |formula: &Formula| {
-            let weights = ArrayWeights::new(formula, &self.formula.samples, grid_reads(self.access).ok()?).ok()?;
+            let weights =
+                ArrayWeights::new(formula, &self.formula.samples, self.formula.reads(self.access).ok()?).ok()?;
             let counterparts = weights.readings().flatten().filter(|other| elements(other) == elements(group));
             counterparts.filter_map(|other| other.merged.weights.minus(repaired)).min_by_key(Weights::len)
         };

@@ -11,6 +11,9 @@ use camfort_source::indentation;
 /// The words that a specification begins with.
 const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];
 
+/// The maximum number of specifications in one comment.
+const MAX_SPECIFICATIONS: usize = 64;
+
 /// The maximum edit distance at which a word counts as a misspelling of a keyword.
 const MAX_MISSPELLING_DISTANCE: usize = 2;
 
@@ -89,7 +92,7 @@ impl JoinedComment {
     fn specifications(&self) -> impl Iterator<Item = (Range<usize>, Vec<u8>)> {
         let keyword = &self.text[..self.text.iter().take_while(|byte| byte.is_ascii_alphabetic()).count()];
         let (may_split, mut next) = (!is_declaration(keyword), 0);
-        self.text.split(move |&byte| may_split && byte == b';').map(move |part| {
+        self.text.splitn(MAX_SPECIFICATIONS, move |&byte| may_split && byte == b';').map(move |part| {
             let (is_first, end) = (next == 0, next + part.len());
             next = end + 1;
             let part = if is_first { part } else { part.trim_ascii_start() };

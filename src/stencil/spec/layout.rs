@@ -23,8 +23,8 @@ impl CommentLayout {
     /// The layout that never breaks a line.
     pub const ONE_LINE: Self = CommentLayout { width: usize::MAX, joins: true };
 
-    /// Returns the layout for a file. Without a `line_length`, the width is the smallest usual one that the file's other
-    /// lines keep. In paper mode, each specification has its own line, and there is no default width.
+    /// Returns the layout for a file. Without a `line_length`, the width is the smallest usual one that the file's
+    /// other lines keep. In paper mode, each specification has its own line, and there is no default width.
     pub fn new(text: &SourceText, line_length: Option<usize>, paper_mode: bool) -> Self {
         let default_width = || if paper_mode { usize::MAX } else { usual_width(text) };
         CommentLayout { width: line_length.unwrap_or_else(default_width), joins: !paper_mode }
@@ -104,14 +104,16 @@ fn wrapped(mut rest: &str, width: usize) -> Vec<String> {
 }
 
 /// Returns the last position after a blank, `*` or `+` that has at most `width` characters before it, preferably not in
-/// a list of attributes. If there is none, returns the first such position.
+/// a list of attributes or next to `::`. If there is none, returns the first such position.
 fn break_position(text: &str, width: usize) -> Option<usize> {
     let positions =
         || text.match_indices([' ', '*', '+']).map(|(position, _)| position + 1).filter(|&end| end < text.len());
     let fitting = || positions().take_while(|&end| text[..end].trim_end().len() <= width);
-    let is_in_attributes =
-        |end: usize| text[..end].ends_with(", ") && text[end..].matches(['(', ')']).next() == Some(")");
-    fitting().filter(|&end| !is_in_attributes(end)).last().or_else(|| fitting().last()).or_else(|| positions().next())
+    let is_awkward = |end: usize| {
+        let is_in_attributes = text[..end].ends_with(", ") && text[end..].matches(['(', ')']).next() == Some(")");
+        is_in_attributes || text[..end].ends_with(":: ") || text[end..].starts_with("::")
+    };
+    fitting().filter(|&end| !is_awkward(end)).last().or_else(|| fitting().last()).or_else(|| positions().next())
 }
 
 #[cfg(test)]

@@ -203,8 +203,8 @@ pub fn union_to_region(union: &UnionNormalForm<Interval>, names: IndexNames<'_>)
 
 /// Converts a union to an expression with the factor `pointed`, without the constants that this factor implies.
 ///
-/// `implied` has the meaning of `pointed` for each dimension, or `None` if the dimension must be named. Returns `None` if
-/// the factor saves nothing, or would constrain a dimension that the union leaves open.
+/// `implied` has the meaning of `pointed` for each dimension, or `None` if the dimension must be named. Returns `None`
+/// if the factor saves nothing, or would constrain a dimension that the union leaves open.
 pub fn union_to_short_region(
     union: &UnionNormalForm<Interval>,
     names: IndexNames<'_>,
@@ -232,6 +232,11 @@ pub fn union_to_short_region(
     });
     let term = |term| Some(flatten(convert_factors(term, names)?, Region::Product).unwrap_or(Region::Pointed));
     let sum = terms.iter().map(term).collect::<Option<Vec<_>>>()?;
+    if let ([Region::Pointed, other], true) = (&sum[..], common.is_unconstrained()) {
+        let mut factors = if let Region::Product(factors) = other { factors.clone() } else { vec![other.clone()] };
+        factors.push(Region::Pointed);
+        return Some(Region::Sum(vec![Region::Pointed, Region::Product(factors)]));
+    }
     let mut factors = Vec::from_iter((sum.len() > 1).then_some(Region::Sum(sum)));
     factors.extend(convert_factors(&common, names)?.into_iter().chain([Region::Pointed]));
     flatten(factors, Region::Product)

@@ -187,7 +187,7 @@ fn specified(comment: &str) -> String {
     KERNEL.replace("    b(i)", &format!("    {comment}\n    b(i)"))
 }
 
-const RIGHT: &str = "!= stencil readOnce, backward(depth=1, dim=1) :: a";
+const RIGHT: &str = "!= stencil 2*interp(dim=1, at=-1/2) :: a";
 const WRONG: &str = "!= stencil readOnce, forward(depth=1, dim=1) :: a";
 
 #[test]
@@ -205,7 +205,7 @@ fn diagnostics_follow_unsaved_edits() {
     );
     // The subscript that is wrong is underlined.
     assert_eq!(diagnostics[0]["range"]["start"], json!({"line": 5, "character": 18}));
-    assert!(diagnostics[0]["message"].as_str().unwrap().contains("Inferred: stencil readOnce, backward"));
+    assert!(diagnostics[0]["message"].as_str().unwrap().contains("Inferred: stencil 2*interp"));
     // Type one character after a character that takes two UTF-16 units.
     editor.change(&path, 3, &specified(WRONG).replace("subroutine step", "! 𝔸\nsubroutine step"));
     editor.diagnostics(&path, 3);
@@ -321,8 +321,8 @@ end subroutine
     let hover = editor.at("textDocument/hover", &path, (6, 25));
     let value = hover["contents"]["value"].as_str().unwrap();
     assert!(value.contains("**a** is read at offsets (-1, 0), (0, -1), (0, 1), (1, 0), each once"), "{value}");
-    assert!(value.contains("  · ● ·\n  ● ○ ●\n  · ● ·\n"), "{value}");
-    assert!(value.contains("`stencil readOnce, "), "{value}");
+    assert!(value.contains("dim 2: +1   ·   1   ·\ndim 2:  0   1   ·   1\n"), "{value}");
+    assert!(value.contains("`stencil 4*value + diff2(dim=1) + diff2(dim=2) :: a`"), "{value}");
     // A reference that reaches the statement through a scalar counts as one of its reads.
     let scalar_hover = editor.at("textDocument/hover", &path, (5, 14));
     // The axes follow after a rule, once the background thread has inferred them.

@@ -5,14 +5,13 @@ use camfort_math::operator::{OperatorSum, Weights};
 
 use super::{CheckedGroup, CheckedStatement, MAX_HINTS};
 use crate::check::input::CheckInput;
-use crate::computations::grid_reads;
 use crate::formula::{ArrayWeights, Formula, TokenEdit};
 
 /// Returns the edits after which all specifications of a statement hold, unless there are too many to choose from.
 pub(super) fn repairs(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -> Vec<TokenEdit> {
     let Ok(grid_formula) = &statement.computation.formula else { return Vec::new() };
     let error = |formula: &Formula, group: &CheckedGroup<'_>, operator: &OperatorSum| {
-        let reads = grid_reads(statement.computation.arrays[group.array?].as_ref().ok()?).ok()?;
+        let reads = grid_formula.reads(statement.computation.arrays[group.array?].as_ref().ok()?).ok()?;
         let Some(mismatch) = ArrayWeights::new(formula, &grid_formula.samples, reads).ok()?.mismatch(operator).ok()?
         else {
             return Some(Weights::default());

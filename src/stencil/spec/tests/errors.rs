@@ -63,7 +63,7 @@ fn every_rule_of_the_grammar_says_what_it_expects() {
         20,
         "Expected 'along=', 'depth=', 'dim=', 'free' or 'nonpointed' but found ')'",
     );
-    assert_error("!= stencil forward(depth=1, dim=1; :: a", 34, "Expected ',' or ')' but found ';'");
+    assert_error("!= stencil forward(depth=1, dim=1? :: a", 34, "Expected ',' or ')' but found '?'");
     assert_error("!= stencil pointed(dim=1, depth=1) :: a", 27, "Expected 'along=' or 'free' but found 'depth'");
     assert_error("!= access pointed(dim=1, depth=1) :: a", 24, "Expected ')' but found ','");
     assert_error("!= stencil pointed(depth=1) :: a", 20, "Expected 'along=', 'dim=' or 'free' but found 'depth'");
@@ -77,12 +77,12 @@ fn every_rule_of_the_grammar_says_what_it_expects() {
     assert_error("!= stencil atMost, atLeast, pointed(dim=1) :: a", 20, &format!("{repeated_modifier} 'atLeast'"));
     assert_error("!= stencil readOnce readonce pointed(dim=1) :: a", 21, &format!("{repeated_modifier} 'readonce'"));
     assert_error("!= stencil pointed(dim=1) * atMost :: a", 29, "Expected a region but found 'atMost'");
-    let constant = "Expected 'pointed', 'forward', 'backward', 'centered', 'shifted' or 'fixed' but found 'foward'";
+    let constant = "Expected 'pointed', 'forward', 'backward', 'centered', 'shifted', 'fixed', 'interp' or 'diff' but found 'foward'";
     assert_error("!= stencil foward(depth=1, dim=1) :: a", 12, constant);
     assert_error(
         "!= stencil pointed(dim=1) :: a(i)",
         31,
-        "Expected ',', another variable or the end of the line but found '('",
+        "Expected ',', ';', another variable or the end of the line but found '('",
     );
     assert_error("!= stencil pointed(dim=1) :: a,", 32, "Expected a variable but found the end of the line");
     assert_error(
@@ -91,7 +91,7 @@ fn every_rule_of_the_grammar_says_what_it_expects() {
         "Expected the name of a component but found the end of the line",
     );
     assert_error("!= stencil pointed(dim=1)) :: a", 26, "Expected '+', '*' or '::' but found ')'");
-    assert_error("!= stencil pointed dim=1 :: a", 20, "Expected '(' but found 'dim'");
+    assert_error("!= stencil forward dim=1 :: a", 20, "Expected '(' but found 'dim'");
     assert_error("!= stencil é :: a", 12, "Expected a region but found 'é'");
     assert_error("!= region r = pointed(dim=1)", 11, "Expected '::' but found 'r'");
     assert_error("!= region :: = pointed(dim=1)", 14, "Expected a name for the region but found '='");

@@ -1,0 +1,306 @@
+//! Operators against random kernels that run. gfortran measures their weights with unit impulses.
+//!
+//! - An operator that `infer` writes must have the measured weights.
+//! - `check` must accept the textbook name of a scheme, in whichever form the code is written.
+//! - After a slip, `check` must report an error exactly if the measured weights change.
+//!
+//! `CAMFORT_SEED=N` tries other kernels.
+
+use std::collections::BTreeMap;
+use std::process::Command;
+
+use serde_json::Value;
+
+use crate::common::random::Random;
+use crate::common::{Folder, round_size, setting};
+
+/// The largest offset, even after a slip.
+const REACH: i64 = 4;
+
+/// Textbook schemes: the operator with `#` for its dimension, the first offset, the numerators and the denominator.
+const SCHEMES: [(&str, i64, &[i64], i64); 10] = [
+    ("interp(dim=#, at=1/2)", 0, &[1, 1], 2),
+    ("interp(dim=#, at=-1/2, order=4)", -2, &[-1, 9, 9, -1], 16),
+    ("interp(dim=#, at=1/2, order=4, cells)", -1, &[-1, 7, 7, -1], 12),
+    ("diff(dim=#, at=-1/2)", -1, &[-1, 1], 1),
+    ("diff(dim=#)", -1, &[-1, 0, 1], 2),
+    ("diff(dim=#, order=6)", -3, &[-1, 9, -45, 0, 45, -9, 1], 60),
+    ("diff(dim=#, at=1/2, order=4)", -1, &[1, -27, 27, -1], 24),
+    ("diff(dim=#, points=0..2)", 0, &[-3, 4, -1], 2),
+    ("diff2(dim=#, order=4)", -2, &[-1, 16, -30, 16, -1], 12),
+    ("diff4(dim=#)", -2, &[1, -4, 6, -4, 1], 1),
+];
+
+/// The ways to write a term.
+#[derive(Clone, Copy, PartialEq, Debug)]
+enum Form {
+    Fractions,
+    CommonDenominator,
+    RoundedDecimals,
+    NamedConstants,
+    FrozenCoefficient,
+    IntegerDivision,
+    Temporaries,
+    CarriedScalar,
+    StatementFunction,
+    PureFunction,
+}
+
+/// The forms. Those up to `IntegerDivision` suit sections too.
+const FORMS: [Form; 10] = [
+    Form::Fractions,
+    Form::CommonDenominator,
+    Form::RoundedDecimals,
+    Form::NamedConstants,
+    Form::FrozenCoefficient,
+    Form::IntegerDivision,
+    Form::Temporaries,
+    Form::CarriedScalar,
+    Form::StatementFunction,
+    Form::PureFunction,
+];
+
+/// One term of a kernel, which has its own symbolic factor.
+#[derive(Clone)]
+struct Term {
+    operator: String,
+    /// The offsets and the numerator of each read.
+    reads: Vec<([i64; 2], i64)>,
+    denominator: i64,
+    form: Form,
+}
+
+#[derive(Clone)]
+struct Kernel {
+    terms: Vec<Term>,
+    uses_sections: bool,
+}
+
+/// For each term, the weights that are not 0.
+type Measurement = Vec<BTreeMap<[i64; 2], f64>>;
+
+fn random_kernel(random: &mut Random) -> Kernel {
+    let (uses_sections, first_dimension) = (random.chance(20), random.below(2) as usize);
+    let terms = (0..1 + random.below(2) as usize).map(|number| {
+        let factor = *random.pick(&[1, 1, -1, 2, -3]);
+        let form = *random.pick(if uses_sections { &FORMS[..6] } else { &FORMS });
+        let mut term = Term { operator: format!("{factor:+}"), reads: vec![([0, 0], factor)], denominator: 1, form };
+        let own_dimension = (first_dimension + number) % 2;
+        for dimension in
+            [own_dimension].into_iter().chain((number == 0 && random.chance(30)).then_some(1 - own_dimension))
+        {
+            let &(name, first, numerators, denominator) = random.pick(&SCHEMES);
+            let applied = |&(mut offsets, weight): &([i64; 2], i64)| {
+                (first..).zip(numerators).filter(|(_, numerator)| **numerator != 0).map(move |(offset, numerator)| {
+                    offsets[dimension] = offset;
+                    (offsets, weight * numerator)
+                })
+            };
+            term.reads = term.reads.iter().flat_map(applied).collect();
+            term.operator += &format!("*{}", name.replace('#', &(dimension + 1).to_string()));
+            term.denominator *= denominator;
+        }
+        random.shuffle(&mut term.reads);
+        term
+    });
+    Kernel { terms: terms.collect(), uses_sections }
+}
+
+/// Returns a kernel with one changed sign, number or offset, or with two numerators exchanged, which may change
+/// nothing.
+fn with_slip(kernel: &Kernel, random: &mut Random) -> Kernel {
+    let mut kernel = kernel.clone();
+    let number = random.below(kernel.terms.len() as u64) as usize;
+    let Term { reads, denominator, .. } = &mut kernel.terms[number];
+    match random.below(5) {
+        0 => reads[0].1 *= -1,
+        1 => reads[0].1 *= 2,
+        2 => *denominator += 1,
+        3 => reads[0].0[random.below(2) as usize] += random.pick(&[-1, 1]),
+        _ => (reads[0].1, reads[1].1) = (reads[1].1, reads[0].1),
+    }
+    kernel
+}
+
+/// The parts of a kernel's source that surround its statement.
+#[derive(Default)]
+struct Surroundings {
+    constants: String,
+    statement_functions: String,
+    before_loop: String,
+    before: String,
+    after: String,
+    procedures: String,
+}
+
+/// Returns the expression of a term, and adds the code that it needs.
+fn term_text(term: &Term, number: usize, uses_sections: bool, code: &mut Surroundings) -> String {
+    let Term { reads, denominator, form, .. } = term;
+    let read = |[x, y]: [i64; 2]| match uses_sections {
+        true => format!("q({}:{},{}:{})", x - 1, x + 1, y - 1, y + 1),
+        false => format!("q(i{x:+},j{y:+})"),
+    };
+    let sum = |reads: &[([i64; 2], i64)]| -> String {
+        reads.iter().map(|&(offsets, numerator)| format!(" {numerator:+}*{}", read(offsets))).collect()
+    };
+    let weighted = |weight: &mut dyn FnMut(usize, i64) -> String| {
+        let products = reads
+            .iter()
+            .enumerate()
+            .map(|(index, &(offsets, numerator))| format!("{}*{}", weight(index, numerator), read(offsets)));
+        format!("({})", products.collect::<Vec<_>>().join(" + "))
+    };
+    let (all, rest) = (sum(reads), sum(&reads[1..]));
+    match form {
+        Form::Fractions => weighted(&mut |_, numerator| format!("({numerator}d0/{denominator})")),
+        Form::CommonDenominator => format!("({all})/{denominator}"),
+        Form::RoundedDecimals => {
+            weighted(&mut |_, numerator| format!("({:.14e})", numerator as f64 / *denominator as f64).replace('e', "d"))
+        }
+        Form::NamedConstants if reads.len() <= 8 => weighted(&mut |index, numerator| {
+            code.constants += &format!("real(8), parameter :: w{number}_{index} = {numerator}d0/{denominator}\n");
+            format!("w{number}_{index}")
+        }),
+        Form::NamedConstants | Form::IntegerDivision => format!("(7/2)*({all})/(3*{denominator})"),
+        Form::FrozenCoefficient => format!("{}*({all})/{denominator}", if uses_sections { "c" } else { "c(i,j)" }),
+        Form::Temporaries => {
+            code.before += &format!("t{number} = {rest}\nt{number} = (t{number} {})/{denominator}\n", sum(&reads[..1]));
+            format!("t{number}")
+        }
+        Form::CarriedScalar => {
+            let ([x, y], numerator) = reads[0];
+            code.before_loop += &format!("t{number} = q({},j{y:+})\n", x - 1);
+            code.after += &format!("t{number} = {}\n", read([x + 1, y]));
+            format!("({numerator}*t{number} {rest})/{denominator}")
+        }
+        Form::StatementFunction => {
+            code.statement_functions += &format!("g{number}(i, j) = ({all})/{denominator}\n");
+            format!("g{number}(i, j)")
+        }
+        Form::PureFunction => {
+            code.procedures += &format!(
+                "pure real(8) function f{number}(x, y)\nreal(8), intent(in) :: x, y\nf{number} = ({}*x + y)/{denominator}\nend function\n",
+                reads[0].1
+            );
+            format!("f{number}({}, {rest})", read(reads[0].0))
+        }
+    }
+}
+
+fn source(kernel: &Kernel, name: &str, comment: &str) -> String {
+    let mut code = Surroundings::default();
+    let term = |(number, term)| format!("s{number}*{}", term_text(term, number, kernel.uses_sections, &mut code));
+    let value = kernel.terms.iter().enumerate().map(term).collect::<Vec<_>>().join(" + ");
+    let Surroundings { constants, statement_functions, before_loop, before, after, procedures } = code;
+    let body = match kernel.uses_sections {
+        true => format!("{comment}d(-1:1,-1:1) = {value}\n"),
+        false => format!(
+            "do j = -1, 1\n{before_loop}do i = -1, 1\n{before}{comment}d(i,j) = {value}\n{after}end do\nend do\n"
+        ),
+    };
+    format!(
+        "subroutine {name}(q, c, d, s0, s1)\nreal(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1), s0, s1, t0, t1, g0, g1\n\
+         integer :: i, j\n{constants}{statement_functions}{body}contains\n{procedures}end subroutine\n"
+    )
+}
+
+/// Runs each kernel on every unit impulse, with one symbolic factor at 1 and the other at 0.
+fn measure(kernels: &[Kernel]) -> Vec<Measurement> {
+    let mut text = format!(
+        "subroutine probe(kernel)\nreal(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1)\nc = 1\ndo k = 0, 1\n\
+         do i = -{REACH}, {REACH}\ndo j = -{REACH}, {REACH}\nq = 0\nq(i,j) = 1\ncall kernel(q, c, d, 1d0 - k, 0d0 + k)\n\
+         if (abs(d(0,0)) > 1d-9) write (*, '(3i3, es24.15)', advance='no') k, i, j, d(0,0)\nend do\nend do\nend do\nprint *\nend\n"
+    );
+    text.extend(kernels.iter().enumerate().map(|(number, kernel)| source(kernel, &format!("k{number}"), "")));
+    text.extend((0..kernels.len()).map(|number| format!("external k{number}\n")));
+    text.extend((0..kernels.len()).map(|number| format!("call probe(k{number})\n")));
+    let folder = Folder::with(&[("all.f90", &(text + "end\n"))]);
+    let options = ["-O0", "-w", "-ffree-line-length-none", "all.f90", "-o", "all"];
+    let compiled = Command::new("gfortran").args(options).current_dir(folder.path("")).output().unwrap();
+    assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
+    let parse = |line: &str| {
+        let numbers: Vec<f64> = line.split_whitespace().map(|number| number.parse().unwrap()).collect();
+        let mut measurement = vec![BTreeMap::new(); 2];
+        for entry in numbers.chunks(4) {
+            measurement[entry[0] as usize].insert([entry[1] as i64, entry[2] as i64], entry[3]);
+        }
+        measurement
+    };
+    String::from_utf8_lossy(&Command::new(folder.path("all")).output().unwrap().stdout).lines().map(parse).collect()
+}
+
+/// Returns whether two lists of weights have the same sum at each offset.
+fn are_equal(
+    left: impl IntoIterator<Item = ([i64; 2], f64)>,
+    right: impl IntoIterator<Item = ([i64; 2], f64)>,
+) -> bool {
+    let mut differences: BTreeMap<[i64; 2], f64> = BTreeMap::new();
+    for (offsets, weight) in left.into_iter().chain(right.into_iter().map(|(offsets, weight)| (offsets, -weight))) {
+        *differences.entry(offsets).or_default() += weight;
+    }
+    differences.values().all(|difference| difference.abs() < 1e-9)
+}
+
+/// Runs a command on a file for each source, and returns the records of one list of its report for each file.
+fn records(sources: &[String], arguments: &[&str], list: &str) -> Vec<Vec<Value>> {
+    let folder = Folder::with(&[]);
+    for (number, text) in sources.iter().enumerate() {
+        std::fs::write(folder.path(&format!("{number}.f90")), text).unwrap();
+    }
+    let report: Value = serde_json::from_str(&folder.run(&[arguments, &["--format", "json"]].concat()).output).unwrap();
+    let mut records = vec![Vec::new(); sources.len()];
+    for record in report[list].as_array().unwrap() {
+        let number = record["path"].as_str().unwrap().trim_start_matches("./").trim_end_matches(".f90");
+        records[number.parse::<usize>().unwrap()].push(record.clone());
+    }
+    records
+}
+
+/// Returns the weights of all terms of the operator that `infer` found for the last computation, if it found one.
+fn inferred_weights(computations: &[Value]) -> Option<Vec<([i64; 2], f64)>> {
+    let specifications = computations.last()?["specifications"].as_array()?;
+    let terms = specifications.iter().find_map(|specification| specification["operator"].as_array())?;
+    let entry = |(offsets, weight): (&Value, &Value)| {
+        let text = weight.as_str().unwrap();
+        let (numerator, denominator) = text.split_once('/').unwrap_or((text, "1"));
+        let weight = numerator.parse::<f64>().unwrap() / denominator.parse::<f64>().unwrap();
+        ([0, 1].map(|dimension| offsets[dimension].as_i64().unwrap()), weight)
+    };
+    let entries = terms
+        .iter()
+        .flat_map(|term| term["offsets"].as_array().unwrap().iter().zip(term["weights"].as_array().unwrap()));
+    Some(entries.map(entry).collect())
+}
+
+pub fn operators_have_the_weights_that_kernels_compute() {
+    let mut random = Random(setting("CAMFORT_SEED").unwrap_or(1));
+    let count = round_size(600) as usize;
+    let mut kernels: Vec<Kernel> = (0..count).map(|_| random_kernel(&mut random)).collect();
+    kernels.extend(kernels.iter().map(|kernel| with_slip(kernel, &mut random)).collect::<Vec<_>>());
+    let measurements = measure(&kernels);
+    assert_eq!(measurements.len(), 2 * count);
+
+    let plain: Vec<String> = kernels.iter().map(|kernel| source(kernel, "k", "")).collect();
+    let mut inferred_count = 0;
+    for (number, computations) in records(&plain, &["infer", "--report"], "computations").iter().enumerate() {
+        let Some(weights) = inferred_weights(computations) else { continue };
+        assert!(
+            are_equal(weights, measurements[number].iter().flatten().map(|(offsets, weight)| (*offsets, *weight))),
+            "{}\n{computations:?}",
+            plain[number]
+        );
+        inferred_count += usize::from(number < count);
+    }
+    assert!(inferred_count * 10 >= count * 8, "infer names only {inferred_count} of {count} kernels");
+
+    let specified = |kernel: &Kernel| {
+        let operator: Vec<&str> = kernel.terms.iter().map(|term| term.operator.as_str()).collect();
+        source(kernel, "k", &format!("!= stencil {} :: q\n", operator.join(" ")))
+    };
+    let specified: Vec<String> = kernels.iter().map(specified).collect();
+    for (number, findings) in records(&specified, &["check"], "findings").iter().enumerate() {
+        let mut terms = measurements[number].iter().zip(&measurements[number % count]);
+        let is_right = terms.all(|(actual, original)| are_equal(actual.clone(), original.clone()));
+        assert_eq!(findings.is_empty(), is_right, "{}\n{findings:?}", specified[number]);
+    }
+}
