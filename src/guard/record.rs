@@ -232,15 +232,11 @@ impl<'t> FileRecorder<'t> {
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
     fn loop_depth(&self, id: StatementId) -> u32 {
-        let mut depth = 0;
-        let mut enclosing_construct = self.tree.construct_of[id];
-        while let Some(construct) = enclosing_construct {
-            let construct = &self.tree.constructs[construct];
-            let is_loop = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall);
-            depth += u32::from(is_loop && construct.headers.first() != Some(&id));
-            enclosing_construct = construct.parent;
-        }
-        depth
+        let is_loop = |kind| matches!(kind, ConstructKind::Do | ConstructKind::Forall);
+        self.tree
+            .constructs_around(id)
+            .filter(|around| is_loop(around.kind) && around.headers.first() != Some(&id))
+            .count() as u32
     }
 
     fn record_statement(&self, id: StatementId) -> Option<StatementSnapshot> {

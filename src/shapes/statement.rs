@@ -35,8 +35,7 @@ pub(super) fn obligations(point: &mut Point<'_, '_>) -> StatementObligations {
 /// Returns the headers of the FORALL constructs around a statement, outermost first.
 fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
     let tree = point.unit.code.tree;
-    let constructs =
-        std::iter::successors(tree.construct_of[point.statement], |&construct| tree.constructs[construct].parent);
+    let constructs = tree.construct_ids_around(point.statement);
     let openings = constructs.filter_map(|construct| tree.constructs[construct].headers.first().copied());
     let mut headers: Vec<&ConcurrentHeader> = Vec::new();
     for opening in openings.filter(|&opening| opening != point.statement) {
@@ -295,8 +294,7 @@ fn as_expression(reference: &Reference) -> Expression {
 /// that opening statement itself.
 fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<StatementId> {
     let tree = point.unit.code.tree;
-    let constructs =
-        std::iter::successors(tree.construct_of[statement], |&construct| tree.constructs[construct].parent);
+    let constructs = tree.construct_ids_around(statement);
     constructs
         .filter(|&construct| tree.constructs[construct].kind == ConstructKind::Where)
         .filter_map(|construct| tree.constructs[construct].headers.first().copied())

@@ -122,9 +122,13 @@ fn json_and_explain_know_the_operators() {
 fn a_stencil_that_was_never_right_gets_a_note() {
     let ring =
         "e(i,j) = p(i-1,j) + p(i+1,j) + p(i,j-1) + p(i,j+1) + (p(i-1,j-1) + p(i+1,j+1) + p(i-1,j+1) + p(i+1,j-1))";
-    for (right, old, new, code) in
-        [(FOURTH_ORDER, "- q(i-2)", "+ q(i-2)", "S031"), (ring, "p(i+1,j-1)", "p(i-1,j-1)", "S032")]
-    {
+    let clamped = format!("if (i == 3) then\n{}\nend if", FOURTH_ORDER.replace("q(i-2)", "q(i-1)"));
+    assert_eq!(run(&clamped, &["infer"]).output, "");
+    for (right, old, new, code) in [
+        (FOURTH_ORDER, "- q(i-2)", "+ q(i-2)", "S031"),
+        (FOURTH_ORDER, "q(i+2) - q(i-2)", "q(i+3) - q(i-3)", "S031"),
+        (ring, "p(i+1,j-1)", "p(i-1,j-1)", "S032"),
+    ] {
         let wrong = right.replace(old, new);
         for command in [&["infer", "--diff"][..], &["lint", "--pedantic"]] {
             let printed = |body| run(body, command);

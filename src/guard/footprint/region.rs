@@ -29,8 +29,7 @@ impl GuardedRegion {
     pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Self {
         let (tree, id) = (values.file.tree, values.flow.statements[position]);
         let (mut region, mut conjuncts) = (GuardedRegion::default(), Vec::new());
-        let enclosing_constructs =
-            std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
+        let enclosing_constructs = tree.construct_ids_around(id);
         for construct in enclosing_constructs.take(MAX_CONTEXT).collect::<Vec<_>>().into_iter().rev() {
             let headers = &tree.constructs[construct].headers;
             let preceding_headers = &headers[..headers.partition_point(|&header| header < id)];

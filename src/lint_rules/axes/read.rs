@@ -205,8 +205,7 @@ impl<'t> SiteReader<'t> {
 
     fn is_in_loop(&self) -> bool {
         let tree = self.0.tree;
-        let constructs = std::iter::successors(tree.construct_of[self.0.statement], |&id| tree.constructs[id].parent);
-        constructs.take(MAX_NESTING).any(|id| tree.constructs[id].kind == ConstructKind::Do)
+        tree.constructs_around(self.0.statement).take(MAX_NESTING).any(|construct| construct.kind == ConstructKind::Do)
     }
 
     /// Returns the last statement of the construct that the current statement opens, or else the statement itself.

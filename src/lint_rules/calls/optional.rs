@@ -214,9 +214,7 @@ impl<'f, 't> OptionalUsage<'f, 't> {
         name: Identifier,
     ) -> impl Iterator<Item = (&'t Expression, StatementId, StatementId)> {
         let tree = self.tree;
-        let constructs =
-            std::iter::successors(tree.construct_of[id], move |&construct| tree.constructs[construct].parent);
-        let blocks = constructs.map(move |construct| &tree.constructs[construct]).filter_map(move |construct| {
+        let blocks = tree.constructs_around(id).filter_map(move |construct| {
             Some((construct.branch_header(id).filter(|&header| header != id)?, construct.branch_end(id) - 1))
         });
         self.is_in_action(id, name).then_some((id, id)).into_iter().chain(blocks).filter_map(move |(header, last)| {

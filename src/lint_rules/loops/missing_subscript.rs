@@ -148,8 +148,7 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the positions of the statements inside a loop whose conditions guard the assignment.
     fn guards(&self, do_loop: &CountedLoop<'_>) -> Vec<FlowPosition> {
         let tree = self.unit.file.tree;
-        let construct_ids = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
-        let constructs = construct_ids.map(|id| &tree.constructs[id]);
+        let constructs = tree.constructs_around(self.id);
         let inner_constructs = constructs.take_while(|construct| construct.headers.first() != Some(&do_loop.header));
         let branches =
             inner_constructs.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));

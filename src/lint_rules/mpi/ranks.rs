@@ -37,8 +37,7 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last))
         }
         Cycle(_) | Exit(_) => {
-            let construct_ids = std::iter::successors(tree.construct_of[jump], |&id| tree.constructs[id].parent);
-            let mut blocks = construct_ids.map(|id| &tree.constructs[id]);
+            let mut blocks = tree.constructs_around(jump);
             blocks.find(|block| block.kind == ConstructKind::Do).map(|block| block.last)
         }
         _ => None,

@@ -139,8 +139,7 @@ impl<'v> ResolvedStatement<'v> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "only DO loops have counters")]
     fn is_active_counter(&self, reference: &Reference) -> bool {
         let (tree, name) = (self.tree, reference.parts[0].name.name);
-        let construct_ids =
-            std::iter::successors(tree.construct_of[self.id], |&construct| tree.constructs[construct].parent);
+        let construct_ids = tree.construct_ids_around(self.id);
         let headers = construct_ids.filter_map(|construct| tree.constructs[construct].headers.first());
         headers.filter(|&&header| header != self.id).any(|&header| match &tree.statements[header].kind {
             StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => {

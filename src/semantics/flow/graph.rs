@@ -398,7 +398,7 @@ impl Successors<'_> {
     }
 
     fn enclosing_constructs(&self, id: StatementId) -> impl Iterator<Item = ConstructId> + '_ {
-        std::iter::successors(self.tree.construct_of[id], |&construct| self.tree.constructs[construct].parent)
+        self.tree.construct_ids_around(id)
     }
 
     fn construct_name(&self, construct: ConstructId) -> Option<Name> {

@@ -61,7 +61,7 @@ impl SymbolicUnit<'_> {
         if is_known_to_stop {
             self.exits.record_unmodelled_end(id);
         }
-        let constructs = std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
+        let constructs = tree.construct_ids_around(id);
         let is_branching = |construct: ConstructId| {
             let kind = tree.constructs[construct].kind;
             matches!(kind, ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectType)

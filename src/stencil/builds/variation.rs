@@ -254,7 +254,7 @@ impl<'v> Variations<'v> {
         let name = self.tree.names.get(&lower_case(spelling))?;
         let variation = self.procedures.get(&name).or_else(|| self.symbols.get(&self.resolved.symbol_at(id, name)?))?;
         // The value that a variable had before does not matter in its own loop.
-        let mut enclosing = std::iter::successors(self.tree.construct_of[id], |&id| self.tree.constructs[id].parent);
+        let mut enclosing = self.tree.construct_ids_around(id);
         let is_counter = enclosing.any(|construct| {
             let header = self.tree.constructs[construct].headers.first().map(|&id| &self.tree.statements[id].kind);
             matches!(header, Some(StatementKind::Do { control: DoControl::Counted { variable, .. }, .. })

@@ -118,7 +118,7 @@ fn mask_axes(unit: &UnitContext<'_>, position: FlowPosition, rank: usize) -> Vec
 
 /// Returns whether a statement is inside a construct that has associate names.
 pub(super) fn is_in_association(tree: &Tree, statement: StatementId) -> bool {
-    let mut enclosing = std::iter::successors(tree.construct_of[statement], |&id| tree.constructs[id].parent);
+    let mut enclosing = tree.construct_ids_around(statement);
     enclosing.any(|id| {
         tree.constructs[id]
             .headers

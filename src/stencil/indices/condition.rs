@@ -117,8 +117,7 @@ impl ValueContext<'_> {
         if let Some(condition) = self.condition_at(position).filter(|_| is_action) {
             condition.add_facts(true, &mut facts);
         }
-        let enclosing = std::iter::successors(self.tree.construct_of[statement], |&id| self.tree.constructs[id].parent);
-        for construct in enclosing.map(|id| &self.tree.constructs[id]) {
+        for construct in self.tree.constructs_around(statement) {
             let headers = &construct.headers[..construct.headers.partition_point(|&header| header <= statement)];
             let headers: Vec<FlowPosition> = headers.iter().filter_map(|&id| self.flow.position(id)).collect();
             let (Some(&first), Some(&last)) = (headers.first(), headers.last()) else { continue };

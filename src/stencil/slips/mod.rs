@@ -9,13 +9,17 @@ mod symmetry;
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_math::region::{DecodedIndex, Direction};
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::ExpressionContext;
-use camfort_syntax::Tree;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::{walk_indices, walk_references};
+use camfort_syntax::{ConstructKind, Name, Reference, StatementId, Tree};
 
-use crate::computations::{ArrayAccess, Computation, GridFormula, NoLibrary, computations};
+use crate::computations::{ArrayAccess, BasedIndex, ClassifiedRead, Computation, GridFormula, NoLibrary, computations};
 use crate::formula::{ElementId, WrittenGroup};
 use crate::rules;
+use crate::spec::ComputationKind;
 
 /// The rules of this module.
 pub static RULES: [&Rule; 2] = [&rules::NEAR_OPERATOR, &rules::BROKEN_SYMMETRY];
@@ -26,6 +30,16 @@ struct Stencil<'c> {
     computation: &'c Computation,
     formula: &'c GridFormula,
     access: &'c ArrayAccess,
+}
+
+/// A way in which a condition depends on the indices of a stencil.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum IndexTest {
+    None,
+    /// It reads an array there, as in `wet(i,j)`.
+    Mask,
+    /// It tests an index itself, as in `k == 1`.
+    Position,
 }
 
 /// Returns the findings for one configuration of a file, each with the text of its statement.
@@ -53,7 +67,10 @@ pub fn slip_finding(tree: &Tree, computation: &Computation, index: usize) -> Opt
     if readings.len() < weights.reading_count() {
         return None;
     }
-    let mut groups = readings.iter().flatten().filter(|group| !near_operator::is_operator(group));
+    // The weights of a product of masks say little about its terms.
+    let is_linear =
+        |group: &WrittenGroup| !group.fields.contains(&stencil.formula.samples[group.occurrences[0].element].field);
+    let mut groups = readings.iter().flatten().filter(|group| is_linear(group) && !near_operator::is_operator(group));
     groups
         .clone()
         .find_map(|group| stencil.near_operator(group))
@@ -66,6 +83,53 @@ impl Stencil<'_> {
             crate::attach::finding(self.tree, rule, self.tree.statements[self.computation.statement].span, message);
         finding.add_subject(&self.access.spelling);
         finding
+    }
+
+    /// Returns whether moving a read of a group to an offset in a dimension (from 0) may take it out of the grid. A
+    /// stencil in a boundary row, or under a test of its indices, is narrower than its scheme on purpose.
+    fn may_leave_grid(&self, group: &WrittenGroup, dimension: usize, offset: i64) -> bool {
+        let offsets = || group.occurrences.iter().map(|occurrence| occurrence.offsets[dimension]);
+        let is_wider = offsets().all(|other| other < offset) || offsets().all(|other| other > offset);
+        is_wider && (self.is_row(dimension) || self.index_test() != IndexTest::None)
+    }
+
+    fn is_row(&self, dimension: usize) -> bool {
+        let is_invariant = |read: &ClassifiedRead| read.based_index(dimension).is_some_and(BasedIndex::is_invariant);
+        let index = self.access.reads[0].offsets[dimension].map(DecodedIndex::decode);
+        let is_free = self.access.kind == ComputationKind::Access
+            || index.and_then(DecodedIndex::direction) == Some(Direction::Free);
+        !is_free && self.access.classified.iter().any(is_invariant)
+    }
+
+    /// Returns how the conditions around the statement depend on its indices.
+    fn index_test(&self) -> IndexTest {
+        let (tree, statement) = (self.tree, self.computation.statement);
+        // Returns each name in a statement, and again each name in its subscripts.
+        let names_in = |statement: StatementId| {
+            let (mut names, mut indices) = (Vec::new(), Vec::new());
+            walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
+                names.extend(reference.as_name().map(|name| name.name));
+                walk_indices(reference, &mut |index| {
+                    indices.extend(as_reference(index).and_then(Reference::as_name).map(|name| name.name));
+                });
+            });
+            (names, indices)
+        };
+        let (_, own_indices) = names_in(statement);
+        let test = |(names, indices): (Vec<Name>, Vec<Name>)| {
+            let count = |names: &[Name]| names.iter().filter(|name| own_indices.contains(name)).count();
+            match (count(&names), count(&indices)) {
+                (0, _) => IndexTest::None,
+                (all, in_subscripts) if all > in_subscripts => IndexTest::Position,
+                _ => IndexTest::Mask,
+            }
+        };
+        let choices = tree.constructs_around(statement).filter(|construct| construct.kind != ConstructKind::Do);
+        choices
+            .flat_map(|construct| &construct.headers)
+            .map(|&header| test(names_in(header)))
+            .max()
+            .unwrap_or(IndexTest::None)
     }
 
     /// Marks a reference whose offset in one dimension (from 0) should be another one.

@@ -47,7 +47,9 @@ impl Stencil<'_> {
             let term = Term::from_line(&weights, dimension)?;
             let (derivative, order) = (term.operators[0].derivative, term.operators[0].accuracy()?);
             let is_gain = derivative + order > old_count + free_numbers + MIN_GAIN && (free_numbers == 0 || order > 2);
-            is_gain.then_some((OperatorSum { terms: vec![term] }, weights))
+            // An odd factor, or a repair by which reads cancel, is a sign of chance.
+            let is_plain = [1, 2, 4].contains(term.factor.denom()) && weights.len() >= group.merged.weights.len();
+            (is_gain && is_plain).then_some((OperatorSum { terms: vec![term] }, weights))
         };
         let finding = |change: &str, operator: &OperatorSum, repaired: &Weights| {
             let message = format!("The weights of '{}' are one {change} away from {operator}", self.access.spelling);
@@ -57,12 +59,24 @@ impl Stencil<'_> {
                 .for_each(|row| finding.add_remark(row));
             finding
         };
-        for (index, dimension, offset) in moves(group) {
-            let mut changed = occurrences.clone();
-            let old_offset = std::mem::replace(&mut changed[index].offsets[dimension], offset);
-            if let Some((operator, repaired)) = improved(&changed, 0) {
+        for (index, dimension, offset) in self.moves(group) {
+            // The mirror image of the read may have the same slip.
+            let old_offset = occurrences[index].offsets[dimension];
+            let is_image = |other: &Occurrence| {
+                other.offsets[dimension] == -old_offset
+                    && [other.weight, -other.weight].contains(&occurrences[index].weight)
+            };
+            let image = occurrences.iter().position(is_image).filter(|_| old_offset > 0).map(|image| (image, -offset));
+            for moves in [vec![(index, offset)]].into_iter().chain(image.map(|image| vec![(index, offset), image])) {
+                let mut changed = occurrences.clone();
+                moves.iter().for_each(|&(index, offset)| changed[index].offsets[dimension] = offset);
+                let Some((operator, repaired)) = improved(&changed, 0) else { continue };
                 let mut finding = finding("offset", &operator, &repaired);
-                self.blame_offset(&mut finding, changed[index].element, dimension, [old_offset, offset]);
+                for (Occurrence { element, offsets, .. }, offset) in
+                    moves.into_iter().map(|(index, offset)| (&occurrences[index], offset))
+                {
+                    self.blame_offset(&mut finding, *element, dimension, [offsets[dimension], offset]);
+                }
                 return Some(finding);
             }
         }
@@ -71,6 +85,20 @@ impl Stencil<'_> {
             let mut finding = finding(if is_sign { "sign" } else { "number" }, &operator, &repaired);
             self.blame_token(&mut finding, group, &repaired).map(|()| finding)
         })
+    }
+
+    /// Returns the index of an occurrence, a dimension and a new offset, for every move within or next to the stencil.
+    pub(super) fn moves(&self, group: &WrittenGroup) -> Vec<(usize, usize, i64)> {
+        let mut moves = Vec::new();
+        for dimension in group.merged.weights.shifted_dimensions() {
+            let offsets = group.occurrences.iter().map(|occurrence| occurrence.offsets[dimension]);
+            let nearby: BTreeSet<i64> = offsets.clone().flat_map(|offset| [offset - 1, offset, offset + 1]).collect();
+            for (index, old) in offsets.enumerate() {
+                moves.extend(nearby.iter().filter(|&&new| new != old).map(|&new| (index, dimension, new)));
+            }
+        }
+        moves.retain(|&(_, dimension, offset)| !self.may_leave_grid(group, dimension, offset));
+        moves
     }
 
     /// Returns whether weights are of a kind that is often chosen freely: a symmetric filter, or a boundary row that
@@ -82,14 +110,8 @@ impl Stencil<'_> {
         let has_gap = |dimension: usize| {
             weights.extent(dimension).is_some_and(|(first, last)| last.abs_diff(first) >= weights.len() as u64)
         };
-        let is_row = |dimension: usize| {
-            self.access
-                .classified
-                .iter()
-                .any(|read| read.based_index(dimension).is_some_and(|index| index.is_invariant()))
-        };
         is_one_sign && values.iter().eq(values.iter().rev())
-            || weights.shifted_dimensions().into_iter().any(|dimension| is_row(dimension) && has_gap(dimension))
+            || weights.shifted_dimensions().into_iter().any(|dimension| self.is_row(dimension) && has_gap(dimension))
     }
 
     /// Marks the one sign or number that gives a group the weights `repaired`. Returns `None` if there is none.
@@ -115,19 +137,6 @@ fn condition_count(weights: &Weights, dimension: usize) -> Option<u32> {
     let (derivative, _, at) = weights.leading_term(dimension)?;
     let vanishes = |&k: &u32| *at.denom() <= 2 && weights.taylor_coefficient(dimension, at, k) == Some(Rational::ZERO);
     Some(derivative + (derivative + 1..MAX_POINTS).take_while(vanishes).count() as u32)
-}
-
-/// Returns the index of an occurrence, a dimension and a new offset, for every move within or next to the stencil.
-pub(super) fn moves(group: &WrittenGroup) -> Vec<(usize, usize, i64)> {
-    let mut moves = Vec::new();
-    for dimension in group.merged.weights.shifted_dimensions() {
-        let offsets = group.occurrences.iter().map(|occurrence| occurrence.offsets[dimension]);
-        let nearby: BTreeSet<i64> = offsets.clone().flat_map(|offset| [offset - 1, offset, offset + 1]).collect();
-        for (index, old) in offsets.enumerate() {
-            moves.extend(nearby.iter().filter(|&&new| new != old).map(|&new| (index, dimension, new)));
-        }
-    }
-    moves
 }
 
 /// Returns the occurrences after one of them, or a pair with weights of one magnitude, is multiplied by a number, and

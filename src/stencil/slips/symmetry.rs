@@ -6,8 +6,7 @@ use camfort_diagnostics::Finding;
 use camfort_math::operator::{Point, Rational};
 use camfort_source::limits;
 
-use super::Stencil;
-use super::near_operator::moves;
+use super::{IndexTest, Stencil};
 use crate::formula::{Occurrence, WrittenGroup};
 use crate::rules;
 
@@ -33,6 +32,9 @@ impl Stencil<'_> {
             || read_count < MIN_DISTINCT_READS
             || limits::exceeds!(occurrences.len(), MAX_TERMS)
             || is_symmetric(occurrences)
+            // A scheme is not symmetric next to a boundary.
+            || self.index_test() == IndexTest::Position
+            || group.merged.weights.shifted_dimensions().into_iter().any(|dimension| self.is_row(dimension))
         {
             return None;
         }
@@ -41,7 +43,7 @@ impl Stencil<'_> {
             changed[index].offsets[dimension] = offset;
             distinct_count(&changed) >= distinct_count(occurrences) && is_symmetric(&changed) && is_central(&changed)
         };
-        let repairs: Vec<(usize, usize, i64)> = moves(group).into_iter().filter(repairs).collect();
+        let repairs: Vec<(usize, usize, i64)> = self.moves(group).into_iter().filter(repairs).collect();
         let &(index, dimension, offset) = repairs.last()?;
         let message = format!("The reads of '{}' are one subscript away from being symmetric", self.access.spelling);
         let mut finding = self.finding(&rules::BROKEN_SYMMETRY, message);

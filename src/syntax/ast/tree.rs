@@ -74,6 +74,16 @@ impl Tree {
         self.source.statements.get(id.index()).is_some_and(|statement| statement.is_fypp_generated)
     }
 
+    /// Returns the constructs that contain a statement, the innermost first. A header is in the construct that it opens.
+    pub fn constructs_around(&self, id: StatementId) -> impl Iterator<Item = &Construct> + Clone {
+        self.construct_ids_around(id).map(|construct| &self.constructs[construct])
+    }
+
+    /// Like [`Tree::constructs_around`], but returns the identifiers.
+    pub fn construct_ids_around(&self, id: StatementId) -> impl Iterator<Item = ConstructId> + Clone {
+        std::iter::successors(self.construct_of[id], |&construct| self.constructs[construct].parent)
+    }
+
     /// Returns whether a statement is in a WHERE or FORALL construct, so that it may assign only some array elements.
     pub fn is_masked(&self, id: StatementId) -> bool {
         self.construct_of[id].is_some_and(|construct| {

@@ -82,8 +82,7 @@ impl<'t> ControlPositions<'t> {
             block: tree.statements[id].kind.action().map(|_| index..index + 1),
             earlier_branches: Vec::new(),
         };
-        for construct in std::iter::successors(tree.construct_of[id], |&child| tree.constructs[child].parent) {
-            let construct = &tree.constructs[construct];
+        for construct in tree.constructs_around(id) {
             let Some(first) = construct.headers.first().map(|header| header.raw()) else { continue };
             let end = construct.last.raw() + 1;
             match construct.kind {

@@ -79,8 +79,7 @@ impl<'t> FileAccesses<'t> {
     fn is_too_deep(&self, id: UnitId) -> bool {
         let tree = self.procedures.tree;
         self.procedures.statements(id).iter().any(|&statement| {
-            let mut constructs =
-                std::iter::successors(tree.construct_of[statement], |&construct| tree.constructs[construct].parent);
+            let mut constructs = tree.construct_ids_around(statement);
             constructs.nth(MAX_DEPTH).is_some()
         })
     }

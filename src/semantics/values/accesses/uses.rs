@@ -168,8 +168,7 @@ impl<'t> VariableUseCollector<'_, 't> {
     fn statement(&mut self, id: StatementId) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let kind = &tree.statements[id].kind;
-        let mut constructs =
-            std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
+        let mut constructs = tree.construct_ids_around(id);
         self.id = id;
         self.is_in_action = false;
         self.is_masked = matches!(kind.executed_statement(), StatementKind::Where { .. })
