@@ -77,8 +77,11 @@ impl StencilOptions {
 }
 
 /// How much of a file to analyse for array computations.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum AnalysisDepth {
+    /// The computations on the lines that have a specification. This is enough to confirm one, but not to explain a
+    /// failure or to find the computation of a whole construct.
+    Lines,
     /// The computations of the program units that hold a specification.
     Specified,
     /// All computations.
@@ -139,7 +142,7 @@ impl Stencils {
     ) -> StencilFile<'v> {
         let mut file = self.read_comments(view, context);
         let Specifications { attached, invalid_count, .. } = &file.specifications;
-        if depth == AnalysisDepth::Specified && attached.is_empty() && *invalid_count == 0 {
+        if depth <= AnalysisDepth::Specified && attached.is_empty() && *invalid_count == 0 {
             return file;
         }
         let paper_mode = self.options.paper;
@@ -154,6 +157,7 @@ impl Stencils {
         let any_build = context.summaries.in_any_build();
         let library = if paper_mode { &context.summaries } else { &any_build };
         let find = match depth {
+            AnalysisDepth::Lines => computations::line_computations,
             AnalysisDepth::Specified => computations::specified_computations,
             AnalysisDepth::Computations | AnalysisDepth::Inference => computations::computations,
         };

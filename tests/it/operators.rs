@@ -95,13 +95,15 @@ fn hostile_input_ends_with_an_error() {
 }
 
 #[test]
-fn a_tunable_constant_stays_out_of_the_comment() {
+fn a_symbolic_factor_leaves_no_number_or_sign_in_the_comment() {
     let comment = |declaration: &str, statement: &str| {
         let text = procedure(statement).replace("do j", &format!("real, parameter :: {declaration}\ndo j"));
         Folder::with(&[("a.f90", &text)]).run(&["infer", "--report", "--format", "concise", "a.f90"]).output
     };
     let advection = comment("nu = 0.5", "d(i) = (q(i) + q(i+1))/2 - nu*(q(i+1) - q(i))/2");
     assert!(advection.ends_with(" interp(dim=1, at=1/2) - 1/2*diff(dim=1, at=1/2) :: q\n"), "{advection}");
+    let table = comment("nu = 0.5", "t = (dx - d(i))/(d(i+1) - d(i))\ne(i,j) = q(i) + t*(q(i+1) - q(i))/(4 - dy)");
+    assert!(table.contains(" value + diff(dim=1, at=1/2) :: q\n"), "{table}");
     let difference = comment("c1 = 9./8, c2 = -1./24", "d(i) = c1*(q(i+1) - q(i)) + c2*(q(i+2) - q(i-1))");
     assert!(difference.ends_with(" diff(dim=1, at=1/2, order=4) :: q\n"), "{difference}");
 }

@@ -42,7 +42,8 @@ impl Monomial {
         self.infinitesimal.is_none_or(|own| other.infinitesimal == Some(own)) && self.powers.iter().all(is_within)
     }
 
-    fn exponent(&self, variable: Variable) -> i32 {
+    /// Returns the exponent of a variable, which is 0 if the variable does not occur.
+    pub fn exponent(&self, variable: Variable) -> i32 {
         self.powers.iter().find(|(own, _)| *own == variable).map_or(0, |&(_, exponent)| exponent)
     }
 

@@ -129,8 +129,13 @@ impl Check {
             Require::Nothing if finds_slips => AnalysisDepth::Computations,
             Require::Nothing => AnalysisDepth::Specified,
         };
-        let file = self.stencils.analyse_file(view, context, depth);
-        let CheckedFile { findings, verdicts, .. } = self.stencils.check(&file, context, self.require, slips, filter);
+        let check = |depth| {
+            self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, self.require, slips, filter)
+        };
+        let all_hold =
+            |file: &CheckedFile| file.verdicts.attached.iter().all(|(_, verdict)| *verdict == Verdict::Holds);
+        let quick_result = (depth == AnalysisDepth::Specified).then(|| check(AnalysisDepth::Lines)).filter(all_hold);
+        let CheckedFile { findings, verdicts, .. } = quick_result.unwrap_or_else(|| check(depth));
         CheckOutcome { findings, verdicts, is_paper: self.stencils.options.paper }
     }
 

@@ -90,11 +90,7 @@ pub fn computations(
     specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
-    let may_be_root =
-        |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
-    let is_needed =
-        |statements: &[StatementId]| statements.iter().any(|&id| specified_statements.contains(&id) || may_be_root(id));
-    computations_of_units(tree, resolved, paper_mode, specified_statements, library, true, is_needed)
+    computations_of_units(tree, resolved, paper_mode, specified_statements, library, Selection::All)
 }
 
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
@@ -115,8 +111,8 @@ pub fn loop_computations(
     computations
 }
 
-/// Returns the [`computations`] of the program units that hold one of `specified_statements`. No other unit is
-/// analysed.
+/// Returns the [`computations`] of the program units that hold one of `specified_statements`, without distant parts. No
+/// other unit is analysed.
 pub fn specified_computations(
     tree: &Tree,
     resolved: &Resolved,
@@ -124,11 +120,26 @@ pub fn specified_computations(
     specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
-    if specified_statements.is_empty() {
-        return Vec::new();
-    }
-    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
-    computations_of_units(tree, resolved, paper_mode, specified_statements, library, false, is_needed)
+    computations_of_units(tree, resolved, paper_mode, specified_statements, library, Selection::SpecifiedUnits)
+}
+
+/// Returns only the computations on the lines of `specified_statements`, without deciding whether they are roots.
+pub fn line_computations(
+    tree: &Tree,
+    resolved: &Resolved,
+    paper_mode: bool,
+    specified_statements: &BTreeSet<StatementId>,
+    library: &dyn SummaryLibrary,
+) -> Vec<Computation> {
+    computations_of_units(tree, resolved, paper_mode, specified_statements, library, Selection::SpecifiedLines)
+}
+
+/// The computations that are wanted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Selection {
+    All,
+    SpecifiedUnits,
+    SpecifiedLines,
 }
 
 fn computations_of_units(
@@ -137,14 +148,20 @@ fn computations_of_units(
     paper_mode: bool,
     specified_statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
-    includes_parts: bool,
-    is_needed: impl Fn(&[StatementId]) -> bool,
+    selection: Selection,
 ) -> Vec<Computation> {
+    let may_be_root =
+        |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
+    let is_needed = |statements: &[StatementId]| {
+        statements
+            .iter()
+            .any(|&id| specified_statements.contains(&id) || selection == Selection::All && may_be_root(id))
+    };
     let mut computations = Vec::new();
     let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
     let model = if paper_mode { Model::Paper } else { Model::Origins };
     for_each_unit(tree, resolved, model, library, is_needed, |unit| {
-        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, includes_parts);
+        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, selection);
         if specified_statements.is_empty() {
             unit_computations.iter_mut().for_each(Computation::forget_unneeded_reads);
         }
@@ -160,7 +177,7 @@ fn unit_computations(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     specified_statements: &BTreeSet<StatementId>,
-    includes_parts: bool,
+    selection: Selection,
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let describe = |root: &Root| {
@@ -168,19 +185,28 @@ fn unit_computations(
         let loops = loops
             .map(|(id, counter)| (counter.symbol, flow.loops.loops[id].header..=flow.loops.loops[id].last_statement));
         let by_array = describe::group_by_array(unit, root);
-        let is_specified = specified_statements.contains(&flow.statements[root.position]);
+        // An operator on a single element is rare enough to wait for the analysis of the whole unit.
+        let is_specified =
+            selection != Selection::SpecifiedLines && specified_statements.contains(&flow.statements[root.position]);
         let needs_formula = !paper_mode && (is_specified || describe::may_have_operator(&by_array));
         Computation { loops: loops.collect(), ..describe::describe(unit, grids, root, &by_array, needs_formula) }
     };
     let mut search = FlowSearch::new(unit);
-    let (mut computations, covered_positions) = unit.describe_roots(&mut search, false, describe);
+    let mut computations = Vec::new();
+    if selection != Selection::SpecifiedLines {
+        let (roots, covered_positions) = unit.describe_roots(&mut search, false, describe);
+        computations = roots;
+        if !paper_mode {
+            computations.extend(unit.origin_roots(&mut search, covered_positions, describe));
+            computations.extend(unit.operand_roots(&mut search, describe));
+        }
+    }
     let range = flow.statements.first().zip(flow.statements.last());
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
     if !paper_mode {
-        computations.extend(unit.origin_roots(&mut search, covered_positions, describe));
-        computations.extend(unit.operand_roots(&mut search, describe));
-        statements.extend(computations.iter().filter(|_| includes_parts).flat_map(Computation::distant_parts));
+        statements
+            .extend(computations.iter().filter(|_| selection == Selection::All).flat_map(Computation::distant_parts));
         let is_alone = |computation: &&Computation| {
             computation.is_assignment
                 && statements_on_line(tree, computation.statement) == (computation.statement..computation.statement + 1)

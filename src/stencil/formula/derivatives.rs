@@ -43,6 +43,8 @@ pub(super) struct Derivatives {
     pub constants: Vec<(Variable, Polynomial)>,
     /// The field that a variable stands for, if any.
     pub fields: FxHashMap<Variable, usize>,
+    /// The field whose slope a variable stands for, if any.
+    pub slopes: FxHashMap<Variable, usize>,
     /// The name of the symbol or constant that a variable stands for, if any.
     pub names: FxHashMap<Variable, String>,
     /// Whether some sum has two terms that depend on these elements.
@@ -80,15 +82,17 @@ impl Derivatives {
         let mut evaluation = Evaluation { formula, samples, values, variables, fingerprints };
         let by_element = evaluation.differentiate(&depends).ok_or(Obstacle::TooLarge)?;
         let constants = evaluation.constants_in(by_element.values()).ok_or(Obstacle::TooLarge)?;
-        let (mut fields, mut names) = (FxHashMap::default(), FxHashMap::default());
+        let (mut fields, mut slopes, mut names): (FxHashMap<_, _>, FxHashMap<_, _>, FxHashMap<_, _>) =
+            Default::default();
         for (factor, variable) in evaluation.variables {
             match factor {
                 Factor::Field(field) => drop(fields.insert(variable, field)),
                 Factor::Symbol(name, _) | Factor::Constant(name, _) => drop(names.insert(variable, name.to_owned())),
-                Factor::Slope(..) | Factor::Opaque(_) | Factor::Sum(_) => {}
+                Factor::Slope(field, _) => drop(slopes.insert(variable, field)),
+                Factor::Opaque(_) | Factor::Sum(_) => {}
             }
         }
-        Ok(Derivatives { by_element, constants, fields, names, has_sum })
+        Ok(Derivatives { by_element, constants, fields, slopes, names, has_sum })
     }
 }
 
@@ -223,13 +227,15 @@ impl<'f> Evaluation<'f> {
         product.times(&base.power(exponent)?)
     }
 
-    /// Returns a denominator as a number times one symbol. The number is the constant term of the sum, as in `1 + 2*r`,
-    /// unless that is a small regularisation. Otherwise it is the largest coefficient.
+    /// Returns a denominator as a number times one symbol. The number is 1 if a term has that coefficient, as in
+    /// `4 - step`. Otherwise it is the constant term, unless that is a small regularisation, or the largest coefficient.
     fn as_monomial(&mut self, sum: Polynomial, id: NodeId) -> Option<Polynomial> {
         let magnitude = |(_, coefficient): &(Monomial, Rational)| *coefficient.max(&-coefficient);
+        let magnitudes = || sum.terms().iter().map(magnitude);
         let constant = sum.terms().first().filter(|term| term.0 == Monomial::default()).map(magnitude);
-        let Some(size) = constant.filter(|size| *size >= Rational::ONE).or(sum.terms().iter().map(magnitude).max())
-        else {
+        let preferred =
+            magnitudes().find(|size| *size == Rational::ONE).or(constant.filter(|size| *size > Rational::ONE));
+        let Some(size) = preferred.or(magnitudes().max()) else {
             // A difference of a higher order vanishes on smooth fields.
             return Some(Polynomial::variable(self.variable(Factor::Opaque(id.raw().into()))));
         };

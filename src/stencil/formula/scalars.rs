@@ -140,7 +140,10 @@ impl<'t> Lowering<'_, 't> {
             let distance = if is_direct || !self.is_in_root_nest(position) {
                 Distance::new()
             } else {
-                values.age_of_reads(use_index, reaching)?
+                values
+                    .memo
+                    .ages
+                    .get_or_compute((use_index, reaching.definition), || values.age_of_reads(use_index, reaching))?
             };
             Some(Source { position, is_assignment, distance })
         };

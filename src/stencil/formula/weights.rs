@@ -130,7 +130,7 @@ impl ArrayWeights {
             let is_optional = groups.iter().any(|(other, _, other_weights)| {
                 other != factor
                     && other.0 == factor.0
-                    && other.1.divides(&factor.1)
+                    && self.extends(&factor.1, &other.1)
                     && weights.ratio_to(other_weights).is_some()
             });
             let fields =
@@ -141,6 +141,20 @@ impl ArrayWeights {
             WrittenGroup { occurrences: occurrences.clone(), fields, merged }
         };
         Some(groups.iter().map(written_group).collect())
+    }
+
+    /// Returns whether a symbolic factor only extends `base`, as `θ` extends 1 in `1 - θ`. In the fraction
+    /// `(x - z(k))/(z(k+1) - z(k))`, the term in `x` is the base, although `z` cancels in the other one.
+    fn extends(&self, factor: &Monomial, base: &Monomial) -> bool {
+        let Derivatives { fields, slopes, .. } = &self.derivatives;
+        let has_cancelled = |short: &Monomial, long: &Monomial| {
+            let divisors = long.variables().filter(|&variable| long.exponent(variable) < short.exponent(variable));
+            let mut divisors = divisors.filter_map(|variable| fields.get(&variable));
+            divisors.any(|field| {
+                short.variables().any(|slope| slopes.get(&slope) == Some(field) && short.exponent(slope) < 0)
+            })
+        };
+        base.divides(factor) && !has_cancelled(base, factor) || factor.divides(base) && has_cancelled(factor, base)
     }
 
     /// Returns the operator that describes the weights, if each group has a name and each reference has a weight, so

@@ -4,11 +4,12 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::hash::Hash;
 use std::rc::Rc;
 
-use camfort_semantics::flow::{Definition, FlowPosition, LoopId, VariableId};
+use camfort_semantics::flow::{Definition, DefinitionId, FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::condition::Condition;
+use super::distance::Distance;
 use super::index::Index;
 use super::range::Range;
 
@@ -29,6 +30,8 @@ pub struct ScalarMemo {
     pub(super) visited_block_count: Cell<usize>,
     /// For each use of a variable, the loops whose earlier iterations may supply its value.
     pub(super) carrying_loops: Cache<usize, Rc<[LoopId]>>,
+    /// The age of the reads that flow to a use from each definition that a formula has inlined.
+    pub ages: Cache<(usize, DefinitionId), Option<Distance>>,
     /// The definitions in a loop that give a variable a whole new value if they are executed.
     pub(super) whole_definitions: Cache<(LoopId, VariableId), Rc<[Definition]>>,
     /// For each variable that a loop accumulates, the positions at which it is reset.
@@ -46,7 +49,7 @@ pub struct ScalarMemo {
 }
 
 /// A map whose values are computed on first use. Computing one value may use the others.
-pub(super) struct Cache<K, V>(RefCell<FxHashMap<K, V>>);
+pub struct Cache<K, V>(RefCell<FxHashMap<K, V>>);
 
 impl<K, V> Default for Cache<K, V> {
     fn default() -> Self {
@@ -55,7 +58,7 @@ impl<K, V> Default for Cache<K, V> {
 }
 
 impl<K: Eq + Hash, V: Clone> Cache<K, V> {
-    pub(super) fn get_or_compute(&self, key: K, compute: impl FnOnce() -> V) -> V {
+    pub fn get_or_compute(&self, key: K, compute: impl FnOnce() -> V) -> V {
         if let Some(value) = self.0.borrow().get(&key) {
             return value.clone();
         }

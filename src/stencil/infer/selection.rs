@@ -4,14 +4,14 @@
 //! omits a *distant* array, which reaches the statement only through scalars that are assigned far away:
 //!
 //! - If the distant array is read at no neighbour, it gets no specification.
-//! - Otherwise the assignments to those scalars, the *parts*, are annotated instead. If some part cannot be, the array
-//!   stays in the comment of the root, so that no neighbour is left unchecked.
+//! - Otherwise the assignments to those scalars, the *parts*, are annotated instead. The array stays in the comment
+//!   of the root if some part cannot be annotated, or if only the root shows its weights.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_syntax::StatementId;
 
-use super::{CoveredArrays, Inference, InferredComputation};
+use super::{CoveredArrays, Inference, InferredComputation, InferredSpecification};
 use crate::computations::ArrayAccess;
 
 /// The statements in which a computation reads one array.
@@ -59,25 +59,27 @@ impl Inference {
         for part in self.computations.iter_mut().filter(|computation| !computation.is_root) {
             let statement = part.statement;
             part.retain_arrays(|array| array.statements.contains(&statement));
-            let names = part.specifications.iter().flat_map(|specification| &specification.variables);
-            let names = BTreeSet::from_iter(names.map(|name| name.to_ascii_lowercase()));
-            parts.extend(part.reads_neighbour.then_some((statement, names)));
+            parts.insert(statement, (part.reads_neighbour, part.names_with(|_| true)));
         }
-        let mut needed_parts = BTreeSet::<StatementId>::new();
+        let mut moved_arrays = BTreeMap::<StatementId, BTreeSet<String>>::new();
         for root in self.computations.iter_mut().filter(|computation| computation.is_root) {
             let (covered_names, had_specifications) = (covered_arrays.get(&root.id()), !root.specifications.is_empty());
-            let statement = root.insertion_statement;
+            let (statement, with_operator) =
+                (root.insertion_statement, root.names_with(|line| line.operator.is_some()));
             let is_requested = |name: &str| is_requested(statement, &name.to_ascii_lowercase());
-            root.retain_arrays(|array| {
-                let name = array.name.to_ascii_lowercase();
-                if !array.is_distant || is_requested(&name) || covered_names.is_some_and(|names| names.contains(&name))
-                {
+            root.retain_arrays(|ArraySource { name, statements, is_distant, reads_neighbour }| {
+                let key = name.to_ascii_lowercase();
+                if !is_distant || is_requested(name) || covered_names.is_some_and(|names| names.contains(&key)) {
                     return true;
                 }
-                let is_specified_in = |statement| parts.get(statement).is_some_and(|names| names.contains(&name));
-                let moves = array.reads_neighbour && array.statements.iter().all(is_specified_in);
-                needed_parts.extend(array.statements.iter().filter(|_| moves));
-                array.reads_neighbour && !moves
+                let can_take = |(is_stencil, names): &(bool, BTreeSet<String>)| {
+                    names.contains(&key) && (*is_stencil || !with_operator.contains(&key))
+                };
+                let moves = *reads_neighbour && statements.iter().all(|part| parts.get(part).is_some_and(can_take));
+                for &part in statements.iter().filter(|_| moves) {
+                    moved_arrays.entry(part).or_default().insert(key.clone());
+                }
+                *reads_neighbour && !moves
             });
             if !root.reads_neighbour {
                 root.remove_specifications(|name| !is_requested(name));
@@ -85,12 +87,29 @@ impl Inference {
                 root.boundary_subscripts.clear();
             }
         }
-        self.computations.retain(|computation| computation.is_root || needed_parts.contains(&computation.statement));
+        self.computations.retain_mut(|computation| {
+            let names = moved_arrays.get(&computation.statement).filter(|_| !computation.is_root);
+            if let Some(names) = names.filter(|_| !computation.reads_neighbour) {
+                computation.remove_specifications(|name| !names.contains(&name.to_ascii_lowercase()));
+                computation.reads_neighbour = true;
+            }
+            computation.is_root || names.is_some()
+        });
         self
     }
 }
 
 impl InferredComputation {
+    /// Returns the lower-case names of the arrays in the specifications that `is_wanted` accepts.
+    fn names_with(&self, is_wanted: fn(&&InferredSpecification) -> bool) -> BTreeSet<String> {
+        self.specifications
+            .iter()
+            .filter(is_wanted)
+            .flat_map(|specification| &specification.variables)
+            .map(|name| name.to_ascii_lowercase())
+            .collect()
+    }
+
     /// Removes the specifications of some arrays. The computation no longer reads a neighbour if only they did.
     fn retain_arrays(&mut self, mut is_retained: impl FnMut(&ArraySource) -> bool) {
         let removed: Vec<ArraySource> = self.sources.extract_if(.., |array| !is_retained(array)).collect();
