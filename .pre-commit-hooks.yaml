@@ -18,3 +18,21 @@
   language: system
   pass_filenames: false
   always_run: true
+# These show the stencils that a commit changes. They refuse stale uses of arrays, and a changed stencil whose
+# specification was removed.
+- id: camfort-rs-guard
+  name: camfort-rs guard
+  description: Guard a refactoring of Fortran code (builds the program; needs Rust and libz3)
+  entry: camfort-rs guard --staged
+  verbose: true
+  language: rust
+  pass_filenames: false
+  always_run: true
+- id: camfort-rs-guard-installed
+  name: camfort-rs guard
+  description: Guard a refactoring of Fortran code with the camfort-rs that is installed
+  entry: camfort-rs guard --staged
+  verbose: true
+  language: system
+  pass_filenames: false
+  always_run: true

@@ -152,7 +152,6 @@ struct CheckTask<C> {
     mode: CheckMode,
     fix_scope: FixScope,
     checker: C,
-    narrowing: NarrowingArguments,
     output_settings: OutputSettings,
 }
 
@@ -173,9 +172,8 @@ impl<C: FindingCommand> CheckTask<C> {
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
         output_settings.syntax.take_if(|_| mode == CheckMode::Edit(FixDestination::Filter));
         checker.adjust_output(&mut output_settings, options);
-        let narrowing = arguments.narrowing.clone();
         let fix_scope = if arguments.fix_code { FixScope::Code } else { FixScope::Safe };
-        Ok(CheckTask { mode, fix_scope, checker, narrowing, output_settings })
+        Ok(CheckTask { mode, fix_scope, checker, output_settings })
     }
 
     /// Returns the findings to report for a file.
@@ -287,10 +285,6 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         outcome
     }
 
-    fn narrowing(&self) -> Option<&NarrowingArguments> {
-        Some(&self.narrowing)
-    }
-
     fn output_settings(&self) -> &OutputSettings {
         &self.output_settings
     }
@@ -324,12 +318,8 @@ pub(super) fn run_checker<C: FindingCommand>(
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     let CheckArguments { paths, source, output_options, require, narrowing, .. } = arguments;
-    let flags = Flags {
-        require: *require,
-        baseline: narrowing.baseline.clone(),
-        ..run::common_flags(paths, source, output_options)
-    };
-    let settings = run::load_settings(flags, paths, source)?;
+    let flags = Flags { require: *require, ..run::common_flags(paths, source, output_options) };
+    let settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
     let task = CheckTask::new(build_checker(&settings), arguments, &settings)?;
     run::run(&task, settings, paths, output_options, false, terminal)
 }

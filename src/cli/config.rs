@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{anyhow, bail};
 use camfort_diagnostics::{Format, Level, paths};
+use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{discovery, files};
 use camfort_solve::DecisionProcedure;
 use camfort_source::SourceTexts;
@@ -293,13 +294,18 @@ fn error_at(texts: &SourceTexts, span: Option<Range<usize>>, message: &str) -> a
 
 /// Returns the configuration for a run over these paths. This is the file passed to `--config`, or else the nearest
 /// configuration file above the paths, which must be the same for all paths. Settings from the command line override
-/// the file: a value of `--config` is a setting if it contains `=` and is not a file.
-pub(super) fn find_config(paths: &[PathBuf], config_arguments: &[String]) -> anyhow::Result<Option<ConfigFile>> {
+/// the file: a value of `--config` is a setting if it contains `=` and is not a file. The file is read as
+/// it is in `revision`, if there is one.
+pub(super) fn find_config(
+    paths: &[PathBuf],
+    config_arguments: &[String],
+    revision: Option<&Revision>,
+) -> anyhow::Result<Option<ConfigFile>> {
     let is_setting = |text: &&String| text.contains('=') && !Path::new(text).is_file();
     let (settings, files): (Vec<&String>, Vec<&String>) = config_arguments.iter().partition(is_setting);
     let file = match files[..] {
-        [] => find_file(paths, None)?,
-        [file] => find_file(paths, Some(Path::new(file)))?,
+        [] => find_file(paths, None, revision)?,
+        [file] => find_file(paths, Some(Path::new(file)), revision)?,
         [..] => bail!("--config names more than one file"),
     };
     if settings.is_empty() {
@@ -313,10 +319,15 @@ pub(super) fn find_config(paths: &[PathBuf], config_arguments: &[String]) -> any
     settings.into_iter().try_fold(file, |file, text| file.with_inline_setting(text)).map(Some)
 }
 
-fn find_file(paths: &[PathBuf], named_file: Option<&Path>) -> anyhow::Result<Option<ConfigFile>> {
+fn find_file(
+    paths: &[PathBuf],
+    named_file: Option<&Path>,
+    revision: Option<&Revision>,
+) -> anyhow::Result<Option<ConfigFile>> {
     if let Some(path) = named_file {
         let is_manifest = path.file_name().is_some_and(|name| name == MANIFEST_NAME);
-        let Some(file) = parse_config(path, files::read_named(path), is_manifest)? else {
+        let text = revision.and_then(|revision| revision.different_contents(path)).filter(Result::is_ok);
+        let Some(file) = parse_config(path, text.unwrap_or_else(|| files::read_named(path)), is_manifest)? else {
             bail!("'{}' has no table [extra.camfort]", path.display());
         };
         return Ok(Some(ConfigFile { is_named: true, ..file }));
@@ -324,7 +335,7 @@ fn find_file(paths: &[PathBuf], named_file: Option<&Path>) -> anyhow::Result<Opt
     let starts: BTreeSet<PathBuf> = paths.iter().map(|path| search_start(path)).collect();
     let mut first_config: Option<(PathBuf, ConfigFile)> = None;
     for start in starts {
-        match (nearest_config(&start)?, &first_config) {
+        match (nearest_config(&start, revision)?, &first_config) {
             (None, _) => {}
             (Some(file), None) => first_config = Some((start, file)),
             (Some(file), Some((_, first))) if file.directory == first.directory => {}
@@ -350,7 +361,7 @@ fn search_start(path: &Path) -> PathBuf {
 }
 
 /// Returns the nearest configuration in a directory or above it.
-fn nearest_config(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
+fn nearest_config(directory: &Path, revision: Option<&Revision>) -> anyhow::Result<Option<ConfigFile>> {
     for directory in directory.ancestors() {
         let (config_path, manifest) = (directory.join(CONFIG_FILE_NAME), directory.join(MANIFEST_NAME));
         if let Some(file) = [&config_path, &manifest].into_iter().find(|file| is_escaping_link(file)) {
@@ -359,14 +370,14 @@ fn nearest_config(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
                 display_path(file).display()
             );
         }
-        // An entry with our name is meant for us, so it is an error if it is not a file.
-        let standalone_config = if config_path.symlink_metadata().is_ok() {
-            parse_config(&config_path, files::read(&config_path), false)?
-        } else {
-            None
+        let parse = |path: &Path, is_on_disk: bool, is_manifest: bool| {
+            let text = revision.and_then(|revision| revision.different_contents(path));
+            let text = text.map_or_else(|| is_on_disk.then(|| files::read(path)), |text| text.ok().map(Ok));
+            text.map_or(Ok(None), |text| parse_config(path, text, is_manifest))
         };
-        let manifest_config =
-            if manifest.is_file() { parse_config(&manifest, files::read(&manifest), true)? } else { None };
+        // An entry with our name is meant for us, so it is an error if it is not a file.
+        let standalone_config = parse(&config_path, config_path.symlink_metadata().is_ok(), false)?;
+        let manifest_config = parse(&manifest, manifest.is_file(), true)?;
         match (standalone_config, manifest_config) {
             (Some(_), Some(_)) => bail!(
                 "'{}' and the table [extra.camfort] of '{}' configure the same directory: remove one of them",

@@ -14,6 +14,7 @@ use camfort_guard::{
 };
 use camfort_project::workspace::discovery;
 use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::revision::{self, Revision};
 use camfort_project::workspace::{Driver, Project, SourceOptions};
 use camfort_source::SourceTexts;
 use camfort_stencil::CheckOptions;
@@ -30,13 +31,14 @@ use crate::RULES;
 pub(super) const GUARD_EXAMPLES: &str = "\
 Examples:
   camfort-rs guard                          compare with the last commit
+  camfort-rs guard --staged                 check the next commit, as a hook does
   camfort-rs guard --base main src/         show changed reads and ranges, and stale uses
   camfort-rs guard --base ../v1.2 .         compare with another directory
   camfort-rs guard --base main --fix src/   update the specifications to the new layouts
   camfort-rs guard --base main --diff --fix-code
                                             show the new subscripts of the stale uses as a diff
 
-Exit status: 0 no error found, 1 a use is stale or changed unexpectedly, 2 the run itself failed.";
+Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.";
 
 /// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round.
 const MAX_REPAIR_ROUNDS: usize = 4;
@@ -51,6 +53,9 @@ pub(super) struct GuardArguments {
     /// contains the first path
     #[arg(long, value_name = "DIR|REV", default_value = "HEAD")]
     pub base: String,
+    /// Compare the files that are staged in git, and not those in the work tree
+    #[arg(long, conflicts_with = "fix")]
+    pub staged: bool,
     /// Apply fixes; by default, only update specification comments to the new layouts
     #[arg(long, group = "mode")]
     pub fix: bool,
@@ -83,7 +88,9 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     }
     let options = &arguments.output_options;
     let flags = run::common_flags(&paths, &arguments.source, options);
-    let mut settings = run::load_settings(flags, &paths, &arguments.source)?;
+    let (named_paths, config) = (paths.named_paths(), &arguments.source.config);
+    let staged = arguments.staged.then(|| revision::read_staged(&paths.paths[0])).transpose()?;
+    let mut settings = Settings::load_from(staged.as_ref(), &named_paths, flags.clone(), config)?;
     let base = Path::new(&arguments.base);
     if base.is_dir() {
         refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
@@ -107,7 +114,9 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     if discovery.files.is_empty() && discovery.unreadable.is_empty() {
         run::report_no_files(&discovery, terminal);
     }
-    let versions = base::open_base(&arguments.base, &paths.paths, discovery.files, &settings.source, &exclusions)?;
+    let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
+    let options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
+    let versions = base::open_base(&arguments.base, &paths.paths, discovery.files, staged, options, &exclusions)?;
     let exit = compare(&driver, arguments, &settings, versions, terminal)?;
     Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
 }

@@ -1,25 +1,25 @@
 //! Narrows a run to new findings: those that are not in a baseline, or not in an earlier revision.
 //!
-//! A command flattens [`NarrowingArguments`] into its own and returns them from [`Task::narrowing`]. The runner then
-//! passes a [`FindingFilter`] to [`Task::process_file`].
+//! A command flattens [`NarrowingArguments`] into its own and loads its settings through them. The runner then passes a
+//! [`FindingFilter`] to [`Task::process_file`].
 //!
-//! [`Task::narrowing`]: super::run::Task::narrowing
 //! [`Task::process_file`]: super::run::Task::process_file
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context, ensure};
 use camfort_diagnostics::baseline::{Baseline, KnownFinding};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Levels, Rule, edit, paths};
+use camfort_diagnostics::{Finding, Harmless, Levels, Rule, edit, paths};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::revision::{self, Revision};
-use camfort_project::workspace::{FileView, digest, files};
-use camfort_source::SourceTexts;
+use camfort_project::workspace::{FileView, SourceOptions, digest, files};
 use clap::Args;
 
+use super::flags::Flags;
+use super::settings::Settings;
 use super::since::BaseSession;
 use crate::RULES;
 
@@ -43,14 +43,56 @@ pub(super) struct NarrowingArguments {
     pub staged: bool,
 }
 
+impl NarrowingArguments {
+    /// Loads the settings of a run as [`Settings::load`] does, and reads the baseline and the revisions. With
+    /// `--staged`, the settings and the baseline are the staged ones.
+    pub(super) fn load_settings(
+        &self,
+        named_paths: &[PathBuf],
+        flags: Flags,
+        config: &[String],
+    ) -> anyhow::Result<Settings> {
+        let flags = Flags { baseline: self.baseline.clone(), ..flags };
+        let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
+        let staged = self.staged.then(|| revision::read_staged(first)).transpose()?;
+        let mut settings = Settings::load_from(staged.as_ref(), named_paths, flags.clone(), config)?;
+        let file = settings.baseline.as_deref();
+        ensure!(
+            file.is_some() || !self.write_baseline,
+            "--write-baseline needs --baseline, or `baseline` in camfort.toml"
+        );
+        let baseline = file.map(|file| BaselineUse::open(file, self.write_baseline, staged.as_ref())).transpose()?;
+        let read_base = |name| -> anyhow::Result<BaseVersion> {
+            let revision = revision::read_base(name, first, staged.as_ref())
+                .with_context(|| format!("cannot compare with '{name}'"))?;
+            let own_settings = settings.for_base(&revision, named_paths, flags, config);
+            let has_same_settings = own_settings.to_toml() == settings.to_toml();
+            Ok(BaseVersion { source: revision.source_options(&own_settings.source), revision, has_same_settings })
+        };
+        let base = self.since.as_deref().or(self.staged.then_some("HEAD")).map(read_base).transpose()?;
+        settings.known_findings = Arc::new(KnownFindings { baseline, base, staged });
+        Ok(settings)
+    }
+}
+
 /// The baseline and the revision that a run is compared with.
 #[derive(Debug, Default)]
 pub(super) struct KnownFindings {
     baseline: Option<BaselineUse>,
     /// The revision of `--since`, or `HEAD` with `--staged`.
-    pub revision: Option<Revision>,
+    pub base: Option<BaseVersion>,
     /// The staged files, if the run analyses them instead of the work tree.
     pub staged: Option<Revision>,
+}
+
+/// A revision to compare with.
+#[derive(Debug)]
+pub(super) struct BaseVersion {
+    pub revision: Revision,
+    /// The options that read the revision as its own configuration says.
+    pub source: SourceOptions,
+    /// Whether that configuration equals the current one, so that the two versions can share cached results.
+    pub has_same_settings: bool,
 }
 
 /// Removes the findings that a run of the analysis `A` must not report.
@@ -73,7 +115,7 @@ struct BaselineUse {
 struct CurrentFindings {
     /// The analysed files and their included files, named as in the baseline.
     files: BTreeSet<String>,
-    /// The findings of the analysed files, both known and new.
+    /// The entries that hide a finding of the run, or all its findings if the baseline is to be written.
     findings: BTreeSet<KnownFinding>,
 }
 
@@ -84,62 +126,45 @@ impl<A: Analysis> FindingFilter<'_, A> {
         &self,
         view: &FileView<'_>,
         findings: &mut Vec<Finding>,
-        analyse: impl FnOnce(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
+        analyse: impl Fn(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
     ) {
         self.levels.apply(findings);
         if let Some(baseline) = self.baseline {
-            baseline.apply(view.all_texts(), findings);
+            baseline.apply(view, findings);
         }
         if let Some(base) = &self.base {
             base.retain_new(view, findings, |session, old_view| {
-                // Otherwise a known finding could also stand for a new one on an equal line.
                 let mut old = analyse(session, old_view);
-                self.baseline.iter().for_each(|baseline| baseline.known.remove_known(old_view.all_texts(), &mut old));
+                self.levels.apply(&mut old);
+                // Otherwise a known finding could also stand for a new one on an equal line.
+                let read = |path: &Path| old_view.project().options().files.read(path).ok();
+                self.baseline
+                    .iter()
+                    .for_each(|baseline| baseline.known.remove_known(old_view.all_texts(), &mut old, &read));
                 old
             });
+            findings.iter_mut().for_each(Harmless::restore);
+            self.levels.apply(findings);
         }
     }
 }
 
 impl KnownFindings {
-    /// Reads the baseline `file`, and the revisions that the arguments name.
-    ///
-    /// # Errors
-    ///
-    /// When the baseline or the revision can't be read.
-    pub(super) fn new(
-        arguments: &NarrowingArguments,
-        file: Option<&Path>,
-        named_paths: &[PathBuf],
-    ) -> anyhow::Result<Self> {
-        let NarrowingArguments { write_baseline, since: ref base_revision, staged, .. } = *arguments;
-        ensure!(file.is_some() || !write_baseline, "--write-baseline needs --baseline, or `baseline` in camfort.toml");
-        let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
-        let index = staged.then(|| revision::read_staged(first)).transpose()?;
-        let read = |name| {
-            revision::read_base(name, first, index.as_ref()).with_context(|| format!("cannot compare with '{name}'"))
-        };
-        Ok(KnownFindings {
-            baseline: file.map(|file| BaselineUse::open(file, write_baseline)).transpose()?,
-            revision: base_revision.as_deref().or(staged.then_some("HEAD")).map(read).transpose()?,
-            staged: index,
-        })
-    }
-
     /// Returns a hash of the known findings for the cache, or `None` if the run must not be replayed.
     pub(super) fn digest(&self) -> Option<u128> {
         let baseline = self.baseline.as_ref();
-        let is_repeatable = self.revision.is_none() && baseline.is_none_or(|baseline| !baseline.is_to_be_written);
+        let is_repeatable = self.base.is_none() && baseline.is_none_or(|baseline| !baseline.is_to_be_written);
         is_repeatable.then(|| digest(&baseline.map(|baseline| baseline.known.findings())))
     }
 
-    /// Returns the filter for a run. `base` analyses the project as it was in [`KnownFindings::revision`].
+    /// Returns the filter for a run. `base` analyses the project as it was in [`KnownFindings::base`].
     pub(super) fn filter<'f, A: Analysis>(
         &'f self,
         levels: &'f Levels,
         base: Option<Session<'f, A>>,
     ) -> FindingFilter<'f, A> {
-        let base = self.revision.as_ref().zip(base).map(|(revision, session)| BaseSession { revision, session });
+        let base =
+            self.base.as_ref().zip(base).map(|(base, session)| BaseSession { revision: &base.revision, session });
         FindingFilter { levels, baseline: self.baseline.as_ref(), base }
     }
 
@@ -150,19 +175,27 @@ impl KnownFindings {
     /// When the baseline cannot be written, or if `has_failed` is set because some file could not be read. Also when
     /// the clone lacks an included file of the revision.
     pub(super) fn close(&self, command: &str, levels: &Levels, has_failed: bool) -> anyhow::Result<Option<String>> {
-        self.revision.iter().try_for_each(Revision::check_complete)?;
+        self.base.iter().try_for_each(|base| base.revision.check_complete())?;
         self.baseline.as_ref().map(|baseline| baseline.close(command, levels, has_failed)).transpose()
     }
 }
 
 impl BaselineUse {
-    fn open(file: &Path, is_to_be_written: bool) -> anyhow::Result<Self> {
+    fn open(file: &Path, is_to_be_written: bool, staged: Option<&Revision>) -> anyhow::Result<Self> {
         let (directory, name) = (paths::normalised(&file.join("..")), file.display());
-        ensure!(is_to_be_written || file.exists(), "cannot read the baseline '{name}': --write-baseline creates it");
+        let staged_text = staged.and_then(|index| index.different_contents(file));
+        ensure!(
+            is_to_be_written || file.exists() || staged_text.is_some(),
+            "cannot read the baseline '{name}': --write-baseline creates it"
+        );
         // Reading the old file first also keeps a configuration from having any other file overwritten.
-        let baseline = match is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 {
-            true => Baseline::new(&directory),
-            false => {
+        let baseline = match staged_text {
+            Some(Ok(text)) => {
+                Baseline::parse(&String::from_utf8_lossy(&text), &directory).with_context(|| format!("'{name}'"))?
+            }
+            Some(Err(_)) => Baseline::new(&directory),
+            None if is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 => Baseline::new(&directory),
+            None => {
                 let text = files::read_text(file).with_context(|| format!("cannot read '{name}'"))?;
                 // Writing the baseline again is the way to resolve a merge conflict in it.
                 let should_keep = |line: &&str| !(is_to_be_written && line.starts_with(['<', '|', '=', '>']));
@@ -173,11 +206,20 @@ impl BaselineUse {
         Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known: baseline, current: Mutex::default() })
     }
 
-    fn apply(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
+    fn apply(&self, view: &FileView<'_>, findings: &mut Vec<Finding>) {
+        let (texts, read) = (view.all_texts(), |path: &Path| view.project().options().files.read(path).ok());
         let mut current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         current_run.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
-        current_run.findings.extend(self.known.entries_for(texts, findings));
-        if self.is_to_be_written { findings.clear() } else { self.known.remove_known(texts, findings) }
+        let entries = self.known.entries_for(texts, findings);
+        if self.is_to_be_written {
+            current_run.findings.extend(entries);
+            findings.clear();
+        } else {
+            current_run
+                .findings
+                .extend(entries.iter().filter_map(|entry| self.known.entry_hiding(entry, &read)).cloned());
+            self.known.remove_known(texts, findings, &read);
+        }
     }
 
     /// Ends a run of a command. The run says nothing about the entries of files and rules that it did not check.

@@ -51,8 +51,8 @@ mod unix {
     use std::sync::Arc;
     use std::sync::atomic::AtomicBool;
 
-    use signal_hook::consts::{SIGABRT, SIGHUP, SIGINT, SIGQUIT, SIGTERM};
-    use signal_hook::flag::register_conditional_shutdown;
+    use signal_hook::consts::{SIGABRT, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
+    use signal_hook::flag::{register, register_conditional_shutdown};
     use signal_hook::iterator::Signals;
     use signal_hook::low_level::emulate_default_handler;
 
@@ -63,6 +63,8 @@ mod unix {
     pub(super) fn install_signal_handlers() {
         // A failed allocation aborts the process, in Rust and in Z3.
         let _ = register_conditional_shutdown(SIGABRT, Exit::Failure as i32, Arc::new(AtomicBool::new(true)));
+        // A write beyond the limit on file sizes then fails, and does not end the process.
+        let _ = register(SIGXFSZ, Arc::default());
         let ignored_mask = ignored_signals();
         let terminating_signals =
             [SIGINT, SIGQUIT, SIGTERM, SIGHUP].into_iter().filter(|signal| ignored_mask & (1 << (signal - 1)) == 0);

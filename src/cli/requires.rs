@@ -76,7 +76,6 @@ pub(super) struct RequiresArguments {
 #[derive(Debug)]
 struct RequiresTask {
     options: RequireOptions,
-    narrowing: NarrowingArguments,
     output_settings: OutputSettings,
     selection: RequirementSelection,
     schema: Option<SchemaPrinting>,
@@ -133,10 +132,6 @@ impl Task for RequiresTask {
         FileOutcome { report, summary, ..FileOutcome::default() }
     }
 
-    fn narrowing(&self) -> Option<&NarrowingArguments> {
-        Some(&self.narrowing)
-    }
-
     fn output_settings(&self) -> &OutputSettings {
         &self.output_settings
     }
@@ -159,12 +154,8 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         source,
         output_options,
     } = arguments;
-    let flags = Flags {
-        primary_only: true,
-        baseline: narrowing.baseline.clone(),
-        ..run::common_flags(paths, source, output_options)
-    };
-    let mut settings: Settings = run::load_settings(flags, paths, source)?;
+    let flags = Flags { primary_only: true, ..run::common_flags(paths, source, output_options) };
+    let mut settings: Settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
     if *undocumented {
         settings.stencils.levels.set_if_unset(&REQUIREMENT_UNDOCUMENTED, Level::Note);
     }
@@ -185,7 +176,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         lists_all,
         lists_undecided: *undecided || lists_all,
     };
-    let task = RequiresTask { options, narrowing: narrowing.clone(), output_settings, selection, schema };
+    let task = RequiresTask { options, output_settings, selection, schema };
     let exit = run::run(&task, settings, paths, output_options, false, terminal)?;
     if let (Some(printing), Some(entry)) = (&task.schema, &task.selection.entry)
         && !output_options.show_settings

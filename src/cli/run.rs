@@ -8,6 +8,7 @@ use std::cell::LazyCell;
 use std::io::{self, IsTerminal, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use anyhow::{Context, bail};
 use camfort_diagnostics::counts::{Additive, counted};
@@ -19,7 +20,6 @@ use camfort_diagnostics::{
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::program::Collector;
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
-use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{Driver, FileFailure, FileView, Files, OtherFiles, Project, SourceOptions};
 use camfort_source::{LineColumn, Span};
 
@@ -28,7 +28,7 @@ use super::arguments::{Color, OutputArguments, PathArguments, SourceArguments};
 use super::caching::RunCache;
 use super::flags::Flags;
 use super::log_commands::StreamSyntax;
-use super::narrowing::{FindingFilter, KnownFindings, NarrowingArguments};
+use super::narrowing::{BaseVersion, FindingFilter, KnownFindings};
 use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
 use super::terminal::{Progress, Terminal, is_stderr_coloured, is_stdout_coloured};
@@ -41,18 +41,14 @@ pub(super) trait Task: Sync {
     /// The counts that the task produces for a file.
     type Counts: Additive;
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
-    /// Analyses a file, and does the command's work on it, such as editing it. A task with [`Task::narrowing`] passes
-    /// its findings through `filter`.
+    /// Analyses a file, and does the command's work on it, such as editing it. A task that has
+    /// `--baseline` and `--since` passes its findings through `filter`.
     fn process_file(
         &self,
         session: &Session<'_, Self::Analysis>,
         view: &FileView<'_>,
         filter: &FindingFilter<'_, Self::Analysis>,
     ) -> FileOutcome<Self::Counts>;
-    /// Returns the values of `--baseline` and `--since`, if the command has these options.
-    fn narrowing(&self) -> Option<&NarrowingArguments> {
-        None
-    }
     /// Returns whether the printed output is all that the task produces, so that the output of an earlier run with the
     /// same inputs can stand in for it.
     fn is_replayable(&self) -> bool {
@@ -231,8 +227,7 @@ pub(super) fn run<T: Task>(
         terminal.print(settings.to_toml().as_bytes())?;
         return Ok(Exit::Clean);
     }
-    let read_known = |arguments| KnownFindings::new(arguments, settings.baseline.as_deref(), &paths.named_paths());
-    let known_findings = task.narrowing().map(read_known).transpose()?.unwrap_or_default();
+    let known_findings = Arc::clone(&settings.known_findings);
     terminal.set_output(options.output_file.as_deref(), task.output_settings().syntax)?;
     settings.report_warnings(terminal);
     let driver =
@@ -244,8 +239,9 @@ pub(super) fn run<T: Task>(
         false => discovery::find(&paths.paths, &exclusions),
     };
     if let Some(index) = &known_findings.staged {
-        // Untracked files get no findings, but still supply modules as part of the project.
+        // Ignored files get no findings, but still supply modules as part of the project.
         discovery.files.retain(|file| index.contains(file));
+        discovery.files.extend(index.removed_sources(&paths.named_paths(), &exclusions));
         settings.source = index.source_options(&settings.source);
     }
     report_skipped(&discovery, paths.show_files || options.verbose, terminal);
@@ -311,13 +307,14 @@ struct RunSources<'s> {
 
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `on_indexed` after each file.
-    fn index_project(&self, revision: Option<&Revision>, driver: &Driver, on_indexed: impl FnMut()) -> Project {
+    fn index_project(&self, base: Option<&BaseVersion>, driver: &Driver, on_indexed: impl FnMut()) -> Project {
         let RunSources { discovery, other_project_files, paths, exclusions, options, needs_whole_program, cache } =
             *self;
         let removed_sources = |named_paths: &[PathBuf]| {
-            revision.map(|old| old.removed_sources(named_paths, exclusions)).unwrap_or_default()
+            base.map(|base| base.revision.removed_sources(named_paths, exclusions)).unwrap_or_default()
         };
-        let files = [discovery.files.clone(), removed_sources(&paths.named_paths())].concat();
+        let mut files = discovery.files.clone();
+        files.extend(removed_sources(&paths.named_paths()).into_iter().filter(|file| !discovery.files.contains(file)));
         let rest = || {
             let mut other_paths = other_project_files();
             other_paths
@@ -329,9 +326,12 @@ impl RunSources<'_> {
             (false, true) => OtherFiles::Always(&rest),
             (false, false) => OtherFiles::ForMissingModules(&rest),
         };
-        let mut options = revision.map_or_else(|| options.clone(), |old| old.source_options(options));
-        let cache =
-            cache.map(|cache| if revision.is_some() { cache.results_for(&mut options) } else { cache.results() });
+        let mut options = SourceOptions {
+            omits_unused_declarations: options.omits_unused_declarations,
+            ..base.map_or(options, |base| &base.source).clone()
+        };
+        let cache = cache.filter(|_| base.is_none_or(|base| base.has_same_settings));
+        let cache = cache.map(|cache| if base.is_some() { cache.results_for(&mut options) } else { cache.results() });
         let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), on_indexed);
         project.retain_included(|path| exclusions.includes(&paths.paths, path)).with_cache(cache.as_ref())
     }
@@ -431,8 +431,7 @@ impl<T: Task> Run<'_, T> {
         }
         let mut advance = || progress.advance(1);
         let session = Session::with_collector(Collector::parallel(&project, driver, &mut advance), task.options());
-        let base_project =
-            known_findings.revision.as_ref().map(|revision| sources.index_project(Some(revision), driver, || ()));
+        let base_project = known_findings.base.as_ref().map(|base| sources.index_project(Some(base), driver, || ()));
         let base_session = base_project
             .as_ref()
             .map(|project| Session::with_collector(Collector::parallel(project, driver, &mut || ()), task.options()));

@@ -14,6 +14,7 @@ use camfort_lint_rules::axes::StatedAxes;
 use camfort_project::program::FailureOptions;
 use camfort_project::program::data::StatedFact;
 use camfort_project::workspace::discovery::Exclusions;
+use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{Files, HeaderSearch, SourceOptions};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
@@ -28,6 +29,7 @@ use super::flags::Flags;
 use super::merge::{
     SettingLine, SettingsMerge, apply_rule_selection, searched_directories, setting_lines_text, toml_string,
 };
+use super::narrowing::KnownFindings;
 use super::terminal::Terminal;
 use crate::RULES;
 use camfort_linter::LintOptions;
@@ -46,6 +48,8 @@ pub(super) struct Settings {
     pub configured_exclusions: (PathBuf, Vec<String>),
     /// The file of known findings.
     pub baseline: Option<PathBuf>,
+    /// The baseline and the revisions that narrow the run.
+    pub known_findings: Arc<KnownFindings>,
     /// Which computations must have a specification.
     pub require: Require,
     /// The statements that `requires` and `inputs` treat as failures.
@@ -84,12 +88,34 @@ impl Settings {
     ///
     /// When the configuration has a fault, or a symbolic link redirects a path on the command line.
     pub(super) fn load(named_paths: &[PathBuf], flags: Flags, config_arguments: &[String]) -> anyhow::Result<Settings> {
+        Settings::load_from(None, named_paths, flags, config_arguments)
+    }
+
+    /// Returns the settings that an older revision has. If its configuration has a fault, which this change may repair,
+    /// they are the current ones.
+    pub(super) fn for_base(
+        &self,
+        revision: &Revision,
+        named_paths: &[PathBuf],
+        flags: Flags,
+        config_arguments: &[String],
+    ) -> Settings {
+        Settings::load_from(Some(revision), named_paths, flags, config_arguments).unwrap_or_else(|_| self.clone())
+    }
+
+    /// Like [`Settings::load`], but takes the configuration file from a revision, if there is one.
+    pub(super) fn load_from(
+        revision: Option<&Revision>,
+        named_paths: &[PathBuf],
+        flags: Flags,
+        config_arguments: &[String],
+    ) -> anyhow::Result<Settings> {
         // These paths decide which files the run may read, so they are checked first.
         let database = flags.compile_commands.iter().filter(|path| path.as_os_str() != NO_FILE);
         for path in named_paths.iter().chain(&flags.include).chain(database) {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
-        Settings::new(named_paths, flags, config::find_config(named_paths, config_arguments)?.as_ref())
+        Settings::new(named_paths, flags, config::find_config(named_paths, config_arguments, revision)?.as_ref())
     }
 
     /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
@@ -162,6 +188,7 @@ impl Settings {
             exclude: flags.exclude,
             configured_exclusions,
             baseline: baseline.filter(|path| path.as_os_str() != NO_FILE),
+            known_findings: Arc::default(),
             require,
             failures: failure_options,
             axes,

@@ -9,7 +9,6 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::summary::Summary;
@@ -55,7 +54,6 @@ pub(super) struct ShapesArguments {
 #[derive(Debug)]
 struct ShapesTask {
     options: ShapeOptions,
-    narrowing: NarrowingArguments,
     output_settings: OutputSettings,
     listing_options: ListingOptions,
 }
@@ -86,10 +84,6 @@ impl Task for ShapesTask {
         FileOutcome { report, summary: Summary::new(view, counts), ..FileOutcome::default() }
     }
 
-    fn narrowing(&self) -> Option<&NarrowingArguments> {
-        Some(&self.narrowing)
-    }
-
     fn output_settings(&self) -> &OutputSettings {
         &self.output_settings
     }
@@ -106,12 +100,12 @@ impl Task for ShapesTask {
 pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let ShapesArguments { paths, possible, assumptions, undecided, narrowing, source, output_options } = arguments;
     let listing_options = ListingOptions { assumptions: *assumptions, undecided: *undecided };
-    let flags = Flags { baseline: narrowing.baseline.clone(), ..run::common_flags(paths, source, output_options) };
-    let settings = run::load_settings(flags, paths, source)?;
+    let flags = run::common_flags(paths, source, output_options);
+    let settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
     let options = ShapeOptions { report_possible: *possible, ..settings.shape_options() };
     let contents = if listing_options.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;
     output_settings.output.gaps.summarised_rules.extend(run::unselected_rules(rules::SYNTAX, output_options));
-    let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, listing_options };
+    let task = ShapesTask { options, output_settings, listing_options };
     run::run(&task, settings, paths, output_options, false, terminal)
 }

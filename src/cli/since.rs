@@ -1,14 +1,15 @@
 //! `--since REV`: removes the findings that the base revision also has.
 //!
 //! The same analysis runs on the project as it was in that revision, so a finding is new wherever the edit that causes
-//! it was made. Findings are matched by [fingerprint](camfort_diagnostics::fingerprint). A file of the revision is only
-//! analysed if its current version has findings.
+//! it was made. Findings are matched by their rule, the text of their line and their program unit. A file of the
+//! revision is only analysed if it may have one of the current findings.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::{Finding, fingerprint};
+use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit};
+use camfort_diagnostics::{Finding, Severity};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::FileView;
 use camfort_project::workspace::changes::LineMap;
@@ -18,75 +19,134 @@ use camfort_source::{SourceText, SourceTexts};
 /// An analysis of the project as it was in a revision.
 pub(super) struct BaseSession<'b, A: Analysis> {
     pub revision: &'b Revision,
-    /// The analysis of the revision's files, with the options of the current run.
+    /// The analysis of the revision's files, with the rules of the current run.
     pub session: Session<'b, A>,
 }
 
 impl<A: Analysis> BaseSession<'_, A> {
-    /// Removes each finding of a file that also occurs in the file's version in the base revision.
+    /// Removes each finding of a file that the base revision also has, at the same or a higher severity.
     pub(super) fn retain_new(
         &self,
         view: &FileView<'_>,
         findings: &mut Vec<Finding>,
-        analyse: impl FnOnce(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
+        analyse: impl Fn(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
     ) {
-        if findings.is_empty() || !self.revision.contains(view.path()) {
-            return;
-        }
-        let Ok(old_view) = self.session.project().read(view.path()) else { return };
-        let old_findings = analyse(&self.session, &old_view);
-        let maps = line_maps(old_view.all_texts(), view.all_texts());
-        let moved_line = |finding: &Finding| {
-            let index = (finding.location.start.line as usize).checked_sub(1)?;
-            Some(maps.get(&finding.location.path)?.new_index(index)? + 1)
+        let texts = view.all_texts();
+        let describe = |finding| VersionedFinding::new(finding, texts, Some(finding.location.start.line as usize));
+        let mut new = Vec::from_iter(findings.iter().map(describe));
+        let old_findings = |path: &Path| {
+            let Ok(old_view) = self.session.project().read(path) else { return Vec::new() };
+            let maps = line_maps(old_view.all_texts(), texts);
+            let describe = |finding: &Finding| {
+                let index = (finding.location.start.line as usize).checked_sub(1);
+                let moved_index = index.and_then(|index| maps.get(&finding.location.path)?.new_index(index));
+                VersionedFinding::new(finding, old_view.all_texts(), moved_index.map(|index| index + 1))
+            };
+            analyse(&self.session, &old_view).iter().map(describe).collect()
         };
-        let mut old: Vec<_> =
-            old_findings.iter().map(|old| VersionedFinding::new(old, old_view.all_texts(), moved_line(old))).collect();
-        let current_line = |finding: &Finding| Some(finding.location.start.line as usize);
-        let mut new: Vec<_> =
-            findings.iter().map(|new| VersionedFinding::new(new, view.all_texts(), current_line(new))).collect();
-        // The fingerprint decides how many findings are new. Where several have the same rule and line text, the
-        // position and the message decide which.
-        pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message));
-        pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.message));
-        pair_findings(&mut old, &mut new, |finding| finding.identity);
-        let is_old: Vec<bool> = new.iter().map(|finding| finding.is_paired).collect();
-        let mut is_old = is_old.into_iter();
-        findings.retain(|_| is_old.next() == Some(false));
+        if !new.is_empty() && self.revision.contains(view.path()) {
+            let mut old = old_findings(view.path());
+            // The rule, the unit and the text decide how many findings are new. The position and the message decide
+            // which.
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.line, finding.message.clone()));
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.message.clone()));
+            pair_findings(&mut old, &mut new, VersionedFinding::key);
+            // A unit that no longer exists may have been renamed.
+            old.retain(|finding| {
+                !finding.is_paired && finding.unit.as_ref().is_some_and(|unit| !has_unit(view.bytes(), unit))
+            });
+            pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.line));
+        }
+        for (path, units) in self.origins_of_units(view, &new) {
+            let mut old = old_findings(&path);
+            old.retain(|finding| finding.unit.as_ref().is_some_and(|unit| units.contains(unit)));
+            pair_findings(&mut old, &mut new, VersionedFinding::key);
+        }
+        let is_new_in_header = |finding: &VersionedFinding| !finding.is_paired && finding.is_included;
+        for path in self.session.project().all_paths().filter(|&path| path != view.path()) {
+            if !new.iter().any(is_new_in_header) {
+                break;
+            } else if self.may_share_header(path, texts) {
+                let mut old = old_findings(path);
+                old.retain(|finding| finding.is_included && finding.line.is_some());
+                pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message.clone()));
+            }
+        }
+        let mut new = new.iter();
+        findings.retain(|_| new.next().is_some_and(|finding| !finding.is_paired));
+    }
+
+    /// Returns the other files that had units with unpaired findings and no longer have them, each with these units.
+    fn origins_of_units(&self, view: &FileView<'_>, findings: &[VersionedFinding]) -> Vec<(PathBuf, Vec<String>)> {
+        let mut units = Vec::from_iter(
+            findings.iter().filter(|finding| !finding.is_paired).filter_map(|finding| finding.unit.clone()),
+        );
+        units.dedup();
+        let origin = |path: &Path| {
+            let old = self.session.project().options().files.read(path).ok()?;
+            let new = view.project().options().files.read(path).unwrap_or_default();
+            let lost_units = units.iter().filter(|unit| old != new && has_unit(&old, unit) && !has_unit(&new, unit));
+            Some((path.to_path_buf(), Vec::from_iter(lost_units.cloned()))).filter(|(_, units)| !units.is_empty())
+        };
+        let paths = self.session.project().all_paths().filter(|&path| !units.is_empty() && path != view.path());
+        paths.filter_map(|path| origin(path)).collect()
+    }
+
+    /// Returns whether a file of the revision names one of the included files in `texts`.
+    fn may_share_header(&self, path: &Path, texts: &SourceTexts) -> bool {
+        let source = self.session.project().options().files.read(path).unwrap_or_default();
+        let source = String::from_utf8_lossy(&source);
+        texts.all()[1..].iter().filter_map(|text| text.path.file_name()?.to_str()).any(|name| source.contains(name))
     }
 }
 
 /// A finding in the old or the new version of a file. It may have a counterpart in the other version.
-struct VersionedFinding<'f> {
-    /// The fingerprint of the finding, without its ordinal and its path. An included file may have been renamed.
+struct VersionedFinding {
+    /// A hash of the rule and the text of the line. The path does not count, because a file may have been renamed.
     identity: u128,
+    unit: Option<String>,
     /// The finding's line in the current version of the file, or `None` if that line was deleted.
     line: Option<usize>,
-    message: &'f str,
+    message: String,
+    severity: Severity,
+    is_included: bool,
     is_paired: bool,
 }
 
-impl<'f> VersionedFinding<'f> {
-    fn new(finding: &'f Finding, texts: &SourceTexts, line: Option<usize>) -> Self {
-        let identity = fingerprint::fnv1a(&fingerprint::identity(finding, Path::new(""), Some(texts)));
-        VersionedFinding { identity, line, message: &finding.message, is_paired: false }
+impl VersionedFinding {
+    fn new(finding: &Finding, texts: &SourceTexts, line: Option<usize>) -> Self {
+        VersionedFinding {
+            identity: fingerprint::fnv1a(&fingerprint::identity(finding, Path::new(""), Some(texts))),
+            unit: enclosing_unit(finding, texts),
+            line,
+            message: finding.message.clone(),
+            severity: finding.severity,
+            is_included: finding.location.path != texts.root().path,
+            is_paired: false,
+        }
+    }
+
+    fn key(&self) -> (u128, Option<String>) {
+        (self.identity, self.unit.clone())
     }
 }
 
-/// Pairs old and new findings that have equal keys, one to one and in order. Findings that are already paired are
-/// skipped.
-fn pair_findings<'f, K: Hash + Eq>(
-    old: &mut [VersionedFinding<'f>],
-    new: &mut [VersionedFinding<'f>],
-    key: impl Fn(&VersionedFinding<'f>) -> K,
+/// Pairs old and new findings that have equal keys, one to one and in order, unless the new one is more severe.
+/// Findings that are already paired are skipped.
+fn pair_findings<K: Hash + Eq>(
+    old: &mut [VersionedFinding],
+    new: &mut [VersionedFinding],
+    key: impl Fn(&VersionedFinding) -> K,
 ) {
-    let mut unpaired_findings: HashMap<K, Vec<&mut VersionedFinding<'f>>> = HashMap::new();
+    let mut unpaired_findings: HashMap<K, Vec<&mut VersionedFinding>> = HashMap::new();
     for finding in old.iter_mut().rev().filter(|finding| !finding.is_paired) {
         unpaired_findings.entry(key(finding)).or_default().push(finding);
     }
     for finding in new.iter_mut().filter(|finding| !finding.is_paired) {
-        if let Some(counterpart) = unpaired_findings.get_mut(&key(finding)).and_then(Vec::pop) {
-            (counterpart.is_paired, finding.is_paired) = (true, true);
+        if let Some(candidates) = unpaired_findings.get_mut(&key(finding))
+            && let Some(position) = candidates.iter().rposition(|old| old.severity >= finding.severity)
+        {
+            (candidates.remove(position).is_paired, finding.is_paired) = (true, true);
         }
     }
 }

@@ -1,21 +1,24 @@
 //! Baselines: lists of known findings that are not reported again.
 //!
 //! A baseline is a text file with one line per finding, sorted by path, code and [fingerprint](super::fingerprint).
-//! This keeps its diffs readable and lets branches merge. Paths and fingerprints are relative to the baseline's
-//! directory, so the file does not depend on the working directory.
+//! This keeps its diffs readable and lets branches merge. Paths are relative to the baseline's directory, so the file
+//! does not depend on the working directory. A fingerprint has the finding's program unit in place of its path, so a
+//! finding moves with its procedure.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
 use camfort_source::SourceTexts;
 
-use super::fingerprint::Fingerprints;
+use super::fingerprint::{Fingerprints, enclosing_unit, has_unit};
 use super::render::quotation::printable;
-use super::{Finding, paths};
+use super::{Finding, Severity, paths};
 
 /// The start of a baseline file, with the version of the format.
-const HEADER: &str = "# camfort-rs baseline 1:";
+const HEADER: &str = "# camfort-rs baseline 2:";
+/// The unit of a finding that is outside all units.
+const NO_UNIT: &str = "-";
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct KnownFinding {
@@ -24,11 +27,16 @@ pub struct KnownFinding {
     pub code: String,
     /// The [fingerprint](super::fingerprint) of the finding.
     pub fingerprint: String,
+    /// The program unit around the finding.
+    unit: String,
+    /// The entry does not hide a finding that is more severe.
+    severity: Severity,
 }
 
 impl fmt::Display for KnownFinding {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{} {} {}", self.code, self.fingerprint, self.path)
+        let KnownFinding { path, code, fingerprint, unit, severity } = self;
+        write!(formatter, "{code} {} {fingerprint} {unit} {path}", severity.name())
     }
 }
 
@@ -37,7 +45,11 @@ impl fmt::Display for KnownFinding {
 pub struct Baseline {
     directory: PathBuf,
     findings: BTreeSet<KnownFinding>,
+    by_fingerprint: HashMap<String, Vec<KnownFinding>>,
 }
+
+/// A function that returns the text of a source file, if it exists.
+pub type ReadSource<'r> = &'r dyn Fn(&Path) -> Option<Vec<u8>>;
 
 /// A syntax error in a baseline file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
@@ -46,14 +58,14 @@ pub enum BaselineError {
     #[error("not a baseline for this version of camfort-rs")]
     MissingHeader,
     /// The line with this number, counted from 1, is not a valid entry.
-    #[error("line {0} is invalid: expected a rule code, a fingerprint and a path")]
+    #[error("line {0} is invalid: expected a rule code, a severity, a fingerprint, a unit and a path")]
     InvalidLine(usize),
 }
 
 impl Baseline {
     /// Creates an empty baseline for a file in `directory`.
     pub fn new(directory: &Path) -> Self {
-        Baseline { directory: paths::normalised(directory), findings: BTreeSet::new() }
+        Baseline { directory: paths::normalised(directory), findings: BTreeSet::new(), by_fingerprint: HashMap::new() }
     }
 
     /// Parses a baseline file that is in `directory`. Empty lines and lines that begin with `#` are ignored.
@@ -62,16 +74,16 @@ impl Baseline {
     ///
     /// If the header is missing or a line is malformed.
     pub fn parse(text: &str, directory: &Path) -> Result<Self, BaselineError> {
-        let mut baseline = Baseline::new(directory);
+        let mut findings = BTreeSet::new();
         if !text.starts_with(HEADER) {
             return Err(BaselineError::MissingHeader);
         }
         for (number, line) in text.lines().enumerate() {
             if !line.is_empty() && !line.starts_with('#') {
-                baseline.findings.insert(parse_known_finding(line).ok_or(BaselineError::InvalidLine(number + 1))?);
+                findings.insert(parse_known_finding(line).ok_or(BaselineError::InvalidLine(number + 1))?);
             }
         }
-        Ok(baseline)
+        Ok(Baseline::new(directory).with_findings(findings))
     }
 
     /// Returns the contents of the baseline file.
@@ -82,25 +94,44 @@ impl Baseline {
 
     /// Returns the baseline entry for each finding of one file, in the order of the findings.
     pub fn entries_for(&self, texts: &SourceTexts, findings: &[Finding]) -> Vec<KnownFinding> {
-        let absolute_path = |finding: &Finding| paths::normalised(&finding.location.path);
         let mut fingerprints = Fingerprints::new(&self.directory, Some(texts));
-        let describe = |finding: &Finding| KnownFinding {
-            path: self.path_text(&finding.location.path),
-            code: finding.rule.code.to_owned(),
-            fingerprint: fingerprints.next_with_path(finding, &absolute_path(finding)),
+        let describe = |finding: &Finding| {
+            let (path, unit) = (self.path_text(&finding.location.path), enclosing_unit(finding, texts));
+            KnownFinding {
+                code: finding.rule.code.to_owned(),
+                fingerprint: fingerprints.next_with_path(finding, Path::new(unit.as_ref().unwrap_or(&path))),
+                unit: unit.unwrap_or_else(|| NO_UNIT.to_owned()),
+                severity: finding.severity,
+                path,
+            }
         };
         findings.iter().map(describe).collect()
     }
 
+    /// Returns the entry that hides a finding. It may be in another file, if the finding's unit has left that file.
+    /// `read` returns the current text of a file.
+    pub fn entry_hiding(&self, finding: &KnownFinding, read: ReadSource<'_>) -> Option<&KnownFinding> {
+        let has_moved = |entry: &&KnownFinding| {
+            read(&self.directory.join(&entry.path)).is_none_or(|source| !has_unit(&source, &entry.unit))
+        };
+        let mut entries = self.by_fingerprint.get(&finding.fingerprint)?.iter();
+        let entry = entries.clone().find(|entry| entry.path == finding.path).or_else(|| entries.find(has_moved))?;
+        (entry.severity >= finding.severity).then_some(entry)
+    }
+
     /// Removes the known findings from the findings of one file.
-    pub fn remove_known(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
+    pub fn remove_known(&self, texts: &SourceTexts, findings: &mut Vec<Finding>, read: ReadSource<'_>) {
         let mut entries = self.entries_for(texts, findings).into_iter();
-        findings.retain(|_| entries.next().is_some_and(|finding| !self.findings.contains(&finding)));
+        findings.retain(|_| entries.next().is_some_and(|finding| self.entry_hiding(&finding, read).is_none()));
     }
 
     /// Returns a baseline for the same directory with different findings.
     pub fn with_findings(&self, findings: BTreeSet<KnownFinding>) -> Self {
-        Baseline { directory: self.directory.clone(), findings }
+        let mut by_fingerprint: HashMap<_, Vec<_>> = HashMap::new();
+        findings
+            .iter()
+            .for_each(|entry| by_fingerprint.entry(entry.fingerprint.clone()).or_default().push(entry.clone()));
+        Baseline { directory: self.directory.clone(), findings, by_fingerprint }
     }
 
     /// Returns a path as it is written in the baseline.
@@ -116,11 +147,18 @@ impl Baseline {
 
 /// Parses one line of a baseline.
 fn parse_known_finding(line: &str) -> Option<KnownFinding> {
-    let mut fields = line.splitn(3, ' ');
-    let (code, fingerprint, path) = (fields.next()?, fields.next()?, fields.next()?);
+    let [code, severity, fingerprint, unit, path] = line.splitn(5, ' ').collect::<Vec<_>>().try_into().ok()?;
+    let severity =
+        [Severity::Note, Severity::Warning, Severity::Error].into_iter().find(|known| known.name() == severity)?;
     let is_fingerprint = fingerprint.len() == 32 && fingerprint.bytes().all(|byte| byte.is_ascii_hexdigit());
-    let entry = || KnownFinding { path: path.into(), code: code.into(), fingerprint: fingerprint.into() };
-    (is_fingerprint && !code.is_empty() && !path.is_empty()).then(entry)
+    let [path, code, fingerprint, unit] = [path, code, fingerprint, unit].map(str::to_owned);
+    (is_fingerprint && !code.is_empty() && !path.is_empty()).then_some(KnownFinding {
+        path,
+        code,
+        fingerprint,
+        unit,
+        severity,
+    })
 }
 
 #[cfg(test)]

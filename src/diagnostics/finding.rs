@@ -45,6 +45,8 @@ pub struct Finding {
     /// The severity: the rule's default, unless the configuration changes it. An analysis changes it only through
     /// [`Finding::lower_severity`].
     pub severity: Severity,
+    /// The severity before the finding was lowered for its lack of consequence, if it was.
+    pub severity_if_harmful: Option<Severity>,
     /// The names of the [reasons](Reason) that lowered the severity. Their sentences are among the notes.
     pub reasons: Vec<String>,
     /// The variables and procedures that the fault concerns, in lower case and without subscripts: `g%dx`. Many
@@ -107,6 +109,7 @@ impl Finding {
             rule,
             // A rule that is off by default produces findings only if an option requests them.
             severity: rule.level.severity().unwrap_or(Severity::Error),
+            severity_if_harmful: None,
             reasons: Vec::new(),
             subjects: BTreeSet::new(),
             location,

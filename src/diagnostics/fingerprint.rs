@@ -51,6 +51,46 @@ pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> 
     [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), line].join(&0)
 }
 
+/// Returns the lower-case name of the program unit around a finding, or `None` if its file has none there, as most
+/// included files do. It is found from the lines above, so it needs no syntax tree and holds in every configuration.
+pub fn enclosing_unit(finding: &Finding, texts: &SourceTexts) -> Option<String> {
+    let text = texts.find_by_path(&finding.location.path)?;
+    let mut ended_count = 0;
+    for line in (1..=finding.location.start.line.min(text.line_count())).rev() {
+        match unit_boundary(text.line(line)) {
+            Some(UnitBoundary::End) if line < finding.location.start.line => ended_count += 1,
+            Some(UnitBoundary::Start(name)) if ended_count == 0 => return Some(name),
+            Some(UnitBoundary::Start(_)) => ended_count -= 1,
+            Some(UnitBoundary::End) | None => {}
+        }
+    }
+    None
+}
+
+/// Returns whether a source file begins a unit with a name that [`enclosing_unit`] returned.
+pub fn has_unit(source: &[u8], name: &str) -> bool {
+    let mut boundaries = source.split(|&byte| byte == b'\n').filter_map(unit_boundary);
+    boundaries.any(|boundary| matches!(boundary, UnitBoundary::Start(start) if start == name))
+}
+
+enum UnitBoundary {
+    Start(String),
+    End,
+}
+
+fn unit_boundary(line: &[u8]) -> Option<UnitBoundary> {
+    let code = line.split(|byte| b"!'\"".contains(byte)).next()?.to_ascii_lowercase();
+    let words: Vec<&[u8]> = camfort_source::words(&code).collect();
+    let name = |word: &[u8]| Some(UnitBoundary::Start(String::from_utf8_lossy(word).into_owned()));
+    match words[..] {
+        _ if code.starts_with(b"*") || code.starts_with(b"c ") => None,
+        [b"end", b"subroutine" | b"function", ..] | [b"endsubroutine" | b"endfunction", ..] => Some(UnitBoundary::End),
+        [b"end", ..] => None,
+        [b"program" | b"module", word] => name(word),
+        _ => name(words.windows(2).find(|pair| matches!(pair[0], b"subroutine" | b"function"))?[1]),
+    }
+}
+
 /// Computes the 128-bit FNV-1a hash. Unlike the standard library's hash, it is stable across versions.
 pub fn fnv1a(bytes: &[u8]) -> u128 {
     const OFFSET_BASIS: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;

@@ -41,6 +41,21 @@ impl Harmless {
     const ALL: [Harmless; Self::IDENTIFIERS.len()] =
         [Self::UnreachableProcedure, Self::UnbuiltFile, Self::InfeasiblePath, Self::NoEffect, Self::OnlyInMessage];
 
+    /// Lowers a finding for this reason. An infeasible path is a doubt about the fault itself, so it is never undone.
+    pub fn lower(self, finding: &mut Finding) {
+        finding.severity_if_harmful = (self != Self::InfeasiblePath).then_some(finding.severity);
+        finding.lower_severity(self);
+    }
+
+    /// Gives a finding the severity that it would have if it could change a result. The author of new code wants to
+    /// see every real slip.
+    pub fn restore(finding: &mut Finding) {
+        if let Some(severity) = finding.severity_if_harmful.take() {
+            finding.severity = severity;
+            finding.reasons.retain(|name| Self::ALL.iter().all(|reason| *name != reason_name(reason.identifier())));
+        }
+    }
+
     /// Returns the reason that has lowered a finding, if any.
     pub fn for_finding(finding: &Finding) -> Option<Harmless> {
         let has_name = |reason: &Harmless| finding.reasons.iter().any(|name| *name == reason_name(reason.identifier()));

@@ -143,6 +143,8 @@ pub fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &FileWord
         }
     };
     for unit in units {
+        unit.mentions
+            .retain(|mention| mention.name.is_empty() || changed_words.contains(unqualified_name(&mention.name)));
         let is_retained = |statement: &StatementSnapshot| statement.uses.iter().any(is_concerned);
         let statements = Arc::make_mut(&mut unit.statements);
         match statements.iter().any(is_retained) {

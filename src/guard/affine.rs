@@ -9,6 +9,7 @@ use std::fmt::{Display, Formatter};
 
 use camfort_math::symbolic::Affine;
 use camfort_semantics::sums::{integer_literal, linear_sum};
+use camfort_source::is_name_byte;
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Expression, NameTable, Section};
 use rustc_hash::FxHashMap;
@@ -22,7 +23,7 @@ pub(super) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
 }
 
 /// A function that converts an expression to a sum.
-type SumEvaluator<'e> = &'e dyn Fn(&Expression) -> TextualSum;
+pub(super) type SumEvaluator<'e> = &'e dyn Fn(&Expression) -> TextualSum;
 
 /// Like [`sum_of`], but `value` converts the operands that are neither sums nor numbers.
 pub(super) fn sum_with(expression: &Expression, names: &NameTable, value: SumEvaluator<'_>) -> TextualSum {
@@ -38,6 +39,32 @@ pub(super) fn text_of(expression: &Expression, names: &NameTable) -> String {
 /// Adds a constant to a sum, saturating on overflow.
 pub(super) fn shifted(sum: &TextualSum, offset: i64) -> TextualSum {
     sum.clone().with_constant(sum.constant_term().saturating_add(offset))
+}
+
+/// Returns `sum + factor * addend`, which is one atom if a number overflows.
+pub(super) fn plus_scaled(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
+    let opaque_sum = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
+    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque_sum)
+}
+
+/// Returns `left - right`.
+pub(super) fn minus(left: &TextualSum, right: &TextualSum) -> TextualSum {
+    plus_scaled(left, -1, right)
+}
+
+pub(super) fn is_zero(sum: &TextualSum) -> bool {
+    sum.as_constant() == Some(0)
+}
+
+/// Returns whether a sum is not 0 and has no positive term.
+pub(super) fn is_negative(sum: &TextualSum) -> bool {
+    !is_zero(sum) && sum.constant_term() <= 0 && sum.terms().all(|(_, coefficient)| coefficient < 0)
+}
+
+/// Returns the text of a sum, in parentheses unless it is a number or an atom.
+pub(super) fn operand_text(sum: &TextualSum) -> String {
+    let is_atom = sum.constant_term() == 0 && matches!(sum.single_term(), Some((_, 1)));
+    if is_atom || sum.as_constant().is_some() { SumText(sum).to_string() } else { format!("({})", SumText(sum)) }
 }
 
 /// Returns whether a sum is the given variable plus an optional constant.
@@ -76,6 +103,23 @@ pub(super) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<Str
         rest = tail;
     }
     result
+}
+
+/// Replaces whole references in the atoms of a sum simultaneously. Each replacement is an old and a new text.
+pub(super) fn replace_references(sum: &TextualSum, replacements: &[(&str, &str)]) -> TextualSum {
+    let replace = |atom: &String| {
+        let (mut result, mut rest) = (String::new(), atom.as_str());
+        while let Some(next) = rest.chars().next() {
+            let starts_name = !result.bytes().next_back().is_some_and(is_name_byte);
+            let matches = replacements.iter().filter(|(old, _)| starts_name && rest.starts_with(old));
+            let character = &rest[..next.len_utf8()];
+            let (old, new) = matches.copied().max_by_key(|(old, _)| old.len()).unwrap_or((character, character));
+            result += new;
+            rest = &rest[old.len()..];
+        }
+        Ok::<_, Infallible>(result)
+    };
+    sum.map_atoms(replace).ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
 /// The text of a sum, with the constant last: `2*i+n-1`.
@@ -129,6 +173,9 @@ pub enum SymbolicSubscript {
 }
 
 impl SymbolicSubscript {
+    /// The section `:`.
+    pub const WHOLE: Self = SymbolicSubscript::Section(None, None, None);
+
     /// Converts a subscript of a reference to its symbolic form.
     pub fn from_argument(argument: &Argument, evaluate: SumEvaluator<'_>) -> Self {
         let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(evaluate);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affine::shifted;
+use super::affine::plus_scaled;
 use super::layout::LayoutChange;
 use super::matching;
 use super::snapshot::{
@@ -143,9 +143,9 @@ impl<'s> AlignedVersions<'s> {
                     let subscripts = array_use.subscripts.as_ref().map(|subscripts| match layout_of(&array) {
                         Some(layout) if subscripts.len() == if is_old { layout.old_rank } else { layout.rank() } => {
                             let dimension_text = |(new, old_dimension): (usize, &Option<usize>)| match old_dimension {
-                                Some(old_dimension) if is_old => {
-                                    subscripts[*old_dimension].map(&|sum| shifted(sum, layout.shift[new])).to_string()
-                                }
+                                Some(old_dimension) if is_old => subscripts[*old_dimension]
+                                    .map(&|sum| plus_scaled(sum, 1, &layout.bounds[new].shift))
+                                    .to_string(),
                                 Some(_) => subscripts[new].to_string(),
                                 None => String::new(),
                             };

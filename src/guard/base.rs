@@ -3,12 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
+use camfort_project::workspace::SourceOptions;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::program::{self, Versions};
-use camfort_project::workspace::{SourceOptions, revision};
+use camfort_project::workspace::revision::{self, Revision};
 
 /// Opens the old version that `--base` specifies. The files of the current program are given names that match the file
-/// names in that version.
+/// names in that version. If there are `staged` files, they are the current program. `old_options` returns the options
+/// that a revision's own configuration sets.
 ///
 /// # Errors
 ///
@@ -17,7 +19,8 @@ pub fn open_base(
     name: &str,
     named_paths: &[PathBuf],
     files: Vec<PathBuf>,
-    options: &SourceOptions,
+    staged: Option<Revision>,
+    (options, old_options): (&SourceOptions, &dyn Fn(&Revision) -> SourceOptions),
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
     let path = Path::new(name);
@@ -25,9 +28,14 @@ pub fn open_base(
     if path.exists() && named_paths.first().is_some_and(|first| revision::exists(name, first)) {
         bail!("'{name}' is both a path and a git revision: write './{name}' for the path, or the id of the commit");
     }
-    if path.is_dir() {
+    if path.is_dir() && staged.is_none() {
         return program::versions_from_directory(path, named_paths, options, exclusions);
     }
-    program::versions_from_revision(name, named_paths, files, options, exclusions)
-        .with_context(|| format!("'{name}' is not a directory"))
+    let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
+    let revision = match staged {
+        Some(_) if name == "HEAD" && !revision::exists(name, first) => Revision::default(),
+        _ => revision::read(name, first).with_context(|| format!("'{name}' is not a directory"))?,
+    };
+    let old_options = old_options(&revision);
+    Ok(program::versions_from_revision(revision, staged, named_paths, files, [&old_options, options], exclusions))
 }

@@ -1,5 +1,6 @@
 //! Merges the snapshots of all preprocessor configurations of a file, so that a use in any branch is compared.
 
+use std::hash::Hash;
 use std::sync::Arc;
 
 use camfort_project::workspace::FileView;
@@ -7,28 +8,37 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::snapshot::{StatementSnapshot, UnitSnapshot};
 
-/// Returns the views of a file in all its configurations and with OpenMP, the primary configuration first.
+/// Returns the views of a file in all its configurations, with and without OpenMP. The primary one comes first.
 pub(super) fn configuration_views<'p>(view: &FileView<'p>) -> Vec<FileView<'p>> {
-    view.configurations().into_iter().chain(view.with_openmp()).collect()
+    let views = view.configurations();
+    let openmp_views = views.iter().filter(|view| view.depends_on_openmp()).map(FileView::in_openmp_build);
+    views.iter().cloned().chain(openmp_views).collect()
 }
 
-/// Adds the units, arrays and statements that occur only in another preprocessor configuration. If several
-/// configurations have a declaration or statement, the version from the first configuration is retained.
+/// Adds the units, declarations and statements that another preprocessor configuration has or reads differently.
 pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units: Vec<UnitSnapshot>) {
-    for mut new in additional_units {
+    for new in additional_units {
         let Some(unit) = units.iter_mut().find(|unit| unit.name == new.name && unit.kind == new.kind) else {
             units.push(new);
             continue;
         };
-        let known_arrays: FxHashSet<&str> = unit.arrays.iter().map(|array| array.array.as_str()).collect();
-        new.arrays.retain(|array| !known_arrays.contains(array.array.as_str()));
-        unit.arrays.extend(new.arrays);
+        extend_with_new(&mut unit.arrays, new.arrays, |array| (array.array.clone(), Arc::clone(&array.bounds)));
+        extend_with_new(&mut unit.mentions, new.mentions, |mention| {
+            (Arc::clone(&mention.name), mention.provenance.start)
+        });
+        extend_with_new(&mut unit.definitions, new.definitions, Clone::clone);
         unit.statements = Arc::new(interleaved(&unit.statements, &new.statements));
         unit.not_understood = unit.not_understood.max(new.not_understood);
     }
 }
 
-/// Returns the union of two sequences of statements, in source order.
+fn extend_with_new<T, K: Hash + Eq>(items: &mut Vec<T>, additions: Vec<T>, key: impl Fn(&T) -> K) {
+    let known_keys: FxHashSet<K> = items.iter().map(&key).collect();
+    items.extend(additions.into_iter().filter(|item| !known_keys.contains(&key(item))));
+}
+
+/// Returns the union of two sequences of statements, in source order. A statement that uses other arrays or
+/// elements in another configuration occurs once for each meaning.
 fn interleaved(known_statements: &[StatementSnapshot], additions: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
     let start = |statement: &StatementSnapshot| (Arc::clone(&statement.provenance.path), statement.provenance.start);
     let positions: FxHashMap<_, usize> = known_statements.iter().map(start).zip(0..).collect();
@@ -45,7 +55,17 @@ fn interleaved(known_statements: &[StatementSnapshot], additions: &[StatementSna
         );
         union.extend_from_slice(&known_statements[copied_count..end.max(copied_count)]);
         copied_count = end.max(copied_count);
-        union.extend(position.is_none().then(|| statement.clone()));
+        let meanings = known_statements[..position.map_or(0, |index| index + 1)].iter().rev();
+        let is_same_place = |known: &&StatementSnapshot| start(known) == start(statement);
+        let has_same_uses = |known: &StatementSnapshot| {
+            let ends = |statement: &StatementSnapshot| {
+                Vec::from_iter(statement.uses.iter().map(|array_use| array_use.provenance.end))
+            };
+            known.uses == statement.uses && ends(known) == ends(statement)
+        };
+        if !meanings.take_while(is_same_place).any(has_same_uses) {
+            union.push(statement.clone());
+        }
     }
     union.extend_from_slice(&known_statements[copied_count..]);
     union

@@ -1,14 +1,15 @@
 //! Checks whether the actual arguments at call sites still have the shapes of their dummy arguments.
 
 use camfort_syntax::UnitKind;
-use camfort_syntax::intrinsics::{self, IntrinsicClass, ResultShape};
 use rustc_hash::FxHashMap;
 
-use super::affine::SymbolicSubscript;
+use super::affine::{SymbolicSubscript, is_negative, is_zero};
 use super::aligned::AlignedVersions;
 use super::changes::ChangedArrays;
 use super::disambiguate::{nearest_file, plain_name};
+use super::layout::LayoutChange;
 use super::report::UseClass;
+use super::shape::ShapeChange;
 use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
 use super::verdict::UseVerdict;
 
@@ -29,31 +30,17 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         Some([find_callee(&self.old, old, procedure)?, find_callee(&self.new, new, procedure)?])
     }
 
+    /// Returns the current version of a procedure that a unit calls.
+    pub(super) fn callee(&self, caller: &UnitSnapshot, procedure: &str) -> Option<&'s UnitSnapshot> {
+        find_callee(&self.new, caller, procedure)
+    }
+
     /// Returns whether an element is passed to a dummy argument that is not known to be a scalar.
     pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
-        let UseKind::Argument(procedure, _) = &array_use.role else { return false };
-        effective_rank(array_use, 1) == Some(0)
-            && (find_callee(&self.new, unit, procedure).is_none() || self.is_sequence_associated(unit, array_use))
-    }
-
-    /// Returns whether a procedure is an intrinsic that depends on neither the number nor the order of an array's
-    /// dimensions.
-    pub(super) fn is_layout_independent(&self, procedure: &str) -> bool {
-        intrinsics::procedure(procedure).is_some_and(|row| match row.shape {
-            ResultShape::Reduction => true,
-            ResultShape::Scalar => row.class == IntrinsicClass::Inquiry,
-            ResultShape::Elemental => {
-                matches!(row.class, IntrinsicClass::PureSubroutine | IntrinsicClass::Subroutine)
-            }
-            _ => false,
-        })
-    }
-
-    /// Returns whether an element or section is passed to a dummy argument of another rank, by sequence association.
-    pub(super) fn is_sequence_associated(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, position) = &array_use.role else { return false };
-        let dummy = dummy_declaration(&self.new, unit, procedure, position);
-        dummy.is_some_and(|dummy| effective_rank(array_use, 0) != Some(dummy.bounds.len()))
+        array_use.spanned_dimensions == 0
+            && (self.callee(unit, procedure).is_none()
+                || dummy_declaration(&self.new, unit, procedure, position).is_some())
     }
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
@@ -72,12 +59,13 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             let dummy_array = format!("{}::{dummy}", procedure.name);
             let body_array = format!("{}::{body_dummy}", body.name);
             let declaration = body.arrays.iter().find(|declaration| declaration.array == body_array);
-            let (Some(declaration), Some((_, rank))) = (declaration, self.changes.ranks(&dummy_array)) else {
-                continue;
-            };
-            let layout = self.changes.layout(&dummy_array, rank);
-            if self.changes.is_changed(&dummy_array)
-                && self.changes.layout(&body_array, declaration.bounds.len()) != layout
+            let Some(declaration) = declaration else { continue };
+            let [layout, body_layout] =
+                [&dummy_array, &body_array].map(|array| self.changes.layout(array, declaration.bounds.len()));
+            // The two units may have different names for their bounds.
+            if layout.moves_dimensions() && layout.old_dimensions != body_layout.old_dimensions
+                || layout.shifts_indices() && !body_layout.shifts_indices()
+                || layout.moves_storage() && !body_layout.moves_storage()
             {
                 let reason = format!(
                     "'{body_dummy}{}' in this interface body does not match the new layout of '{dummy}' in '{name}'",
@@ -89,63 +77,67 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         stale_declarations
     }
 
-    /// Returns whether an array is passed to a dummy argument whose layout changed.
-    pub(super) fn is_passed_to_changed_dummy(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
-        let UseKind::Argument(procedure, position) = &array_use.role else { return false };
-        let dummy = dummy_declaration(&self.new, unit, procedure, position);
-        dummy.is_some_and(|dummy| self.changes.is_changed(&dummy.array))
+    /// Returns the layout of the dummy array that a use is passed to.
+    pub(super) fn dummy_layout(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> Option<LayoutChange> {
+        let UseKind::Argument(procedure, position) = &array_use.role else { return None };
+        Some(self.changes.layout(&dummy_declaration(&self.new, unit, procedure, position)?.array, 0))
     }
 
-    /// Checks an actual argument against its dummy argument. Returns `None` if the two cannot be compared.
+    /// Checks an actual argument of a procedure that is not intrinsic, given its old and new version and their units.
     pub(super) fn verdict(
         &self,
-        unit: &UnitSnapshot,
-        old_unit: Option<&UnitSnapshot>,
-        old: &ArrayUse,
-        new: &ArrayUse,
-    ) -> Option<UseVerdict> {
-        let UseKind::Argument(old_procedure, old_position) = &old.role else { return None };
-        let UseKind::Argument(procedure, position) = &new.role else { return None };
-        let old_dummy = dummy_declaration(&self.old, old_unit.unwrap_or(unit), old_procedure, old_position)?;
-        let new_dummy = dummy_declaration(&self.new, unit, procedure, position)?;
-        let (old_rank, new_rank) = self.changes.ranks(&new.array)?;
-        let actual_before = effective_rank(old, old_rank)?;
-        let actual_now = effective_rank(new, new_rank)?;
-        // The old call already used sequence association, so the shapes never had to match.
-        if actual_before != old_dummy.bounds.len() {
-            return None;
+        units: [&UnitSnapshot; 2],
+        [old, new]: [&ArrayUse; 2],
+        shape: &ShapeChange,
+    ) -> UseVerdict {
+        let dummy = |procedures, unit, array_use: &ArrayUse| {
+            let UseKind::Argument(procedure, position) = &array_use.role else { return None };
+            dummy_declaration(procedures, unit, procedure, position)
+        };
+        let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
+        let (procedure, text) = (procedure.trim_start_matches('%'), new.text());
+        let new_dummy = dummy(&self.new, units[1], new);
+        // With sequence association, the shapes never had to match.
+        let had_shape = dummy(&self.old, units[0], old).is_some_and(|dummy| dummy.bounds.len() == shape.old_rank);
+        let Some(dummy) = new_dummy.filter(|_| had_shape) else {
+            let layout = self.changes.layout(&new.array, 0);
+            let passes_storage = new.subscripts.is_none() || self.may_start_sequence(units[1], new);
+            let may_pass_bounds = new_dummy.is_none() && self.changes.has_deferred_shape(&new.array);
+            let is_affected = new_dummy.is_some_and(|dummy| self.changes.layout(&dummy.array, 0).moves_storage())
+                || if passes_storage { layout.moves_storage() } else { shape.is_changed() }
+                || may_pass_bounds && shape.is_shifted();
+            let message = format!("'{text}' is passed to '{procedure}', which may depend on the old layout");
+            return if is_affected { UseVerdict::not_compared(message) } else { UseVerdict::up_to_date() };
+        };
+        let dummy_text = format!("{}{}", unqualified_name(&dummy.array), subscripts_text(Some(&dummy.bounds)));
+        let dummy_text = format!("the dummy argument '{dummy_text}' of '{procedure}'");
+        let (rank, layout) = (shape.axes.len(), self.changes.layout(&dummy.array, dummy.bounds.len()));
+        let is_assumed_size = matches!(dummy.bounds.last(), Some(SymbolicSubscript::Star(_)));
+        let mismatch = |message| UseVerdict::new(UseClass::ArgumentMismatch, message);
+        if rank != dummy.bounds.len() && is_assumed_size {
+            return UseVerdict::not_compared(format!(
+                "'{text}' is now passed to '{procedure}' by sequence association"
+            ));
+        } else if rank != dummy.bounds.len() {
+            return mismatch(format!("'{text}' has rank {rank}, but {dummy_text} has rank {}", dummy.bounds.len()));
+        } else if !shape.old_positions().eq(layout.old_dimensions.iter().copied()) {
+            return mismatch(format!("The dimensions of '{text}' no longer match {dummy_text}"));
         }
-        let dummy_text =
-            || format!("{}{}", unqualified_name(&new_dummy.array), subscripts_text(Some(&new_dummy.bounds)));
-        if actual_now != new_dummy.bounds.len()
-            && new_dummy.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
-        {
-            let reason = format!("'{}' is now passed to '{procedure}' by sequence association", new.text());
-            return Some(UseVerdict::new(UseClass::NotCompared, reason));
+        for (number, (axis, change)) in (1..).zip(shape.axes.iter().zip(&layout.bounds)) {
+            // An assumed shape adapts to more elements at the upper end, and so does the last dimension of any other.
+            let is_open = number == rank || dummy.bounds[number - 1].upper().is_none();
+            let is_fitting = axis.growth.as_ref().is_some_and(|growth @ [below, above]| {
+                *growth == change.growth || is_open && !change.is_resized() && is_zero(below) && !is_negative(above)
+            });
+            if !is_fitting {
+                return UseVerdict::not_compared(format!("'{text}' and {dummy_text} were not resized in the same way"));
+            } else if axis.shift != change.shift && self.changes.has_deferred_shape(&dummy.array) {
+                return UseVerdict::not_compared(format!(
+                    "'{text}' shares its bounds with {dummy_text}, but only one of them is shifted"
+                ));
+            }
         }
-        if actual_now != new_dummy.bounds.len() {
-            let reason = format!(
-                "'{}' has rank {actual_now}, but the dummy argument '{}' of '{procedure}' has rank {}",
-                new.text(),
-                dummy_text(),
-                new_dummy.bounds.len()
-            );
-            return Some(UseVerdict::new(UseClass::ArgumentMismatch, reason));
-        }
-        if new.subscripts.is_some() || old.subscripts.is_some() {
-            return None;
-        }
-        let actual_layout = self.changes.layout(&new.array, new_rank);
-        let dummy_layout = self.changes.layout(&new_dummy.array, new_dummy.bounds.len());
-        if actual_layout.old_dimensions != dummy_layout.old_dimensions {
-            let reason = format!(
-                "The dimensions of '{}' no longer match the dummy argument '{}' of '{procedure}'",
-                new.name,
-                dummy_text()
-            );
-            return Some(UseVerdict::new(UseClass::ArgumentMismatch, reason));
-        }
-        Some(UseVerdict::up_to_date())
+        UseVerdict::up_to_date()
     }
 }
 
@@ -200,11 +192,4 @@ fn find_callee<'s>(
         }
     };
     Some(unit)
-}
-
-/// Returns the rank of a reference, such as 1 for `a(:,j)`, or `None` if it is unknown. `rank` is the rank of the whole
-/// array.
-fn effective_rank(array_use: &ArrayUse, rank: usize) -> Option<usize> {
-    let Some(subscripts) = &array_use.subscripts else { return Some(rank) };
-    Some(subscripts.iter().filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..))).count())
 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affine::SymbolicSubscript;
+use super::affine::{SymbolicSubscript, is_zero, names_in};
 use super::aligned::{AlignedVersions, Renamings, UseSite};
 use super::layout::{self, LayoutChange};
 use super::report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
@@ -32,13 +32,12 @@ struct DeclarationPair<'s> {
 pub(super) struct ChangedArrays<'s> {
     declarations: FxHashMap<String, DeclarationPair<'s>>,
     layouts: FxHashMap<String, LayoutChange>,
-    /// The old and new bounds of each array, keyed by the array's name.
-    pub bounds: FxHashMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
     /// The new names of the units and arrays that were renamed.
     pub renamings: Renamings,
-    /// Whether any unit applies LBOUND or UBOUND to an array whose indices shifted. The result may reach any index.
-    pub has_shifted_bound_inquiry: bool,
 }
+
+/// The old and the new bounds of an array.
+pub(super) type BoundsPair<'s> = [&'s [SymbolicSubscript]; 2];
 
 impl<'s> ChangedArrays<'s> {
     pub(super) fn new(versions: &AlignedVersions<'s>) -> Self {
@@ -47,34 +46,56 @@ impl<'s> ChangedArrays<'s> {
         add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
         add_declarations(&mut declarations, versions.new, &str::to_owned, |pair| &mut pair.new);
         let moved_arrays = versions.arrays_with_changed_subscripts();
-        let mut bounds: FxHashMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)> = FxHashMap::default();
+        let (mut bounds, mut bound_names) = (FxHashMap::default(), BoundNames::default());
         for (array, pair) in &declarations {
-            let (Some(old_bounds), Some(new_bounds)) = (pair.old_bounds(), pair.new_bounds()) else { continue };
-            if old_bounds != new_bounds || moved_arrays.contains(array.as_str()) {
-                bounds.insert(array.clone(), (old_bounds.to_vec(), new_bounds.to_vec()));
+            let Some([old, new]) = pair.bounds() else { continue };
+            bound_names.add(array, [old, new]);
+            if old != new || moved_arrays.contains(array.as_str()) {
+                bounds.insert(array.as_str(), [old, new]);
             }
         }
         let uses = versions.matched_uses(&|array| bounds.contains_key(array));
-        let layout =
-            |(array, (old_bounds, new_bounds)): (&String, &(Vec<SymbolicSubscript>, Vec<SymbolicSubscript>))| {
-                let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
-                (array.clone(), layout::deduce_layout(old_bounds, new_bounds, &|layout| count_votes(layout, uses)))
-            };
-        let layouts: FxHashMap<String, LayoutChange> = bounds.iter().map(layout).collect();
-        let statements = versions.new.units.iter().flat_map(|unit| unit.statements.iter());
-        let has_shifted_bound_inquiry = statements.flat_map(|statement| &statement.uses).any(|array_use| {
-            let (UseKind::Inquiry(name, _) | UseKind::Argument(name, _)) = &array_use.role else { return false };
-            matches!(&**name, "lbound" | "ubound")
-                && layouts.get(&*array_use.array).is_some_and(LayoutChange::shifts_indices)
-        });
-        let renamings = versions.renamings.clone();
-        ChangedArrays { declarations, layouts, bounds, renamings, has_shifted_bound_inquiry }
+        let layout = |(&array, &[old, new]): (&&str, &BoundsPair<'s>)| {
+            let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
+            let old = if bound_names.is_renaming(array, [old, new]) { new } else { old };
+            let mut layout = layout::deduce_layout(old, new, &|layout| count_votes(layout, uses));
+            layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);
+            (array.to_owned(), layout)
+        };
+        let layouts = bounds.iter().map(layout).collect();
+        ChangedArrays { declarations, layouts, renamings: versions.renamings.clone() }
     }
 
-    /// Returns the change of dimensions for each array that changed, omitting the arrays whose dimensions cannot be
-    /// matched.
+    /// Returns the arrays that changed.
+    pub(super) fn changed_arrays(&self) -> impl Iterator<Item = (&str, &LayoutChange)> {
+        let layouts = self.layouts.iter().filter(|(_, layout)| !layout.is_identity());
+        layouts.map(|(array, layout)| (array.as_str(), layout))
+    }
+
+    /// Returns whether the subscripts of an array have to change.
+    pub(super) fn moves_indices(&self, array: &str) -> bool {
+        self.layouts.get(array).is_some_and(LayoutChange::moves_indices)
+    }
+
+    /// Returns the bounds of an array's declaration or allocation in both versions.
+    pub(super) fn bounds(&self, array: &str) -> Option<BoundsPair<'s>> {
+        self.declarations.get(array)?.bounds()
+    }
+
+    /// Returns whether an array is allocatable or a pointer, so that its bounds are passed with it.
+    pub(super) fn has_deferred_shape(&self, array: &str) -> bool {
+        let declaration = self.declarations.get(array).and_then(DeclarationPair::changed_declaration);
+        declaration.is_some_and(|declaration| is_deferred(&declaration.bounds) && &*declaration.kind != "assumed shape")
+    }
+
+    /// Returns whether a declaration of a changed array still has the old bounds.
+    pub(super) fn has_stale_declaration(&self, array: &str) -> bool {
+        self.declarations.get(array).is_some_and(|pair| pair.stale_declarations().next().is_some())
+    }
+
+    /// Returns the change of dimensions for each array whose subscripts change in a known way.
     pub(super) fn changed_layouts(&self) -> FxHashMap<String, LayoutChange> {
-        let changes = self.layouts.iter().filter(|(_, layout)| layout.is_known && !layout.is_identity());
+        let changes = self.layouts.iter().filter(|(_, layout)| layout.is_known && layout.moves_indices());
         changes.map(|(array, layout)| (array.clone(), layout.clone())).collect()
     }
 
@@ -91,19 +112,14 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether the bounds of an array imply its layout, without the evidence of its uses.
     pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
-        self.bounds.get(array).is_some_and(|(old_bounds, new_bounds)| {
+        self.bounds(array).is_some_and(|[old_bounds, new_bounds]| {
             let layout = layout::deduce_layout(old_bounds, new_bounds, &|_| 0);
             let keeps_extent = |&(old, new): &(usize, usize)| {
-                old == new && layout.shift[new] == 0 || layout::has_same_extent(&old_bounds[old], &new_bounds[new])
+                old == new && is_zero(&layout.bounds[new].shift)
+                    || layout::has_same_extent(&old_bounds[old], &new_bounds[new])
             };
             self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
         })
-    }
-
-    /// Returns the old and new declared rank of an array.
-    pub(super) fn ranks(&self, array: &str) -> Option<(usize, usize)> {
-        let declarations = self.declarations.get(array)?;
-        Some((declarations.old_bounds()?.len(), declarations.new_bounds()?.len()))
     }
 
     /// Returns a report for each array whose declaration changed.
@@ -111,12 +127,12 @@ impl<'s> ChangedArrays<'s> {
         let mut arrays = FxHashMap::default();
         for (name, declarations) in &self.declarations {
             let (old_declaration, new_declaration) =
-                (declarations.old.declarations.first(), declarations.changed_declaration());
+                (declarations.replaced_declaration(), declarations.changed_declaration());
             let (Some(old_declaration), Some(new_declaration)) = (old_declaration, new_declaration) else { continue };
             let layout = self.layout(name, new_declaration.bounds.len());
             let mut array = ArrayReport {
                 array: name.clone(),
-                old_declaration: Some((*old_declaration).clone()),
+                old_declaration: Some(old_declaration.clone()),
                 new_declaration: Some(new_declaration.clone()),
                 allocation: declarations
                     .changed_allocation()
@@ -125,9 +141,7 @@ impl<'s> ChangedArrays<'s> {
                 removed_uses: 0,
                 layout,
             };
-            if array.is_changed() {
-                array.uses.extend(declarations.stale_declarations(new_declaration));
-            }
+            array.uses = declarations.declaration_reports(&array);
             arrays.insert(name.clone(), array);
         }
         arrays
@@ -144,20 +158,38 @@ impl<'s> DeclarationPair<'s> {
         self.new.declarations.iter().find(is_new).or(self.new.declarations.first()).copied()
     }
 
-    fn old_bounds(&self) -> Option<&'s [SymbolicSubscript]> {
-        let declared_bounds = self.old.declarations.first()?.bounds.as_ref();
-        Some(self.old.allocations_of(declared_bounds).next().unwrap_or(declared_bounds))
+    /// Returns an old declaration whose bounds no longer occur, or else the first old declaration.
+    fn replaced_declaration(&self) -> Option<&'s ArrayDeclaration> {
+        let is_replaced =
+            |old: &&&'s ArrayDeclaration| self.new.declarations.iter().all(|new| new.bounds != old.bounds);
+        self.old.declarations.iter().find(is_replaced).or(self.old.declarations.first()).copied()
     }
 
-    /// Returns bounds of the array that occur in the current version but not in the old version, if there are any.
-    fn new_bounds(&self) -> Option<&'s [SymbolicSubscript]> {
-        let declared_bounds = self.changed_declaration()?.bounds.as_ref();
-        let new = self.new.allocations_of(declared_bounds).find(|bounds| !self.old.allocations.contains_key(bounds));
-        Some(new.or_else(|| self.new.allocations_of(declared_bounds).next()).unwrap_or(declared_bounds))
+    /// Returns the old and the new bounds of the array, preferably bounds that the other version lacks.
+    fn bounds(&self) -> Option<BoundsPair<'s>> {
+        let (old, new) = (self.replaced_declaration()?, self.changed_declaration()?);
+        if let (Some(old_values), Some(new_values)) = (&old.constant_bounds, &new.constant_bounds)
+            && old.bounds == new.bounds
+            && layout::deduce_layout(old_values, new_values, &|_| 0).shifts_indices()
+        {
+            return Some([old_values, new_values]);
+        }
+        Some([self.old.distinctive_bounds(old, &self.new), self.new.distinctive_bounds(new, &self.old)])
+    }
+
+    /// Returns whether the declarations in all preprocessor branches changed in the same way, if they differed before.
+    fn has_one_layout(&self, layout: &LayoutChange) -> bool {
+        let (old, new) = (&self.old.declarations, &self.new.declarations);
+        let has_same_moves = |(old, new): (&&ArrayDeclaration, &&ArrayDeclaration)| {
+            let own_layout = layout::deduce_layout(&old.bounds, &new.bounds, &|own| usize::from(own == layout));
+            own_layout == *layout
+        };
+        old.iter().all(|declaration| declaration.bounds == old[0].bounds)
+            || old.len() == new.len() && old.iter().zip(new).all(has_same_moves)
     }
 
     fn changed_allocation(&self) -> Option<ChangedAllocation> {
-        let (old_bounds, new_bounds) = (self.old_bounds()?, self.new_bounds()?);
+        let [old_bounds, new_bounds] = self.bounds()?;
         let location = Provenance::clone(self.new.allocations.get(new_bounds)?);
         (old_bounds != new_bounds).then(|| ChangedAllocation {
             old_bounds: subscripts_text(Some(old_bounds)),
@@ -166,23 +198,68 @@ impl<'s> DeclarationPair<'s> {
         })
     }
 
-    /// Reports the declarations of a COMMON array that still have the old bounds, although `changed_declaration` has
-    /// new bounds.
-    fn stale_declarations(&self, changed_declaration: &'s ArrayDeclaration) -> Vec<ComparedUse> {
-        let is_old = |declaration: &&&ArrayDeclaration| {
-            declaration.bounds != changed_declaration.bounds
-                && self.old.declarations.iter().any(|old_declaration| old_declaration.bounds == declaration.bounds)
+    /// Returns the declarations that still have the bounds that another one replaced. They are in other units of a
+    /// COMMON array, or in other preprocessor branches.
+    fn stale_declarations(&self) -> impl Iterator<Item = &'s ArrayDeclaration> {
+        let bounds = self.replaced_declaration().zip(self.changed_declaration());
+        let old_bounds = bounds.filter(|(old, new)| old.bounds != new.bounds).map(|(old, _)| &old.bounds);
+        self.new.declarations.iter().copied().filter(move |declaration| Some(&declaration.bounds) == old_bounds)
+    }
+
+    /// Reports the stale declarations of a changed array, and bounds that do not show how it changed.
+    fn declaration_reports(&self, array: &ArrayReport) -> Vec<ComparedUse> {
+        let Some(changed) = self.changed_declaration().filter(|_| array.is_changed()) else { return Vec::new() };
+        let name = unqualified_name(&array.array);
+        let class = if array.layout.moves_indices() { UseClass::Stale } else { UseClass::NotCompared };
+        let report = |declaration: &ArrayDeclaration| {
+            let [here, elsewhere] =
+                [declaration, changed].map(|declaration| subscripts_text(Some(&declaration.bounds)));
+            let message = format!("'{name}' is declared as '{here}' here, and as '{elsewhere}' elsewhere");
+            ComparedUse::new(class, &declaration.provenance, "", message)
         };
-        let outcome = |declaration: &&ArrayDeclaration| {
-            let reason = format!(
-                "'{}' is declared as '{}' here, and as '{}' elsewhere",
-                unqualified_name(&declaration.array),
-                subscripts_text(Some(&declaration.bounds)),
-                subscripts_text(Some(&changed_declaration.bounds))
-            );
-            ComparedUse::for_declaration(declaration, "", reason)
+        let mut reports: Vec<_> = self.stale_declarations().map(report).collect();
+        if array.layout.bounds.iter().any(|change| change.is_ambiguous) {
+            let location = array.allocation.as_ref().map_or(&changed.provenance, |allocation| &allocation.location);
+            let message =
+                format!("The new bounds of '{name}' do not show whether its indices shift; none is assumed to");
+            reports.push(ComparedUse::new(UseClass::NotCompared, location, "", message));
+        }
+        reports
+    }
+}
+
+/// The names that occur in the old and in the new bounds of the arrays of each scope.
+#[derive(Default)]
+struct BoundNames<'a>(FxHashMap<&'a str, [FxHashSet<&'a str>; 2]>);
+
+impl<'a> BoundNames<'a> {
+    fn scope(array: &str) -> &str {
+        &array[..array.len() - unqualified_name(array).len()]
+    }
+
+    fn add(&mut self, array: &'a str, bounds: BoundsPair<'a>) {
+        for (names, bounds) in self.0.entry(Self::scope(array)).or_default().iter_mut().zip(bounds) {
+            for dimension in bounds {
+                if let SymbolicSubscript::Section(Some(lower), ..) = dimension {
+                    names.extend(lower.atoms().flat_map(|atom| names_in(atom)));
+                }
+                names.extend(
+                    dimension.upper().into_iter().flat_map(|upper| upper.atoms()).flat_map(|atom| names_in(atom)),
+                );
+            }
+        }
+    }
+
+    /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones.
+    fn is_renaming(&self, array: &str, bounds: BoundsPair<'_>) -> bool {
+        let [old_names, new_names] = &self.0[Self::scope(array)];
+        let [old, new] = bounds.map(|bounds| subscripts_text(Some(bounds)));
+        let is_renamed = |(old, new): (&str, &str)| {
+            let is_replaced = old_names.contains(old) && !new_names.contains(old);
+            old == new || is_replaced && new_names.contains(new) && !old_names.contains(new)
         };
-        self.new.declarations.iter().filter(is_old).map(outcome).collect()
+        let punctuation = |text: &str| String::from_iter(text.matches(['(', ')', ',', ':', '+', '-', '*', '/']));
+        punctuation(&old) == punctuation(&new) && names_in(&old).zip(names_in(&new)).all(is_renamed)
     }
 }
 
@@ -204,17 +281,20 @@ fn add_declarations<'s>(
 }
 
 impl<'s> ProgramDeclarations<'s> {
-    /// Returns the bounds from the array's ALLOCATE statements, if they have the declared rank. The result is empty
-    /// unless the declared shape is deferred.
-    fn allocations_of(&self, declared_bounds: &[SymbolicSubscript]) -> impl Iterator<Item = &'s [SymbolicSubscript]> {
-        let (rank, is_deferred) = (declared_bounds.len(), is_deferred(declared_bounds));
-        self.allocations.keys().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
+    /// Returns the bounds of a declaration. For a deferred shape, returns those of an allocation, preferably one that
+    /// the other version lacks.
+    fn distinctive_bounds(&self, declaration: &'s ArrayDeclaration, other_version: &Self) -> &'s [SymbolicSubscript] {
+        let declared_bounds = &*declaration.bounds;
+        let allocations = self.allocations.keys().copied();
+        let allocations =
+            allocations.filter(|bounds| bounds.len() == declared_bounds.len() && is_deferred(declared_bounds));
+        allocations.min_by_key(|bounds| other_version.allocations.contains_key(bounds)).unwrap_or(declared_bounds)
     }
 }
 
 /// Returns whether a declaration has a deferred shape, such as `(:,:)`.
 fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
-    bounds.iter().all(|bound| matches!(bound, SymbolicSubscript::Section(None, None, None)))
+    bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE)
 }
 
 fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
@@ -228,8 +308,9 @@ fn count_votes(layout: &LayoutChange, uses: &[(UseSite<'_>, UseSite<'_>)]) -> us
     let no_loops = LoopChange::default();
     let follows_layout = |(old_site, new_site): &&(UseSite<'_>, UseSite<'_>)| {
         let (old, new) = (old_site.array_use(), new_site.array_use());
-        let pair = UsePair { old, new, layout, bounds: (&[], &[]), loop_change: &no_loops, arrays_in_subscripts: &[] };
-        new.subscripts.is_some() && pair.verdict().class == UseClass::UpToDate
+        let pair = UsePair { old, new, layout, bounds: None, loop_change: &no_loops, may_resize: false };
+        // A use inside subscripts moves with them, so its counterpart is uncertain.
+        new.subscripts.is_some() && new.nested_text.is_none() && pair.verdict().class == UseClass::UpToDate
     };
     uses.iter().filter(follows_layout).count()
 }

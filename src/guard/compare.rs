@@ -8,9 +8,11 @@ use super::aligned::{AlignedVersions, StatementPairs};
 use super::calls::ProceduresByName;
 use super::changes::ChangedArrays;
 use super::disambiguate;
+use super::edits::EditedValues;
 use super::footprint::{self, FootprintComparison};
 use super::matching;
-use super::report::{ArrayReport, ComparedUse};
+use super::mentions::report_mentions;
+use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::snapshot::{ArrayUse, Snapshot, UnitSnapshot};
 use super::statement::{ComparedStatement, UnitLoops};
 
@@ -45,36 +47,33 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     }
     let calls = ProceduresByName::new(&versions, &changes);
     let mut arrays: FxHashMap<String, ArrayReport> = changes.reports();
-    let mut suspicions = Vec::new();
+    let edits = LazyCell::new(|| EditedValues::new(&versions, &changes, &calls));
     for (unit, pairs) in new.units.iter().zip(&versions.statements) {
         for (declaration, reason) in calls.stale_interfaces(unit) {
-            let array =
-                arrays.entry(declaration.array.clone()).or_insert_with(|| ArrayReport::undeclared(&declaration.array));
-            array.uses.push(ComparedUse::for_declaration(declaration, &unit.name, reason));
+            let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
+            ArrayReport::entry(&mut arrays, &declaration.array).uses.push(report);
         }
         let loops = LazyCell::new(|| UnitLoops::new(unit));
         let old_loops = LazyCell::new(|| UnitLoops::new(pairs.as_ref().map_or(unit, |(old_unit, _)| old_unit)));
         for (index, statement) in unit.statements.iter().enumerate() {
             let old_version = pairs.as_ref().and_then(|(old_unit, pairs)| Some((*old_unit, pairs.old_index(index)?)));
             let is_concerned = |array_use: &ArrayUse| {
-                changes.is_changed(&array_use.array) || calls.is_passed_to_changed_dummy(unit, array_use)
+                changes.is_changed(&array_use.array)
+                    || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
             };
             if statement.uses.iter().any(is_concerned) {
                 let loops = (&*old_loops, &*loops);
-                let compared_statement =
-                    ComparedStatement { changes: &changes, calls: &calls, unit, index, old_version, loops };
-                suspicions.extend(compared_statement.classify_uses(&mut arrays));
+                ComparedStatement { changes: &changes, calls: &calls, edits: &edits, unit, index, old_version, loops }
+                    .classify_uses(&mut arrays);
             }
         }
     }
-    suspicions.into_iter().for_each(|suspicion| suspicion.report(&mut arrays));
+    report_mentions(new, &changes, &mut arrays);
     count_removed_uses(&versions, &changes, &mut arrays);
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
-    for array in &mut arrays {
-        let key = |array_use: &ComparedUse| (array_use.class, array_use.location.location());
-        array.uses.sort_by_cached_key(key);
-    }
+    arrays.iter_mut().for_each(merge_meanings);
+    withhold_shared_repairs(new, &mut arrays);
     let paired_old: FxHashSet<usize> = versions.units.iter().map(|&(old, _)| old).collect();
     let paired_new: FxHashSet<usize> = versions.units.iter().map(|&(_, new)| new).collect();
     let names = |units: &[UnitSnapshot], paired_indices: &FxHashSet<usize>| {
@@ -88,6 +87,41 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         added_units: names(&new.units, &paired_new),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
+    }
+}
+
+const SHARED_TEXT: &str = "the same text has another meaning in another configuration or procedure";
+
+/// Sorts the uses of an array. If configurations read one use differently, only its worst verdict is retained.
+fn merge_meanings(array: &mut ArrayReport) {
+    array.uses.sort_by_cached_key(|array_use| (array_use.location.location(), array_use.class));
+    array.uses.dedup_by(|other, worst| {
+        let is_same_use = other.location.location() == worst.location.location();
+        if is_same_use && other.repair != worst.repair && worst.repair.as_ref().is_some_and(Result::is_ok) {
+            worst.repair = Some(Err(SHARED_TEXT));
+        }
+        is_same_use
+    });
+    array.uses.sort_by_key(|array_use| array_use.class);
+}
+
+/// Withholds the repair of each use whose text also denotes another array.
+fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
+    let mut repairs = FxHashMap::default();
+    for ArrayReport { array, uses, .. } in arrays {
+        for ComparedUse { location, repair, .. } in uses.iter_mut().filter(|array_use| array_use.repair.is_some()) {
+            let entry: &mut Vec<_> = repairs.entry((location.start, location.end)).or_default();
+            entry.push((&*array, &location.path, repair));
+        }
+    }
+    let statements = program.units.iter().flat_map(|unit| unit.statements.iter());
+    for ArrayUse { array, provenance, .. } in statements.flat_map(|statement| &statement.uses) {
+        for (repaired_array, path, repair) in repairs.get_mut(&(provenance.start, provenance.end)).into_iter().flatten()
+        {
+            if **path == provenance.path && **repaired_array != **array {
+                **repair = Some(Err(SHARED_TEXT));
+            }
+        }
     }
 }
 

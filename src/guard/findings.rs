@@ -218,7 +218,6 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     };
     let respell = |sentence: &str| speller.respell_sentence(sentence, &location);
     let mut finding = Finding::new(rule, location.clone(), respell(&message));
-    finding.notes = array_use.notes.iter().cloned().map(Note::Remark).collect();
     let blamed_subscripts =
         array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), respell(label)));
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
@@ -228,7 +227,7 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     finding
 }
 
-/// Returns the findings G008 to G010 that no comment suppresses, in source order. A difference that recurs in a file
+/// Returns the findings G008 to G011 that no comment suppresses, in source order. A difference that recurs in a file
 /// is reported once.
 pub(super) fn changed_footprints(
     comparison: &ProgramComparison,

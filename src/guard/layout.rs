@@ -2,26 +2,84 @@
 //!
 //! Dimensions are matched by their extents. If that is ambiguous (`a(n,n)`, deferred shapes), the layout that most uses
 //! agree with is chosen. A lower bound that moves together with its upper bound (`1:n` to `0:n-1`) shifts all indices.
-//! A lower bound that moves alone adds elements and shifts nothing.
+//! Any other change of the bounds, such as a new halo, adds or removes elements and shifts nothing.
 
 use camfort_source::limits;
 
-use super::affine::SymbolicSubscript;
+use super::affine::{SumText, SymbolicSubscript, TextualSum, is_negative, is_zero, minus};
 
 /// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
 /// order-preserving mappings and single swaps are tried.
 const MAX_PERMUTED_RANK: usize = 4;
+
+/// The number of elements that a dimension or a section gained at its lower and at its upper end.
+pub(super) type Growth = [TextualSum; 2];
+
+/// The change of the bounds of one dimension.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct BoundsChange {
+    /// The amount by which the indices increased.
+    pub(super) shift: TextualSum,
+    pub(super) growth: Growth,
+    /// Whether the bounds do not show if the indices shifted, as from `1:n` to `first:last`. They are assumed not to.
+    pub(super) is_ambiguous: bool,
+}
+
+impl BoundsChange {
+    fn new(old: &SymbolicSubscript, new: &SymbolicSubscript) -> Self {
+        let gained_below = minus(&old.lower(), &new.lower());
+        let gained_above = old.upper().zip(new.upper()).map(|(old, new)| minus(new, old));
+        let shift = minus(&new.lower(), &old.lower());
+        let lacks_upper_bounds = old.upper().is_none() && new.upper().is_none();
+        if gained_above.as_ref() == Some(&shift) || lacks_upper_bounds && shift.as_constant().is_some() {
+            return BoundsChange { shift, ..BoundsChange::default() };
+        }
+        let sign = |sum: &TextualSum| sum.as_constant().map(i64::signum);
+        let is_halo = gained_above.as_ref().is_some_and(|above| {
+            is_zero(above) || *above == gained_below || sign(above).is_some() && sign(above) == sign(&gained_below)
+        });
+        BoundsChange {
+            shift: TextualSum::default(),
+            is_ambiguous: !is_zero(&gained_below) && !is_halo,
+            growth: [gained_below, gained_above.unwrap_or_default()],
+        }
+    }
+
+    pub(super) fn is_resized(&self) -> bool {
+        !self.growth.iter().all(is_zero)
+    }
+
+    /// Describes the change of a dimension, counted from 1.
+    fn description(&self, dimension: usize) -> Option<String> {
+        let amount = |sum: &TextualSum, [more, less]: [&'static str; 2]| match is_negative(sum) {
+            true => (SumText(&minus(&TextualSum::default(), sum)).to_string(), less),
+            false => (SumText(sum).to_string(), more),
+        };
+        if !is_zero(&self.shift) {
+            let (number, direction) = amount(&self.shift, ["higher", "lower"]);
+            return Some(format!("indices of dimension {dimension} are {direction} by {number}"));
+        }
+        let end = |growth: &TextualSum, end: &str| {
+            let (number, comparative) = amount(growth, ["more", "fewer"]);
+            format!("dimension {dimension} has {number} {comparative} at {end}")
+        };
+        match &self.growth {
+            _ if !self.is_resized() => None,
+            [below, above] if below == above => Some(end(below, "each end")),
+            [below, above] if is_zero(above) && below.as_constant().is_some() => Some(end(below, "its lower end")),
+            [below, above] if is_zero(below) && above.as_constant().is_some() => Some(end(above, "its upper end")),
+            _ => Some(format!("dimension {dimension} has other bounds")),
+        }
+    }
+}
 
 /// The change of an array's dimensions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LayoutChange {
     /// For each current dimension, its index in the old array, or `None` if the dimension is new.
     pub old_dimensions: Vec<Option<usize>>,
-    /// The amount by which the indices increased in each current dimension.
-    pub shift: Vec<i64>,
-    /// The number of elements that each current dimension gained because only its lower bound moved. Indices are
-    /// unaffected, but a use of the whole dimension has a different extent.
-    pub growth: Vec<i64>,
+    /// The change of the bounds of each current dimension.
+    pub bounds: Vec<BoundsChange>,
     pub old_rank: usize,
     /// Whether the extents or some use of the array support this mapping. If false, the rank changed and the dimensions
     /// cannot be matched.
@@ -33,8 +91,7 @@ impl LayoutChange {
     pub fn identity(rank: usize) -> Self {
         LayoutChange {
             old_dimensions: (0..rank).map(Some).collect(),
-            shift: vec![0; rank],
-            growth: vec![0; rank],
+            bounds: vec![BoundsChange::default(); rank],
             old_rank: rank,
             is_known: true,
         }
@@ -44,9 +101,25 @@ impl LayoutChange {
         self.old_dimensions.len()
     }
 
-    /// Returns whether every subscript keeps its meaning.
     pub fn is_identity(&self) -> bool {
-        !self.moves_dimensions() && self.shift.iter().chain(&self.growth).all(|&number| number == 0)
+        !self.moves_indices() && !self.is_resized()
+    }
+
+    /// Returns whether an element has other subscripts than before.
+    pub fn moves_indices(&self) -> bool {
+        self.moves_dimensions() || self.shifts_indices()
+    }
+
+    /// Returns whether some dimension gained or lost elements.
+    pub fn is_resized(&self) -> bool {
+        self.bounds.iter().any(BoundsChange::is_resized)
+    }
+
+    /// Returns whether an element has another position in the array's storage. Elements that are added at the very end
+    /// move no other.
+    pub fn moves_storage(&self) -> bool {
+        let mut margins = self.bounds.iter().flat_map(|change| &change.growth);
+        self.moves_dimensions() || margins.next_back().is_some_and(is_negative) || !margins.all(is_zero)
     }
 
     /// Returns whether the rank or the order of the dimensions changed.
@@ -61,7 +134,7 @@ impl LayoutChange {
 
     /// Returns whether the indices of some dimension are higher or lower than before.
     pub fn shifts_indices(&self) -> bool {
-        self.shift.iter().any(|&shift| shift != 0)
+        self.bounds.iter().any(|change| !is_zero(&change.shift))
     }
 
     pub fn dropped_dimensions(&self) -> Vec<usize> {
@@ -103,18 +176,7 @@ impl LayoutChange {
                 moved_dimensions.iter().map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)),
             );
         }
-        for (new, &shift) in self.shift.iter().enumerate().filter(|(_, shift)| **shift != 0) {
-            let direction = if shift < 0 { "lower" } else { "higher" };
-            phrases.push(format!("indices of dimension {} are {direction} by {}", new + 1, shift.unsigned_abs()));
-        }
-        for (new, &growth) in self.growth.iter().enumerate().filter(|(_, growth)| **growth != 0) {
-            let comparative = if growth > 0 { "more" } else { "fewer" };
-            let number = growth.unsigned_abs();
-            phrases.push(format!(
-                "dimension {} has {number} {comparative} at its lower end (indices are unchanged)",
-                new + 1
-            ));
-        }
+        phrases.extend(self.bounds.iter().zip(1..).filter_map(|(change, dimension)| change.description(dimension)));
         phrases.join(", ")
     }
 }
@@ -129,21 +191,20 @@ pub(super) fn deduce_layout(
     let mut mappings = candidate_mappings(old.len(), new.len());
     mappings.push(mapping_by_extents(old, new));
     let candidates = mappings.into_iter().map(|mapping| {
-        let per_dimension = |number: &dyn Fn(&SymbolicSubscript, &SymbolicSubscript) -> i64| -> Vec<i64> {
-            mapping
-                .iter()
-                .zip(new)
-                .map(|(old_dimension, new)| old_dimension.map_or(0, |old_dimension| number(&old[old_dimension], new)))
-                .collect()
+        let change = |(old_dimension, new): (&Option<usize>, _)| {
+            old_dimension.map(|dimension| BoundsChange::new(&old[dimension], new)).unwrap_or_default()
         };
-        LayoutChange {
-            shift: per_dimension(&index_shift),
-            growth: per_dimension(&growth),
-            old_dimensions: mapping,
-            old_rank: old.len(),
-            is_known: true,
-        }
+        let bounds = mapping.iter().zip(new).map(change).collect();
+        LayoutChange { bounds, old_dimensions: mapping, old_rank: old.len(), is_known: true }
     });
+    // With a new halo, an extent differs only by a constant.
+    let similar_extents = |layout: &LayoutChange| {
+        let is_similar = |&(old_dimension, new_dimension): &(usize, usize)| {
+            let extents = extent(&old[old_dimension]).zip(extent(&new[new_dimension]));
+            extents.is_some_and(|(old, new)| old.has_same_terms(&new))
+        };
+        layout.common_dimensions().into_iter().filter(is_similar).count()
+    };
     let extents = |layout: &LayoutChange| {
         layout
             .common_dimensions()
@@ -161,8 +222,9 @@ pub(super) fn deduce_layout(
         let dropped_from_end: usize = layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum();
         (inversions, distance_from_end, dropped_from_end)
     };
-    let best_layout =
-        candidates.max_by_key(|layout| (extents(layout), count_votes(layout), std::cmp::Reverse(disorder(layout))));
+    let best_layout = candidates.max_by_key(|layout| {
+        (similar_extents(layout), extents(layout), count_votes(layout), std::cmp::Reverse(disorder(layout)))
+    });
     let unknown_layout = || LayoutChange {
         old_dimensions: vec![None; new.len()],
         old_rank: old.len(),
@@ -249,27 +311,12 @@ fn complete_mappings(
     complete_mappings(mapping, position + 1, left, old, in_any_order, mappings);
 }
 
-/// Returns the amount by which the indices of a dimension increased, such as -1 for a change from `1:n` to `0:n-1`.
-pub(super) fn index_shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
-    let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
-    match (old.upper(), new.upper()) {
-        (Some(old_upper), Some(new_upper)) if new_upper.distance_from(old_upper) != Some(lower) => 0,
-        (Some(_), None) | (None, Some(_)) => 0,
-        _ => lower,
-    }
-}
-
-/// Returns the number of elements that a dimension gained at its lower end, such as 1 for a change from `1:n` to `0:n`.
-/// The upper bound must be unchanged.
-fn growth(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
-    match (old.upper(), new.upper(), new.lower().distance_from(&old.lower())) {
-        (Some(old_upper), Some(new_upper), Some(lower)) if old_upper == new_upper => lower.saturating_neg(),
-        _ => 0,
-    }
+/// Returns the extent of a dimension, less 1.
+fn extent(bounds: &SymbolicSubscript) -> Option<TextualSum> {
+    Some(minus(bounds.upper()?, &bounds.lower()))
 }
 
 /// Returns whether two dimensions have the same extent, judging by the text of their bounds.
 pub(super) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
-    let distance = |bounds: &SymbolicSubscript| bounds.upper()?.clone().checked_add_multiple(&bounds.lower(), -1);
-    distance(old).is_some_and(|old_distance| Some(old_distance) == distance(new))
+    extent(old).is_some_and(|old_extent| Some(old_extent) == extent(new))
 }

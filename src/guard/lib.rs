@@ -10,12 +10,11 @@
 //!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
 //!   *changed unexpectedly* if the layout does not explain its change.
 //!
-//! Entry point: [`compare_versions`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant.
-//! If they were rewritten, the inferred specifications decide. The specifications also reveal changes outside the
-//! subscripts.
+//! Entry point: [`compare_versions`]; result: [`GuardOutcome`].
 //!
-//! Because a subscript is a sum, the effect of a layout change on it can be computed arithmetically. This also works
-//! where there are no specifications: outside loops, in input and output, and in arguments.
+//! A use is up to date only if three checks show it: the values of its subscripts follow the layout (`verdict`), no
+//! other edit may have changed these values (`edits`), and its consumer accepts its new shape (`shape`). Any other use
+//! is reported, and so is every mention of the array that is not a use that can be compared (`mentions`).
 
 pub mod affected;
 mod affine;
@@ -28,21 +27,23 @@ mod collect;
 mod comments;
 mod compare;
 mod disambiguate;
+mod edits;
 mod findings;
 pub mod fixes;
 mod footprint;
 mod layout;
 mod matching;
+mod mentions;
 mod out_of_date;
 mod outcome;
 mod record;
 mod recording;
-mod region;
 mod repair;
 mod report;
 pub mod rules;
 #[cfg(all(test, feature = "schema"))]
 mod schema_tests;
+mod shape;
 pub mod snapshot;
 mod spelling;
 mod statement;

@@ -259,7 +259,7 @@ pub(super) fn match_uses(
 /// count as reads.
 fn kind_group(role: &UseKind) -> UseKind {
     match role {
-        UseKind::Argument(..) | UseKind::InputOutput => UseKind::Read,
+        UseKind::Argument(..) | UseKind::InputOutput | UseKind::Sequence => UseKind::Read,
         UseKind::Inquiry(..) => UseKind::Inquiry("".into(), 0),
         other_kind => other_kind.clone(),
     }

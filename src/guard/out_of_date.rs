@@ -15,9 +15,11 @@ use std::collections::BTreeSet;
 use super::comments::{ArrayReads, CommentClaim, SpecificationComment};
 use super::compare::ProgramComparison;
 use super::layout::LayoutChange;
-use super::region::{MAX_STEPS, project_region};
 use super::report::UseClass;
 use camfort_stencil::infer::{Approximation, subscript_scheme};
+
+/// The maximum number of computation steps for comparing two stencil regions.
+const MAX_STEPS: u64 = 1 << 20;
 
 /// A file path with a line and column.
 type SourcePosition = (PathBuf, LineColumn);
@@ -62,7 +64,7 @@ impl<'c> UseOutcomes<'c> {
     /// Indexes the array uses of a comparison by their source positions.
     pub fn new(comparison: &'c ProgramComparison) -> Self {
         let mut outcomes = UseOutcomes { statements: FxHashMap::default(), references: FxHashMap::default() };
-        for array in &comparison.arrays {
+        for array in comparison.arrays.iter().filter(|array| array.layout.moves_indices() || !array.is_changed()) {
             let has_shift = array.layout.shifts_indices();
             for array_use in &array.uses {
                 let outcome = outcomes
@@ -200,4 +202,32 @@ fn lowest_offset(region: &UnionNormalForm<IntegerSet>, dimension: usize) -> Opti
         Component::Unconstrained => None,
     };
     region.schemes().iter().filter_map(lowest_in_scheme).min()
+}
+
+/// Projects a stencil region onto the dimensions in `shifts`. Each entry of `shifts` is a dimension and the shift of
+/// its offsets, in the order of the result. Returns `None` if the projection is impossible.
+fn project_region(
+    region: &UnionNormalForm<IntegerSet>,
+    shifts: &[(usize, i64)],
+) -> Option<UnionNormalForm<IntegerSet>> {
+    let mut schemes = Vec::new();
+    for scheme in region.schemes() {
+        let components =
+            shifts.iter().map(|&(dimension, shift)| shifted_component(scheme.components.get(dimension)?, shift));
+        schemes.push(Scheme::new(components.collect::<Option<_>>()?));
+    }
+    Some(UnionNormalForm::new(shifts.len(), schemes))
+}
+
+fn shifted_component(component: &Component<IntegerSet>, shift: i64) -> Option<Component<IntegerSet>> {
+    Some(match component {
+        Component::Within(offsets) if shift != 0 => {
+            let ranges = offsets
+                .ranges()
+                .iter()
+                .map(|(lower, upper)| (lower.saturating_add(shift), upper.saturating_add(shift)));
+            Component::Within(IntegerSet::from_ranges(ranges)?)
+        }
+        component => component.clone(),
+    })
 }

@@ -2,61 +2,57 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+use std::cell::LazyCell;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
-use camfort_semantics::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, SymbolType};
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{
+    BaseType, Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolType,
+};
 use camfort_source::Span;
 use camfort_syntax::*;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
-use thin_vec::ThinVec;
 
-use super::affine::{SymbolicSubscript, sum_of};
+use super::affine::{SumEvaluator, SymbolicSubscript, TextualSum, sum_of};
 use super::collect::UseCollector;
 use super::disambiguate::plain_name;
+use super::edits::integer_definitions;
+use super::footprint::UnitValues;
 use super::snapshot::{ArrayDeclaration, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact};
-use camfort_stencil::infer::Inference;
 
-/// Records the program units of a file. `file` is the name by which the comparison knows the file, and `inference`
-/// contains the file's inferred specifications.
-pub(super) fn record_units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
+/// Records the program units of a file. `file` is the name by which the comparison knows the file.
+pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<UnitSnapshot> {
     let recorder = FileRecorder::new(tree, resolved);
-    let empty_snapshot = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
-        name: tree.unit_path(id),
-        kind: unit.kind,
-        file: file.to_owned(),
-        dummies: dummies(tree, id),
-        arrays: Vec::new(),
-        statements: Arc::default(),
-        not_understood: 0,
-        footprints: None,
-        bound_dummies: Vec::new(),
-    };
-    let mut units: IndexVec<UnitId, UnitSnapshot> = tree.units.iter_enumerated().map(empty_snapshot).collect();
-    let mut computations = inference.computations.iter().peekable();
-    for id in tree.statements.indices() {
-        let mut computation = None;
-        while let Some(next) = computations.next_if(|next| next.statement <= id) {
-            computation = (next.statement == id).then_some(next).or(computation);
-        }
-        let Some(unit) = tree.unit_of[id].and_then(|unit| units.get_mut(unit)) else { continue };
-        unit.not_understood += usize::from(matches!(tree.statements[id].kind, StatementKind::Unparsed(_)));
-        unit.arrays.extend(recorder.declarations(id));
-        let Some(mut statement) = recorder.record_statement(id) else { continue };
-        if let Some(computation) = computation {
-            let texts = computation.specifications.iter().map(|specification| specification.text.clone());
-            statement.specifications = collect_exact(texts);
-        }
-        Arc::make_mut(&mut unit.statements).push(statement);
+    let mut statements_by_unit: IndexVec<UnitId, Vec<StatementId>> = tree.units.iter().map(|_| Vec::new()).collect();
+    for (id, unit) in tree.unit_of.iter_enumerated() {
+        unit.iter().for_each(|&unit| statements_by_unit[unit].push(id));
     }
-    let holds_nothing = |unit: &UnitSnapshot| {
-        unit.arrays.is_empty() && unit.statements.is_empty() && unit.dummies.is_empty() && unit.not_understood == 0
+    let record_unit = |(id, statements): (UnitId, Vec<StatementId>)| {
+        let values = LazyCell::new(|| UnitValues::new(&recorder, id, statements.clone()));
+        let mut unit = UnitSnapshot {
+            name: tree.unit_path(id),
+            kind: tree.units[id].kind,
+            file: file.to_owned(),
+            dummies: dummies(tree, id),
+            arrays: statements.iter().flat_map(|&id| recorder.declarations(id)).collect(),
+            statements: Arc::default(),
+            mentions: Vec::new(),
+            definitions: Vec::new(),
+            not_understood: 0,
+            footprints: None,
+            bound_dummies: Vec::new(),
+        };
+        for (position, &id) in statements.iter().enumerate() {
+            let evaluate = |index: &Expression| values.evaluate_in_names(FlowPosition::new(position), index);
+            recorder.record_statement(id, &evaluate, &mut unit);
+        }
+        Arc::make_mut(&mut unit.statements).shrink_to_fit();
+        unit
     };
-    units.retain(|unit| !holds_nothing(unit));
-    units.iter_mut().for_each(|unit| Arc::make_mut(&mut unit.statements).shrink_to_fit());
-    units.into_iter().collect()
+    statements_by_unit.into_iter_enumerated().map(record_unit).collect()
 }
 
 fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
@@ -105,9 +101,19 @@ impl<'t> FileRecorder<'t> {
         FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, texts, subscripts, bounds }
     }
 
-    /// Returns whether a statement is part of the definition of a derived type.
-    pub(super) fn is_in_type_definition(&self, id: StatementId) -> bool {
-        matches!(self.resolved.scope_kind(self.resolved.scope_of(id)), ScopeKind::Type(_))
+    /// Returns the name of the derived type whose definition contains a statement.
+    pub(super) fn defined_type(&self, id: StatementId) -> Option<&'t str> {
+        let ScopeKind::Type(construct) = self.resolved.scope_kind(self.resolved.scope_of(id)) else { return None };
+        let header = &self.tree.statements[*self.tree.constructs[construct].headers.first()?].kind;
+        let (StatementKind::DerivedType { name, .. } | StatementKind::Structure { name: Some(name), .. }) = header
+        else {
+            return Some("");
+        };
+        Some(self.text(name.name))
+    }
+
+    pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }
 
     pub(super) fn provenance(&self, span: Span) -> Provenance {
@@ -116,7 +122,7 @@ impl<'t> FileRecorder<'t> {
         Provenance { path: Arc::clone(&self.paths[path_index].1), start, end }
     }
 
-    pub(super) fn text(&self, name: Name) -> &str {
+    pub(super) fn text(&self, name: Name) -> &'t str {
         self.tree.names.text(name)
     }
 
@@ -205,29 +211,29 @@ impl<'t> FileRecorder<'t> {
         let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names));
         let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
         let provenance = self.provenance(entity.span);
-        let scope = self.resolved.scope_of(id);
-        if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
-            let header = *self.tree.constructs[construct].headers.first()?;
-            let type_name = if let StatementKind::DerivedType { name, .. }
-            | StatementKind::Structure { name: Some(name), .. } = &self.tree.statements[header].kind
-            {
-                self.text(name.name)
-            } else {
-                ""
-            };
+        if let Some(type_name) = self.defined_type(id) {
             let kind = match shape.dimensions.first() {
                 Some(DimensionSpec::Colon(_)) => "deferred shape",
                 _ => "explicit shape",
             };
             let array = format!("{type_name}%{}", self.text(name));
             let (type_, kind) = (self.texts.intern(""), self.texts.intern(kind));
-            return Some(ArrayDeclaration { array, type_, kind, bounds, provenance });
+            return Some(ArrayDeclaration { array, type_, kind, bounds, constant_bounds: None, provenance });
         }
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
         let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
         let (type_, kind) = (self.texts.intern(type_), self.texts.intern(declaration_kind(symbol, shape)));
-        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, provenance })
+        let values = |&Bounds { lower, upper }: &Bounds| {
+            Some(SymbolicSubscript::Section(
+                Some(TextualSum::constant(lower?)),
+                Some(TextualSum::constant(upper?)),
+                None,
+            ))
+        };
+        let named_bounds = symbol.shape.as_ref().filter(|shape| shape.has_named_bounds);
+        let constant_bounds = named_bounds.and_then(|shape| shape.bounds.iter().map(values).collect());
+        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, constant_bounds, provenance })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
@@ -239,24 +245,24 @@ impl<'t> FileRecorder<'t> {
             .count() as u32
     }
 
-    fn record_statement(&self, id: StatementId) -> Option<StatementSnapshot> {
+    /// Adds a statement to its unit. `evaluate` returns the value of an index in the statement.
+    fn record_statement(&self, id: StatementId, evaluate: SumEvaluator<'_>, unit: &mut UnitSnapshot) {
         let statement = &self.tree.statements[id];
-        let mut collector = UseCollector::new(self, id);
-        collector.collect_statement(&statement.kind);
-        let UseCollector { uses, loops, masked_spans, .. } = collector;
+        let UseCollector { uses, loops, mentions, masked_spans, .. } = UseCollector::collect(self, id, evaluate);
+        unit.not_understood += usize::from(matches!(statement.kind, StatementKind::Unparsed(_)));
+        unit.mentions.extend(mentions);
+        unit.definitions.extend(integer_definitions(self, id, &loops, &masked_spans));
         if uses.is_empty() && loops.is_empty() {
-            return None;
+            return;
         }
-        let text = self.unmasked_text(id, masked_spans);
-        Some(StatementSnapshot {
+        Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
             head: self.texts.intern(statement_head(&statement.kind, &self.tree.names)),
-            hash: fnv1a(&text) as u64,
+            hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
             depth: self.loop_depth(id),
             loops: collect_exact(loops.into_iter()),
             uses: collect_exact(uses.into_iter()),
-            specifications: ThinVec::new(),
             provenance: self.provenance(statement.span),
-        })
+        });
     }
 
     /// Returns the normalised text of a statement without the spans in `masked_spans`.

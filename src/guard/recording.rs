@@ -15,18 +15,17 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::affected::{FileWords, Relevance, relevance_of_files, retain_affected_uses};
 use super::branches::{add_configuration, configuration_views};
 use super::footprint;
+use super::mentions::add_lexical_mentions;
 use super::record::record_units;
 use super::rules;
 use super::snapshot::{Snapshot, UnitSnapshot};
 use super::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
-use camfort_stencil::computations::{self, FileReadSummaries};
-use camfort_stencil::infer::{self, DraftCache, InferenceOptions, Language};
-use camfort_stencil::{slips, summarise};
+use camfort_stencil::slips;
 
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct GuardOptions {
-    /// Whether to infer stencil specifications exactly as the original CamFort tool and its paper do.
+    /// Whether only the language of the original CamFort tool is used, which has no operators.
     pub paper: bool,
     /// The rules that `allow` comments can name.
     pub rules: Registry,
@@ -45,44 +44,39 @@ pub struct RecordedFile {
 #[derive(Debug)]
 pub struct Guard {
     options: GuardOptions,
-    drafts: DraftCache,
 }
 
 impl Analysis for Guard {
     const NAME: &'static str = "guard";
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = GuardOptions;
-    type Summary = FileReadSummaries;
+    type Summary = ();
     type Outcome = RecordedFile;
 
     fn new(options: GuardOptions) -> Self {
-        Guard { options, drafts: DraftCache::default() }
+        Guard { options }
     }
 
-    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
-        summarise(view, summaries)
-    }
+    fn summarise(&self, _: &FileView<'_>, _: &SummaryLookup<'_, ()>) {}
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> RecordedFile {
-        let (tree, names) = (view.tree(), view.names());
-        let computations = computations::loop_computations(tree, names, self.options.paper, &context.summaries);
-        let language = Language { paper: true, fixed: false };
-        let options = InferenceOptions { language, ..InferenceOptions::default() };
-        let inference = infer::infer(tree, &computations, options, &self.drafts);
+    fn analyse(&self, view: &FileView<'_>, _: &Context<'_, ()>) -> RecordedFile {
+        let tree = view.tree();
         RecordedFile {
-            units: record_units(tree, names, &inference, &paths::text(view.path())),
+            units: record_units(tree, view.names(), &paths::text(view.path())),
             spellings: name_spellings(tree),
             suppressions: Suppressions::read(&tree.source, self.options.rules),
         }
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
-        let mut result = analyse(view);
-        for configuration in configuration_views(view)[1..].iter().map(analyse) {
+        let (mut result, views) = (analyse(view), configuration_views(view));
+        for configuration in views[1..].iter().map(analyse) {
             add_configuration(&mut result.units, configuration.units);
             result.spellings.extend(configuration.spellings);
             result.suppressions.merge(configuration.suppressions);
         }
+        add_lexical_mentions(&views, &mut result.units);
+        result.units.retain(|unit| !unit.is_empty());
         result
     }
 }

@@ -4,7 +4,7 @@ use rustc_hash::FxHashMap;
 
 use super::layout::LayoutChange;
 use super::repair::UseRepair;
-use super::snapshot::{ArrayDeclaration, ArrayUse, Provenance, subscripts_text};
+use super::snapshot::{ArrayDeclaration, Provenance, subscripts_text};
 
 /// The possible verdicts on an array use, the most suspicious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -42,7 +42,6 @@ pub struct ComparedUse {
     pub unit: String,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub message: String,
-    pub notes: Vec<String>,
     pub location: Provenance,
     /// The wrong subscripts, each with a label that gives the expected subscript.
     pub wrong_subscripts: Vec<(Provenance, String)>,
@@ -52,17 +51,16 @@ pub struct ComparedUse {
 }
 
 impl ComparedUse {
-    /// Creates the report for a declaration that should have been updated but was not.
-    pub(super) fn for_declaration(declaration: &ArrayDeclaration, unit: &str, message: String) -> Self {
+    /// Creates a report that blames no subscript.
+    pub(super) fn new(class: UseClass, location: &Provenance, unit: &str, message: String) -> Self {
         ComparedUse {
-            class: UseClass::Stale,
+            class,
             unit: unit.to_owned(),
             message,
-            notes: Vec::new(),
-            location: declaration.provenance.clone(),
+            location: location.clone(),
             wrong_subscripts: Vec::new(),
             repair: None,
-            statement_location: declaration.provenance.clone(),
+            statement_location: location.clone(),
         }
     }
 }
@@ -99,10 +97,10 @@ impl ArrayReport {
         self.uses.iter().filter(|array_use| array_use.class == class).count()
     }
 
-    /// Returns whether the array's declaration changed in a way that needs no further edits, because every subscript
-    /// keeps its meaning.
+    /// Returns whether the array's declaration changed in a way that needs no further edits, because every use keeps
+    /// its meaning.
     pub fn is_harmless(&self) -> bool {
-        !self.is_changed() && self.uses.iter().all(|array_use| array_use.class >= UseClass::NotCompared)
+        !self.is_changed() && self.uses.is_empty()
     }
 
     /// Returns whether the uses of the array have to change.
@@ -110,16 +108,13 @@ impl ArrayReport {
         !self.layout.is_identity()
     }
 
-    /// Returns the report for the array of a use. If there is no report yet, creates one that records no change.
-    pub(super) fn for_use<'a>(
-        arrays: &'a mut FxHashMap<String, ArrayReport>,
-        array_use: &ArrayUse,
-    ) -> &'a mut ArrayReport {
-        arrays.entry(array_use.array.to_string()).or_insert_with(|| ArrayReport::undeclared(&array_use.array))
+    /// Returns the report for an array. If there is no report yet, creates one that records no change.
+    pub(super) fn entry<'a>(arrays: &'a mut FxHashMap<String, ArrayReport>, array: &str) -> &'a mut ArrayReport {
+        arrays.entry(array.to_owned()).or_insert_with(|| ArrayReport::undeclared(array))
     }
 
     /// Creates the report for an array whose declaration is unknown.
-    pub(super) fn undeclared(array: &str) -> ArrayReport {
+    fn undeclared(array: &str) -> ArrayReport {
         ArrayReport {
             array: array.to_owned(),
             old_declaration: None,
@@ -140,6 +135,6 @@ impl ArrayReport {
         };
         self.is_changed()
             || signature(&self.old_declaration) != signature(&self.new_declaration)
-            || self.uses.iter().any(|array_use| array_use.class < UseClass::NotCompared)
+            || !self.uses.is_empty()
     }
 }

@@ -14,6 +14,7 @@ pub const ALL: &[&Rule] = &[
     &READS_CHANGED,
     &RANGE_CHANGED,
     &FORMULA_CHANGED,
+    &SPECIFICATION_REMOVED,
 ];
 
 /// Builds the source of an example loop, given the array's declaration, the expression that reads the array, and
@@ -97,7 +98,8 @@ pub static STALE_ARRAY_USE: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a use of an array that was not updated when the array's layout changed. A subscript is
-missing or is still in its old position, or an intrinsic such as SIZE still has the old dimension number.
+missing or is still in its old position, an intrinsic such as SIZE still has the old dimension number, or two operands
+no longer conform.
 
 **Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
 but they do not catch swapped dimensions or shifted bounds.
@@ -133,8 +135,8 @@ pub static USE_NOT_COMPARED: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a use that cannot be compared with the old version, although the array's layout has
-changed. Either the use is new, or it involves the whole array in a context where the order or number of elements
-matters.
+changed. For example, the use is new, the order or number of its elements matters, an index was edited elsewhere, or
+another array inherits the bounds. It also reports each place that may be a use but cannot be resolved.
 
 **Why it matters.** The use may depend on the old layout, so review it by hand.",
     bad_example: Example::Versions {
@@ -264,9 +266,9 @@ pub static RANGE_CHANGED: Rule = Rule {
     code: "G009",
     name: "range-changed",
     explanation: "\
-**What it does.** Reports an assignment that writes another range of elements than in the base version. It also reports
-new bounds of an array, a new value of an argument that gives a callee its bounds, and a new local array that is
-written for a smaller range than is read.
+**What it does.** Reports an assignment that writes another range of elements than in the base version, or writes
+another array. It also reports new bounds of an array, a new value of an argument that gives a callee its bounds, and a
+new local array that is written for a smaller range than is read.
 
 **Why it matters.** When loops are fused, split or ported, a statement easily gets the range of its neighbour. It then
 misses a row, or overwrites a boundary.
@@ -292,4 +294,23 @@ plausible.
 must be a revision or a directory.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) + temp(i-1,j)") },
     ..READS_CHANGED
+};
+
+pub static SPECIFICATION_REMOVED: Rule = Rule {
+    code: "G011",
+    name: "specification-removed",
+    level: Level::Error,
+    explanation: "\
+**What it does.** Reports an assignment whose reads or formula changed, if the same change removes its specification of
+an array that it still reads.
+
+**Why it matters.** `check` cannot object to a comment that is gone, so a slip would pass unseen. If both changes are
+intended, remove the comment in a commit of its own.",
+    bad_example: Example::Versions {
+        before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "      != stencil diff(dim=1, at=-1/2) :: temp\n", ""),
+        after: step!("temp(nx,ny)", "temp(i,j) + temp(i-1,j)"),
+    },
+    good_example: Example::Versions { before: OLD_LOOP, after: OLD_LOOP },
+    commands: &["guard"],
+    ..Rule::DEFAULT
 };

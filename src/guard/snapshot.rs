@@ -1,5 +1,4 @@
-//! The data that guard records about a program: every array, every statement that uses an array, and every
-//! specification.
+//! The data that guard records about a program: every array, and every statement that uses an array.
 //!
 //! The source locations in a [`Snapshot`] are ignored when testing for equality.
 
@@ -16,7 +15,9 @@ use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
 use super::affine::SymbolicSubscript;
+use super::edits::IntegerDefinition;
 use super::footprint::UnitFootprints;
+use super::mentions::Mention;
 
 /// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -41,12 +42,24 @@ pub struct UnitSnapshot {
     /// The statements that use an array or open a loop, in source order. If the old and new versions of a unit are
     /// identical, they share this list, and the list holds the locations in the new version.
     pub statements: Arc<Vec<StatementSnapshot>>,
+    /// The places that may depend on an array, but hold no use that can be compared.
+    pub mentions: Vec<Mention>,
+    /// The definitions of the values that a subscript may depend on.
+    pub definitions: Vec<IntegerDefinition>,
     /// The number of unparsed statements.
     pub not_understood: usize,
     /// The reads and ranges of the statements. They are recorded only if the file differs from its other version.
     pub footprints: Option<Box<UnitFootprints>>,
     /// The dummy arguments that give the unit its bounds.
     pub bound_dummies: Vec<String>,
+}
+
+impl UnitSnapshot {
+    /// Returns whether the unit holds nothing that a comparison needs.
+    pub(super) fn is_empty(&self) -> bool {
+        let counts = [self.arrays.len(), self.statements.len(), self.dummies.len(), self.mentions.len()];
+        counts == [0; 4] && self.definitions.is_empty() && self.not_understood == 0
+    }
 }
 
 /// A source location that shares its path with the other locations in its file.
@@ -82,6 +95,8 @@ pub struct ArrayDeclaration {
     pub kind: Arc<str>,
     /// The bounds as written, one entry per dimension.
     pub bounds: Arc<[SymbolicSubscript]>,
+    /// The values of the bounds, if they are all constant and some are named.
+    pub constant_bounds: Option<Arc<[SymbolicSubscript]>>,
     pub provenance: Provenance,
 }
 
@@ -98,8 +113,6 @@ pub struct StatementSnapshot {
     pub loops: ThinVec<LoopBounds>,
     /// The array uses in the statement, from left to right.
     pub uses: ThinVec<ArrayUse>,
-    /// The specifications that are inferred for the statement.
-    pub specifications: ThinVec<String>,
     pub provenance: Provenance,
 }
 
@@ -107,7 +120,7 @@ pub struct StatementSnapshot {
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoopBounds {
     pub variable: Arc<str>,
-    /// The loop bounds, as `lower:upper:step`.
+    /// The values of the loop bounds, as `lower:upper:step`.
     pub bounds: Arc<SymbolicSubscript>,
 }
 
@@ -121,9 +134,27 @@ pub struct ArrayUse {
     pub name: Arc<str>,
     /// The subscripts, or `None` if the whole array is used.
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
+    /// The subscripts with the values of index scalars in place of their names: `i-1` for `im1`.
+    pub values: Option<Arc<[SymbolicSubscript]>>,
+    /// The dimensions that a section or a vector subscript spans, with bit 0 for the first. A whole array spans all.
+    pub spanned_dimensions: u16,
+    /// The text of the use, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
+    pub nested_text: Option<Arc<str>>,
+    pub operands: OperandSet,
     pub provenance: Provenance,
     /// The location of each subscript.
     pub places: ThinVec<Provenance>,
+}
+
+/// The arrays of a statement that are combined element by element, and so must conform.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct OperandSet {
+    /// The number of the set in its statement.
+    pub number: u32,
+    /// Whether the set has an operand that is not a variable and may be an array, such as a function result.
+    pub has_unknown_shape: bool,
+    /// Whether one array may take its bounds from another, as in `p => a`.
+    pub shares_bounds: bool,
 }
 
 /// An interner that stores each value once.
@@ -156,20 +187,21 @@ pub(super) fn collect_exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinV
     vector
 }
 
-/// The ways in which an array can be used.
+/// The ways in which an array can be used. The operands of an array expression are used as the expression is.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum UseKind {
     /// The array's value is read. This includes a whole array or a section in an elementwise expression.
     Read,
-    /// The array appears in a subscript.
-    Index,
+    /// The order and number of the elements matter, as in an array constructor or the selector of an ASSOCIATE.
+    Sequence,
     Write,
     /// The array is allocated. The subscripts of the use are the bounds.
     Allocate,
     /// The array is an actual argument. The fields are the procedure's name, and the argument's keyword or position
-    /// (from 1).
+    /// (from 1). The position is empty for an intrinsic procedure.
     Argument(Arc<str>, Arc<str>),
-    /// An intrinsic function refers to one dimension of the array, counted from 1: `size(a, 2)`, `sum(a, dim=1)`.
+    /// An intrinsic function refers to one dimension of the array, counted from 1: `size(a, 2)`, `sum(a, dim=1)`. The
+    /// number is 0 if the dimension is not a constant.
     Inquiry(Arc<str>, u32),
     /// The array is an item of an I/O statement.
     InputOutput,
@@ -199,6 +231,11 @@ pub fn subscripts_text(subscripts: Option<&[SymbolicSubscript]>) -> String {
 }
 
 impl ArrayUse {
+    /// Returns whether the use has several elements in a dimension, counted from 0.
+    pub fn spans(&self, dimension: usize) -> bool {
+        dimension < 16 && self.spanned_dimensions >> dimension & 1 == 1
+    }
+
     /// Returns the text of the reference for messages, such as `temp(i,j)`.
     pub fn text(&self) -> String {
         format!("{}{}", self.name, subscripts_text(self.subscripts.as_deref()))

@@ -1,10 +1,13 @@
-//! Decides whether one use of an array was updated correctly for the array's new dimensions.
+//! Decides whether the subscripts of one use of an array were updated correctly for the array's new dimensions.
+
+use std::borrow::Cow;
 
 use camfort_diagnostics::counts::counted;
 use rustc_hash::FxHashMap;
 
-use super::affine::{SymbolicSubscript, TextualSum, is_offset_from, names_in, renamed_sum, shifted};
-use super::layout::LayoutChange;
+use super::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, plus_scaled, renamed_sum};
+use super::changes::BoundsPair;
+use super::layout::{Growth, LayoutChange};
 use super::repair::NewSubscript;
 use super::report::UseClass;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind};
@@ -17,8 +20,6 @@ pub(super) struct UseVerdict {
     pub message: String,
     /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
     pub wrong_subscripts: Vec<(usize, String)>,
-    /// Whether the only difference may be the spelling of an index, as when `a(im1)` becomes `a(i-1)`.
-    pub may_be_rewritten: bool,
     /// The subscripts that a stale use needs, if all of them are known.
     pub repair: Option<Vec<NewSubscript>>,
 }
@@ -26,7 +27,11 @@ pub(super) struct UseVerdict {
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
     pub(super) fn new(class: UseClass, message: String) -> Self {
-        UseVerdict { class, message, wrong_subscripts: Vec::new(), may_be_rewritten: false, repair: None }
+        UseVerdict { class, message, wrong_subscripts: Vec::new(), repair: None }
+    }
+
+    pub(super) fn not_compared(message: String) -> Self {
+        UseVerdict::new(UseClass::NotCompared, message)
     }
 
     pub(super) fn up_to_date() -> Self {
@@ -40,7 +45,7 @@ pub(super) struct LoopChange {
     /// The new name of each loop variable that was renamed.
     pub renamings: FxHashMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
-    pub shift: FxHashMap<String, i64>,
+    pub shift: FxHashMap<String, TextualSum>,
 }
 
 impl LoopChange {
@@ -76,19 +81,20 @@ impl LoopChange {
             SymbolicSubscript::Section(Some(from_now), Some(to_now), step_now),
         ) = (&*old_loop.bounds, &*new_loop.bounds)
             && step == step_now
-            && let (Some(lower), Some(upper)) = (from_now.distance_from(old_first), to_now.distance_from(old_last))
-            && lower == upper
-            && lower != 0
+            && let lower = minus(from_now, old_first)
+            && lower == minus(to_now, old_last)
+            && !is_zero(&lower)
         {
             self.shift.insert(new_loop.variable.to_string(), lower);
         }
     }
 
     /// Returns the subscript that should replace `old`, in an array whose indices increased by `shift`.
-    fn expected_subscript(&self, old: &TextualSum, shift: i64) -> TextualSum {
+    fn expected_subscript(&self, old: &TextualSum, shift: &TextualSum) -> TextualSum {
         let renamed_index = renamed_sum(old, &self.renamings);
-        let shifted_loop = self.shift.iter().find(|(variable, _)| is_offset_from(&renamed_index, variable));
-        shifted(&renamed_index, shift.saturating_sub(shifted_loop.map_or(0, |(_, shift)| *shift)))
+        self.shift.iter().fold(plus_scaled(&renamed_index, 1, shift), |index, (variable, loop_shift)| {
+            plus_scaled(&index, renamed_index.coefficient(variable).saturating_neg(), loop_shift)
+        })
     }
 }
 
@@ -104,83 +110,115 @@ pub(super) struct UsePair<'s> {
     pub new: &'s ArrayUse,
     pub layout: &'s LayoutChange,
     /// The old and new bounds of the array's declaration or allocations, where they are known.
-    pub bounds: (&'s [SymbolicSubscript], &'s [SymbolicSubscript]),
+    pub bounds: Option<BoundsPair<'s>>,
     /// How the loops around the use changed.
     pub loop_change: &'s LoopChange,
-    /// The changed arrays that appear in the subscripts. Their uses are classified separately.
-    pub arrays_in_subscripts: &'s [&'s str],
+    /// Whether a section may have other bounds, because it is combined with an array that was resized. Conformity then
+    /// decides.
+    pub may_resize: bool,
 }
 
-impl UsePair<'_> {
-    /// Classifies an array use that has subscripts in the old or the new version. Whole-array uses are classified
-    /// elsewhere, with the rest of the statement.
+impl<'s> UsePair<'s> {
+    /// Classifies the subscripts of a use. A whole array counts as a section of all its elements.
     pub(super) fn verdict(self) -> UseVerdict {
         let (layout, new) = (self.layout, self.new);
-        if let (UseKind::Inquiry(_, old), UseKind::Inquiry(_, new_dimension)) = (&self.old.role, &new.role) {
-            return self.inquiry_verdict(*old, *new_dimension);
+        if self.old.subscripts.is_none() && new.subscripts.is_none() {
+            return UseVerdict::up_to_date();
         }
-        let Some(new_subscripts) = &new.subscripts else {
-            let message = format!("'{}' is now used as a whole array, but had subscripts before", new.name);
-            return UseVerdict::new(UseClass::NotCompared, message);
-        };
-        if new_subscripts.len() != layout.rank() {
+        let (old_subscripts, new_subscripts) = (self.old_subscripts(), self.new_subscripts());
+        if new_subscripts.len() != layout.rank() && (layout.is_known || layout.rank() != layout.old_rank) {
             let message = rank_mismatch_message(new, new_subscripts.len(), layout);
             let is_old = new_subscripts.len() == layout.old_rank;
             return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, message);
         }
         if !layout.is_known {
-            let message = format!("The old dimensions of '{}' cannot be matched to the new ones", new.name);
-            return UseVerdict::new(UseClass::NotCompared, message);
+            return UseVerdict::not_compared(format!(
+                "The old dimensions of '{}' cannot be matched to the new ones",
+                new.name
+            ));
         }
-        let full_sections = vec![SymbolicSubscript::Section(None, None, None); layout.old_rank];
-        let old = self.old.subscripts.as_deref().unwrap_or(&full_sections);
-        if old.len() != layout.old_rank {
-            let message = format!("'{}' had {} before", new.name, counted(old.len(), "subscript"));
-            return UseVerdict::new(UseClass::NotCompared, message);
+        if old_subscripts.len() != layout.old_rank {
+            return UseVerdict::not_compared(format!(
+                "'{}' had {} before",
+                new.name,
+                counted(old_subscripts.len(), "subscript")
+            ));
         }
-        let is_bounds = matches!(self.old.role, UseKind::Allocate | UseKind::Reshape);
-        if is_bounds && **new_subscripts == *self.bounds.1 {
+        if self.is_bounds() && self.bounds.is_some_and(|[_, new_bounds]| *new_subscripts == *new_bounds) {
             return UseVerdict::up_to_date();
         }
-        let expected = self.expected_subscripts(old, is_bounds);
-        self.compare(old, new_subscripts, &expected)
-    }
-
-    /// Returns the expected new subscripts, with `None` for a new dimension.
-    pub(super) fn expected_subscripts(
-        self,
-        old: &[SymbolicSubscript],
-        is_bounds: bool,
-    ) -> Vec<Option<SymbolicSubscript>> {
-        let expected_subscript = |(new, old_dimension): (usize, &Option<usize>)| {
-            let shift = self.layout.shift[new];
-            old_dimension.map(|old_dimension| match is_bounds {
-                true => shifted_bounds(&old[old_dimension], if self.old.role == UseKind::Reshape { 0 } else { shift }),
-                false => old[old_dimension].map(&|index| self.loop_change.expected_subscript(index, shift)),
-            })
-        };
-        self.layout.old_dimensions.iter().enumerate().map(expected_subscript).collect()
-    }
-
-    /// Returns whether two subscripts are equal, ignoring the subscripts of changed arrays inside them.
-    fn is_same_subscript(self, left: &SymbolicSubscript, right: &SymbolicSubscript) -> bool {
-        left == right || {
-            let names = self.arrays_in_subscripts;
-            let text = |index: &SymbolicSubscript| without_subscripts(&index.to_string(), names);
-            !names.is_empty() && text(left) == text(right)
+        let verdict = self.compare(&old_subscripts, &new_subscripts);
+        if verdict.class != UseClass::UpToDate && new.subscripts.is_none() {
+            return UseVerdict::not_compared(format!(
+                "'{}' is now used as a whole array, but had subscripts before",
+                new.name
+            ));
         }
+        verdict
     }
 
-    fn compare(
-        self,
-        old: &[SymbolicSubscript],
-        new_subscripts: &[SymbolicSubscript],
-        expected: &[Option<SymbolicSubscript>],
-    ) -> UseVerdict {
-        let is_wrong = |&dimension: &usize| {
-            expected[dimension]
-                .as_ref()
-                .is_some_and(|expected| !self.is_same_subscript(expected, &new_subscripts[dimension]))
+    /// Returns whether the list after the name holds bounds or extents, and not subscripts.
+    pub(super) fn is_bounds(self) -> bool {
+        matches!(self.old.role, UseKind::Allocate | UseKind::Reshape)
+    }
+
+    fn old_subscripts(self) -> Cow<'s, [SymbolicSubscript]> {
+        subscripts_of(self.old, self.layout.old_rank)
+    }
+
+    fn new_subscripts(self) -> Cow<'s, [SymbolicSubscript]> {
+        subscripts_of(self.new, self.layout.rank())
+    }
+
+    /// Returns the subscript that a current dimension should have, or `None` if the dimension is new.
+    fn expected_subscript(self, dimension: usize) -> Option<SymbolicSubscript> {
+        let old = self.old_subscripts().get((*self.layout.old_dimensions.get(dimension)?)?)?.clone();
+        let shift = &self.layout.bounds[dimension].shift;
+        Some(match self.old.role {
+            UseKind::Reshape => old,
+            UseKind::Allocate if !is_zero(shift) => {
+                SymbolicSubscript::Section(Some(old.lower()), old.upper().cloned(), None)
+                    .map(&|bound| plus_scaled(bound, 1, shift))
+            }
+            UseKind::Allocate => old,
+            _ => old.map(&|index| self.loop_change.expected_subscript(index, shift)),
+        })
+    }
+
+    /// Returns the number of elements that the section in a current dimension gained at each end, or `None` if that is
+    /// unknown.
+    pub(super) fn growth(self, dimension: usize) -> Option<Growth> {
+        use SymbolicSubscript::Section;
+        let change = self.layout.bounds.get(dimension)?;
+        let (expected, new) = (self.expected_subscript(dimension)?, self.new_subscripts().get(dimension)?.clone());
+        let (Section(old_first, old_last, old_stride), Section(first, last, stride)) = (&expected, &new) else {
+            return (expected == new).then(Growth::default);
+        };
+        let ends = |version: usize, dimension: usize| {
+            let bounds = self.bounds?[version].get(dimension)?;
+            Some([bounds.lower(), bounds.upper()?.clone()])
+        };
+        let (old_ends, new_ends) = (ends(0, self.layout.old_dimensions[dimension]?), ends(1, dimension));
+        let gain = |end: usize, old: &Option<TextualSum>, new: &Option<TextualSum>| {
+            if old.is_none() && new.is_none() {
+                return Some(change.growth[end].clone());
+            }
+            let old = old.clone().or_else(|| Some(plus_scaled(&old_ends.as_ref()?[end], 1, &change.shift)))?;
+            let new = new.clone().or_else(|| Some(new_ends.as_ref()?[end].clone()))?;
+            Some(if end == 0 { minus(&old, &new) } else { minus(&new, &old) })
+        };
+        let growth = [gain(0, old_first, first)?, gain(1, old_last, last)?];
+        (old_stride == stride && (stride.is_none() || growth.iter().all(is_zero))).then_some(growth)
+    }
+
+    fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
+        let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
+        let is_wrong = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
+            (Some(expected), new) if expected == new => false,
+            (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Section(..)) if !self.is_bounds() => {
+                !self.may_resize && self.growth(dimension) != Some(Growth::default())
+            }
+            (expected, _) => expected.is_some(),
         };
         let differing_dimensions: Vec<usize> = (0..new_subscripts.len()).filter(is_wrong).collect();
         if differing_dimensions.is_empty() {
@@ -193,37 +231,33 @@ impl UsePair<'_> {
         let expected_text = format!("{}({})", self.new.name, subscript_texts.join(","));
         let rename = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
         // Every old subscript is still in its old position.
-        let common_rank = old.len().min(new_subscripts.len());
-        let is_unchanged = |dimension: usize| {
-            self.is_same_subscript(&rename(&old[dimension]), &new_subscripts[dimension])
-                || self.is_same_subscript(&old[dimension], &new_subscripts[dimension])
-        };
-        let is_old = (0..common_rank).all(is_unchanged) && old.len() <= new_subscripts.len();
+        let is_in_old_order = old.iter().zip(new_subscripts).all(|(old, new)| old == new || rename(old) == *new);
         // The only differences are subscripts that should have shifted and did not.
-        let is_unshifted = |dimension: usize| {
-            self.layout.old_dimensions[dimension].is_some_and(|old_dimension| {
-                self.is_same_subscript(&rename(&old[old_dimension]), &new_subscripts[dimension])
-            })
+        let is_unshifted = |&dimension: &usize| {
+            !is_zero(&self.layout.bounds[dimension].shift)
+                && self.layout.old_dimensions[dimension]
+                    .is_some_and(|old_dimension| rename(&old[old_dimension]) == new_subscripts[dimension])
         };
-        let is_unmoved = !self.layout.is_identity()
-            && differing_dimensions
-                .iter()
-                .all(|&dimension| self.layout.shift[dimension] != 0 && is_unshifted(dimension));
-        let is_old = is_old && !self.layout.is_identity() || is_unmoved;
+        let is_old = is_in_old_order && old.len() <= new_subscripts.len() && self.layout.moves_indices()
+            || differing_dimensions.iter().all(is_unshifted);
         let text = self.new.text();
+        // The variable in a shift may have another name or value here.
+        let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
+        let (class, message) = if differing_dimensions.iter().any(has_unknown_shift) {
+            (
+                UseClass::NotCompared,
+                format!("The indices of '{text}' shift by a variable, which may require '{expected_text}'"),
+            )
+        } else if is_old {
+            (UseClass::Stale, format!("'{text}' was not updated: the new layout requires '{expected_text}'"))
+        } else {
+            let message = format!("'{text}' was '{}', so the new layout requires '{expected_text}'", self.old.text());
+            (UseClass::UnexplainedChange, message)
+        };
         let label = |dimension: usize| (dimension, format!("expected '{}'", subscript_texts[dimension]));
         let wrong_subscripts = differing_dimensions.into_iter().map(label).collect();
-        let (class, message) = match is_old {
-            true => (UseClass::Stale, format!("'{text}' was not updated: the new layout requires '{expected_text}'")),
-            false => {
-                let old_text = self.old.text();
-                let message = format!("'{text}' was '{old_text}', so the new layout requires '{expected_text}'");
-                (UseClass::UnexplainedChange, message)
-            }
-        };
-        let repair =
-            is_old.then(|| self.repair(new_subscripts, expected, (0..common_rank).all(is_unchanged))).flatten();
-        UseVerdict { wrong_subscripts, repair, ..UseVerdict::new(class, message) }
+        let repair = self.repair(new_subscripts, &expected, is_in_old_order).filter(|_| class == UseClass::Stale);
+        UseVerdict { class, message, wrong_subscripts, repair }
     }
 
     /// Derives each expected subscript from a present one, by moving or shifting it.
@@ -236,76 +270,21 @@ impl UsePair<'_> {
         let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
             let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
             let (current_subscript, expected) = (new_subscripts.get(position)?, expected.as_ref()?);
-            if self.is_same_subscript(current_subscript, expected) {
+            if current_subscript == expected {
                 return Some(NewSubscript { stale_position: position, shifted_text: None });
             }
             // The expected text comes from the old version, and has lost the blanks of any character constant.
             let text = expected.to_string();
-            let is_valid = self.loop_change.renamings.is_empty()
-                && self.arrays_in_subscripts.is_empty()
-                && !text.contains(['\'', '"']);
+            let is_valid = self.loop_change.renamings.is_empty() && !text.contains(['\'', '"']);
             is_valid.then_some(NewSubscript { stale_position: position, shifted_text: Some(text) })
         };
         expected.iter().enumerate().map(subscript).collect()
     }
-
-    /// Classifies a use such as `size(a, 2)` by the dimension that it names.
-    fn inquiry_verdict(self, old: u32, new_dimension: u32) -> UseVerdict {
-        let name = &self.new.name;
-        let expected = match self.layout.moves_dimensions() {
-            true => self.layout.new_dimension(old as usize - 1).map(|dimension| dimension as u32 + 1),
-            false => Some(old),
-        };
-        let (class, message) = match expected {
-            Some(expected) if expected == new_dimension => return UseVerdict::up_to_date(),
-            Some(expected) if old == new_dimension => (
-                UseClass::Stale,
-                format!("This refers to dimension {old} of '{name}', which is now dimension {expected}"),
-            ),
-            None if old as usize <= self.layout.old_rank && old == new_dimension => {
-                (UseClass::Stale, format!("This refers to dimension {old} of '{name}', which was removed"))
-            }
-            _ => (
-                UseClass::UnexplainedChange,
-                format!("This refers to dimension {new_dimension} of '{name}', but referred to dimension {old} before"),
-            ),
-        };
-        UseVerdict::new(class, message)
-    }
 }
 
-/// Removes the subscripts that follow each of the given names in `text`. Only the opening parenthesis remains.
-fn without_subscripts(text: &str, names: &[&str]) -> String {
-    let mut result = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some(offset) = rest.find('(') {
-        let (head, tail) = rest.split_at(offset);
-        result.push_str(head);
-        let is_separator = |character: char| !(character.is_ascii_alphanumeric() || character == '_');
-        let name = head.rsplit(is_separator).next().unwrap_or_default();
-        let mut depth = 0;
-        let end = tail.find(|character| {
-            depth += i32::from(character == '(') - i32::from(character == ')');
-            depth == 0
-        });
-        let skipped_length = if names.contains(&name) { end.map_or(tail.len(), |end| end + 1) } else { 1 };
-        result.push('(');
-        rest = &tail[skipped_length..];
-    }
-    result + rest
-}
-
-/// Adds `shift` to both bounds of one dimension in an ALLOCATE statement. With a shift of -1, `n` becomes `0:n-1`.
-fn shifted_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
-    match (shift, old) {
-        (0, _) => old.clone(),
-        (_, SymbolicSubscript::Index(upper)) => SymbolicSubscript::Section(
-            Some(shifted(&TextualSum::constant(1), shift)),
-            Some(shifted(upper, shift)),
-            None,
-        ),
-        (_, bounds) => bounds.map(&|bound| shifted(bound, shift)),
-    }
+/// Returns the subscripts of a use, with `:` in each dimension of a whole array.
+fn subscripts_of(array_use: &ArrayUse, rank: usize) -> Cow<'_, [SymbolicSubscript]> {
+    array_use.subscripts.as_deref().map_or_else(|| vec![SymbolicSubscript::WHOLE; rank].into(), Cow::Borrowed)
 }
 
 /// Returns the message for a use whose number of subscripts differs from the array's rank.

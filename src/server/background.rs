@@ -126,7 +126,8 @@ impl DiagnosticBoard {
         let read = |file: &Path| Baseline::parse(&files::read_text(file).ok()?, file.parent()?).ok();
         let mut findings = findings.to_vec();
         if let Some(baseline) = self.baseline.lock().unwrap_or_else(PoisonError::into_inner).as_deref().and_then(read) {
-            baseline.remove_known(&SourceTexts::new(path, document.text.as_bytes().to_vec()), &mut findings);
+            let texts = SourceTexts::new(path, document.text.as_bytes().to_vec());
+            baseline.remove_known(&texts, &mut findings, &|path| files::read(path).ok());
         }
         diagnostics(&findings, path, &document.uri, &PositionMap::new(&document.text))
     }

@@ -30,7 +30,14 @@ impl ProjectComparison<'_> {
     /// If the older version cannot be read.
     pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
         let GuardSettings { exclusions, paper_mode: paper, rules, levels } = self.settings;
-        let versions = base::open_base(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
+        let versions = base::open_base(
+            self.base,
+            self.roots,
+            self.paths.to_vec(),
+            None,
+            (options, &|_| options.clone()),
+            exclusions,
+        )?;
         let guard_options = GuardOptions { paper: *paper, rules: *rules };
         let mut recorder = ProgramRecorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
         let mut sides = recorder.record_with_base(&versions);

@@ -17,6 +17,7 @@ mod inputs_namelists;
 mod inputs_oracle;
 mod inputs_reader;
 mod inputs_soundness;
+mod layout_oracle;
 mod marked;
 mod records;
 mod requires_oracle;
@@ -104,6 +105,7 @@ fn main() -> ExitCode {
         trial!(inputs_reader::list_directed_records_are_read_as_by_gfortran, Needs::Gfortran),
         trial!(inputs_reader::formatted_records_are_read_as_by_gfortran, Needs::Gfortran),
         trial!(inputs_soundness::what_is_an_error_makes_the_program_fail, Needs::Gfortran),
+        trial!(layout_oracle::a_new_layout_gives_the_old_results_or_a_finding, Needs::Gfortran),
         trial!(requires_oracle::what_is_required_decides_whether_programs_fail, Needs::Gfortran),
         trial!(requires_running::a_program_that_runs_is_not_said_to_fail, Needs::Gfortran),
         trial!(round_trip::corpus_and_fixtures_round_trip, Needs::Nothing),

@@ -32,10 +32,7 @@ fn run_table(name: &str, options: &[&str], is_result: fn(&str) -> bool) {
             (Vec::from_iter(outcome.output.lines().filter(|line| is_result(line))), lines(['>'; 2]));
         let is_as_expected = actual.len() == expected.len()
             && actual.iter().zip(expected).all(|(line, part)| line.contains(part.trim()));
-        if !is_as_expected
-            || !outcome.notes.contains("compared in 1 changed unit")
-            || outcome.notes.contains("not be parsed")
-        {
+        if !is_as_expected || !outcome.notes.contains(" changed unit") || outcome.notes.contains("not be parsed") {
             failures += &format!("{case}\n{}{}\n", outcome.output, outcome.notes);
         }
     }
@@ -57,6 +54,13 @@ fn slips_are_shown_and_refactorings_are_not() {
 #[test]
 fn reads_and_ranges_are_compared_in_normal_form() {
     run_table("edits.txt", &[], |line| line.contains(" G008 ") || line.contains(" G009 "));
+}
+
+#[test]
+fn every_use_of_a_changed_array_is_accounted_for() {
+    run_table("layouts.txt", &[], |line| {
+        line.contains(" error: ") || line.contains(" warning: ") && line.contains(" G0")
+    });
 }
 
 #[test]

@@ -7,7 +7,7 @@ use crate::common::{Folder, Ran};
 
 fn procedure(body: &str) -> String {
     format!(
-        "subroutine s(q, p, d, e, dx, dy, n)\ninteger :: n, i, j\nreal :: q(n), d(n), p(n,n), e(n,n), dx, dy, t\n\
+        "subroutine s(q, p, d, e, dx, dy, n)\ninteger :: n, i, j\nreal :: q(0:n+1), d(n), p(n,n), e(n,n), dx, dy, t\n\
          do j = 3, n - 2\ndo i = 3, n - 2\n{body}\nend do\nend do\nend\n"
     )
 }
@@ -129,7 +129,7 @@ fn a_stencil_that_was_never_right_gets_a_note() {
     for (right, old, new, code) in [
         (FOURTH_ORDER, "- q(i-2)", "+ q(i-2)", "S031"),
         (FOURTH_ORDER, "q(i+2) - q(i-2)", "q(i+3) - q(i-3)", "S031"),
-        (ring, "p(i+1,j-1)", "p(i-1,j-1)", "S032"),
+        (ring, "p(i+1,j-1)", "p(i+1,j-2)", "S032"),
     ] {
         let wrong = right.replace(old, new);
         for command in [&["infer", "--diff"][..], &["lint", "--pedantic"]] {

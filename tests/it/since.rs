@@ -168,3 +168,135 @@ fn writing_a_baseline_resolves_a_merge_conflict() {
     assert_eq!(folder.run(&["lint", "--write-baseline"]).status, 0);
     assert_eq!(folder.text("known.txt"), clean);
 }
+
+const FILL: &str = "subroutine fill(column)\n  include 'sizes.h'\n  real :: column(levels)\n  column(4) = 1\nend\n";
+
+fn sizes(levels: u32) -> String {
+    format!("integer, parameter :: levels = {levels}\n")
+}
+
+fn procedure(name: &str, size: u32) -> String {
+    format!("subroutine {name}(cell)\n  real :: cell({size})\n  cell(4) = 1\nend subroutine\n")
+}
+
+/// Returns the exit statuses of `lint` with `--since HEAD`, and with `--staged` after all changes are staged.
+fn gate(folder: &Folder) -> [i32; 2] {
+    let since = folder.run(&["lint", "--since", "HEAD", "--error-on-warning"]).status;
+    git(folder, ".", &["add", "--all"], "");
+    [since, folder.run(&["lint", "--staged", "--error-on-warning"]).status]
+}
+
+/// Returns the exit statuses of [`gate`] for a change of files, and then that of `lint` with a baseline of the old
+/// files.
+fn gates(old: &[(&str, &str)], new: &[(&str, &str)]) -> [i32; 3] {
+    let folder = committed(old);
+    folder.run(&["lint", "--baseline", "known.txt", "--write-baseline"]);
+    new.iter().for_each(|(name, text)| fs::write(folder.path(name), text).unwrap());
+    let [since, staged] = gate(&folder);
+    [since, staged, folder.run(&["lint", "--baseline", "known.txt", "--error-on-warning"]).status]
+}
+
+#[test]
+fn an_old_note_does_not_hide_a_new_error() {
+    let module = |call: &str| {
+        format!(
+            "module m\nprivate\npublic :: run\ncontains\nsubroutine run(a)\nreal :: a(3)\n{call}\nend subroutine\n{}end\n",
+            procedure("polish", 3)
+        )
+    };
+    assert_eq!(gates(&[("a.f90", &module("a = 0"))], &[("a.f90", &module("call polish(a)"))]), [1; 3]);
+    // In a new line, the author wants to see a slip even if nothing calls it yet.
+    let correct = module("a = 0").replace("cell(4)", "cell(3)");
+    assert_eq!(gates(&[("a.f90", &correct)], &[("a.f90", &module("a = 0"))]), [1, 1, 0]);
+}
+
+#[test]
+fn a_finding_belongs_to_its_procedure() {
+    let both = |one, two| procedure("one", one) + &procedure("two", two);
+    assert_eq!(gates(&[("a.f90", &both(3, 4))], &[("a.f90", &both(4, 3))]), [1; 3]);
+    let (old, other) = (both(4, 3), procedure("three", 4));
+    let with_two = other.clone() + &procedure("two", 3);
+    assert_eq!(
+        gates(&[("a.f90", &old), ("b.f90", &other)], &[("a.f90", &procedure("one", 4)), ("b.f90", &with_two)]),
+        [0; 3]
+    );
+    assert_eq!(gates(&[("a.f90", &old), ("b.f90", &other)], &[("b.f90", &with_two)]), [1; 3], "a copy is new");
+    assert_eq!(gates(&[("a.f90", &old)], &[("a.f90", &old.replace("two", "second"))])[..2], [0; 2]);
+}
+
+#[test]
+fn a_new_includer_does_not_make_a_finding_new() {
+    let includer = |name| procedure(name, 3).replace("cell(4) = 1", "include 'set.h'");
+    assert_eq!(
+        gates(&[("m.f90", &includer("one")), ("set.h", "cell(4) = 1\n")], &[("a.f90", &includer("two"))]),
+        [0; 3]
+    );
+}
+
+#[test]
+fn each_version_has_its_own_settings() {
+    let source = procedure("fill", 0).replace("(0)", "(LEVELS)");
+    let folder = committed(&[("a.F90", &source), ("camfort.toml", "defines = ['LEVELS=4']")]);
+    edit(&folder, "camfort.toml", "4", "3");
+    assert_eq!(gate(&folder), [1; 2]);
+    fs::write(folder.path("camfort.toml"), "exclude = ['a.F90']").unwrap();
+    assert_eq!(folder.run(&["lint", "--staged"]).status, 1);
+}
+
+#[test]
+fn the_staged_baseline_counts() {
+    let folder = committed(&[("a.f90", &procedure("one", 4)), ("camfort.toml", "baseline = 'known.txt'")]);
+    folder.run(&["lint", "--write-baseline"]);
+    edit(&folder, "a.f90", "cell(4)", "cell(3)");
+    assert_eq!(gate(&folder), [1; 2]);
+    folder.run(&["lint", "--write-baseline"]);
+    assert_eq!(folder.run(&["lint", "--staged"]).status, 1);
+    assert_eq!(gate(&folder), [0; 2]);
+}
+
+#[test]
+fn each_version_has_its_own_headers() {
+    let files = |levels| committed(&[("src/a.f90", FILL), ("inc/sizes.h", &sizes(levels))]);
+    let folder = files(4);
+    fs::write(folder.path("src/sizes.h"), sizes(3)).unwrap();
+    assert_eq!(gate(&folder), [1; 2], "an untracked header");
+    let folder = files(3);
+    fs::remove_file(folder.path("inc/sizes.h")).unwrap();
+    edit(&folder, "src/a.f90", "include 'sizes.h'", &sizes(3));
+    assert_eq!(gate(&folder), [0; 2], "a removed header");
+}
+
+#[cfg(unix)]
+#[test]
+fn each_version_has_its_own_links() {
+    let folder = committed(&[("a.f90", FILL), ("big.h", &sizes(4)), ("small.h", &sizes(3))]);
+    std::os::unix::fs::symlink("big.h", folder.path("sizes.h")).unwrap();
+    git(&folder, ".", &["add", "."], "");
+    git(&folder, ".", &["commit", "--quiet", "--message", "Link"], "");
+    fs::remove_file(folder.path("sizes.h")).unwrap();
+    std::os::unix::fs::symlink("small.h", folder.path("sizes.h")).unwrap();
+    assert_eq!(gate(&folder), [1; 2]);
+}
+
+#[test]
+fn each_version_has_its_own_submodules() {
+    let library = committed(&[("sizes.h", &sizes(4)), ("old.f90", &procedure("old", 3))]);
+    let folder = committed(&[("a.f90", FILL)]);
+    git(&folder, ".", &["submodule", "--quiet", "add", library.path(".").to_str().unwrap(), "lib"], "");
+    git(&folder, ".", &["commit", "--quiet", "--message", "Library"], "");
+    assert_eq!(gate(&folder), [0; 2]);
+    edit(&folder, "lib/sizes.h", "4", "3");
+    git(&folder, "lib", &["commit", "--quiet", "--all", "--message", "Smaller"], "");
+    assert_eq!(gate(&folder), [1; 2]);
+}
+
+#[test]
+fn guard_compares_the_staged_files() {
+    let old = "subroutine s\n  real :: t(4,3)\n  t(1,2) = 0\nend\n";
+    let folder = committed(&[("a.f90", old)]);
+    edit(&folder, "a.f90", "4,3", "3,4");
+    assert_eq!(folder.run(&["guard", "--staged"]).status, 0);
+    git(&folder, ".", &["add", "."], "");
+    fs::write(folder.path("a.f90"), old).unwrap();
+    assert_eq!(folder.run(&["guard", "--staged"]).status, 1);
+}

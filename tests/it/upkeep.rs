@@ -183,7 +183,7 @@ fn a_distant_array_is_specified_where_it_is_read() {
     let distant = inferred(&body(&format!("{slope}\n{factor}"), 7));
     assert_eq!(distant, procedure(&body(&format!("!= access diff(dim=1, at=1/2) :: a\n{slope}\n{factor}"), 7)));
     // Only the root shows the weights.
-    let split = inferred(&body("t = a(i+1)\nr = a(i)", 7));
+    let split = inferred(&body("t = a(i+1)\nr = a(i)", 7).replace("t*r", "(t - r)"));
     assert!(split.matches("!= ").count() == 1 && split.contains(":: a; readOnce, pointed :: b\nb(i) ="), "{split}");
     let limited = inferred(&body("t = a(i+1)\nr = abs(a(i))*c(i)", 7));
     assert!(

@@ -1,15 +1,15 @@
 //! Collects the array references of one assignment. A section on the right side becomes an offset from the origin.
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, assignment_of, is_statement_function};
-use camfort_semantics::names::PartClass;
+use camfort_semantics::names::{PartClass, TypeCategory};
 use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::visit::{Access, Visitor, walk_expression, walk_reference};
-use camfort_syntax::{Expression, ExpressionKind, Identifier, Reference};
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Identifier, Reference};
 
-use super::model::{ElementRead, inquiry_atom, origin_atom, plus_scaled, triplet};
+use super::model::{ElementRead, inquiry_atom, origin_atom, range_ends, triplet};
 use super::region::GuardedRegion;
 use super::values::UnitValues;
-use crate::affine::{SymbolicSubscript, TextualSum};
+use crate::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
 use crate::collect::reference_span;
 use crate::snapshot::Provenance;
 
@@ -23,21 +23,22 @@ pub(super) struct Designator {
 }
 
 impl Designator {
-    /// Evaluates a reference, unless it calls a function. An unknown name with a list counts as an array.
+    /// Evaluates a reference, unless it calls a function. An unknown name with a list counts as an array if its
+    /// arguments can be subscripts.
     pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition, reference: &Reference) -> Option<Self> {
         let (file, id) = (values.file, values.flow.statements[position]);
         let classes = file.resolved.classify(file.tree, id, reference);
         let shapes = file.resolved.part_shapes(file.tree, id, reference);
-        let full_section = SymbolicSubscript::Section(None, None, None);
         let (mut names, mut subscripts, mut bounds) = (Vec::new(), Vec::new(), Vec::new());
         for ((part, class), shape) in reference.parts.iter().zip(classes).zip(shapes) {
             let symbol = values.symbol(position, part.name.name).filter(|_| names.is_empty());
             names.push(file.text(symbol.map_or(part.name.name, |symbol| file.resolved.symbol(symbol).name)));
             match (class, part.lists.first()) {
+                (PartClass::Unknown, Some(list)) if !may_be_subscripts(values, position, list) => return None,
                 (PartClass::Array { .. } | PartClass::Unknown, Some(list)) => {
                     subscripts.extend(list.items.iter().map(|argument| values.evaluate_subscript(position, argument)));
                 }
-                (PartClass::Array { rank }, None) => subscripts.extend((0..rank).map(|_| full_section.clone())),
+                (PartClass::Array { rank }, None) => subscripts.extend((0..rank).map(|_| SymbolicSubscript::WHOLE)),
                 (PartClass::Scalar | PartClass::Substring | PartClass::Constant | PartClass::Unknown, _) => {}
                 _ => return None,
             }
@@ -45,7 +46,7 @@ impl Designator {
                 let [lower, upper] = [dimension.lower, dimension.upper].map(|bound| bound.map(TextualSum::constant));
                 SymbolicSubscript::Section(lower, upper, None)
             }));
-            bounds.resize(subscripts.len(), full_section.clone());
+            bounds.resize(subscripts.len(), SymbolicSubscript::WHOLE);
         }
         let location = file.provenance(reference_span(reference));
         Some(Designator { name: names.join("%"), subscripts, bounds, location })
@@ -73,6 +74,11 @@ impl Designator {
         })
     }
 
+    /// Returns the distance between the ends of a section, if both are written and it has no stride.
+    fn length(&self, dimension: usize) -> Option<TextualSum> {
+        range_ends(&self.subscripts[dimension]).map(|(first, last)| minus(last, first))
+    }
+
     /// Returns the indices of the element that an elementwise assignment reads for the origin of `target`.
     pub(super) fn indices_for(&self, target: &Designator) -> Vec<SymbolicSubscript> {
         let mut indices = self.indices();
@@ -90,10 +96,34 @@ impl Designator {
                 let distance = plus_scaled(&index, -1, &target.bound(start, "lbound", target_dimension));
                 index = plus_scaled(&self.bound(first, "lbound", dimension), factor, &distance);
             }
-            indices[dimension] = SymbolicSubscript::Index(index);
+            // A section that is longer or shorter than the target keeps the difference.
+            let lengths = self.length(dimension).zip(target.length(target_dimension));
+            indices[dimension] =
+                match lengths.map(|(own, expected)| minus(&own, &expected)).filter(|excess| !is_zero(excess)) {
+                    Some(excess) => triplet(index.clone(), plus_scaled(&index, 1, &excess), None),
+                    None => SymbolicSubscript::Index(index),
+                };
         }
         indices
     }
+}
+
+/// Returns whether the list after an unknown name has nothing that a subscript cannot be.
+fn may_be_subscripts(values: &UnitValues<'_>, position: FlowPosition, list: &ArgumentList) -> bool {
+    let context = values.context(position);
+    let is_matrix = |value: &Expression| {
+        let is_section = |subscript: &&Argument| subscript.expression().is_none();
+        context.rank(value) > Some(1)
+            || matches!(&value.kind, ExpressionKind::Reference(array) if array.arguments().filter(is_section).count() > 1)
+    };
+    let may_be_index = |value: &Expression| {
+        context.type_of(value).is_none_or(|type_| type_.category == TypeCategory::Integer)
+            && !context.is_derived(value)
+            && !is_matrix(value)
+    };
+    let may_be_subscript =
+        |argument: &Argument| argument.keyword.is_none() && argument.expression().is_none_or(may_be_index);
+    !list.items.is_empty() && list.items.iter().all(may_be_subscript)
 }
 
 /// An assignment, with its indices in terms of the loop counters.

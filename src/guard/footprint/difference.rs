@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Rule};
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::formula::compare_formulas;
 use super::model::{ElementRead, Footprint, FootprintKind, inquiry_atom, range_ends, swept_over_origins};
 use super::pairing::{TargetFootprints, adjacent_union};
 use crate::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
-use crate::rules::{RANGE_CHANGED, READS_CHANGED};
+use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
 use crate::snapshot::{Provenance, subscripts_text};
 
 /// The number of items that a message lists before it only counts them.
@@ -97,10 +97,9 @@ pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetF
     let is_split = |whole: &Footprint, rest: &[Footprint]| rest.iter().any(|part| part.is_fragment_of(whole));
     let formula_change =
         || (!is_split(old, &leftovers.old) && !is_split(new, &leftovers.new)).then(|| compare_formulas(old, new))?;
-    let mut changes = vec![
-        compare_ranges(&old_footprint, &new_footprint),
-        compare_reads(old, new, leftovers).or_else(formula_change),
-    ];
+    let stencil_change = compare_reads(old, new, leftovers).or_else(formula_change);
+    let lost_specification = stencil_change.as_ref().and_then(|_| lost_specification(old, new));
+    let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), stencil_change, lost_specification];
     changes.extend(pairs.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
     // A statement that moved into a branch may have been copied into the other branches too.
     let is_copy = |copy: &&Footprint| {
@@ -109,6 +108,18 @@ pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetF
     };
     changes.extend(leftovers.new.iter().filter(is_copy).map(|copy| compare_ranges(old, copy)));
     changes.into_iter().flatten().collect()
+}
+
+/// Reports the arrays that a changed assignment still reads, but no longer has a specification for.
+fn lost_specification(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
+    let is_lost = |array: &&String| !new.specified_arrays.contains(array) && new.read_arrays().contains(array.as_str());
+    let arrays: Vec<String> = old.specified_arrays.iter().filter(is_lost).cloned().collect();
+    let names = quoted_list(arrays.iter().cloned());
+    let message =
+        format!("The assignment to '{}' was changed, and its specification of {names} was removed", new.target);
+    let remark = "restore the specification, or let `infer --update` rewrite it".to_owned();
+    (!arrays.is_empty())
+        .then(|| FootprintChange::new(&SPECIFICATION_REMOVED, &new.location, message, remark, vec![names]))
 }
 
 /// Extends the range of `main_footprint` towards that of `counterpart` by the iterations that were peeled off, and also
@@ -236,6 +247,29 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
         gained.values().min_by_key(|provenance| provenance.location()).or(remaining_read).unwrap_or(&new.location);
     let change = FootprintChange::new(&READS_CHANGED, provenance, message, clauses.join("; "), difference);
     Some(change.with_citations(remaining_read.into_iter(), "this array is read at fewer offsets"))
+}
+
+/// Reports the assignments without a counterpart that store the same reads in another array.
+pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChange> {
+    let key = |footprint: &Footprint| {
+        let reads = Vec::from_iter(footprint.reads.keys().filter(|read| read.name != footprint.target).cloned());
+        (!footprint.range.is_empty() && !reads.is_empty())
+            .then(|| (footprint.region_hash, footprint.range.clone(), reads))
+    };
+    let mut old_targets = FxHashMap::from_iter(unpaired.old.iter().filter_map(|old| Some((key(old)?, &old.target))));
+    let change = |new: &Footprint| {
+        let old_target = old_targets.remove(&key(new)?).filter(|&target| *target != new.target)?;
+        let message = format!("'{}' is written in place of '{old_target}'", new.target);
+        let difference = vec![old_target.clone(), new.target.clone()];
+        Some(FootprintChange::new(
+            &RANGE_CHANGED,
+            &new.location,
+            message,
+            "the reads are the same".to_owned(),
+            difference,
+        ))
+    };
+    unpaired.new.iter().filter_map(change).collect()
 }
 
 /// Compares the arguments of two calls for the dummy arguments that are `bounds` in the callee.

@@ -24,6 +24,8 @@ mod versions;
 
 pub use difference::FootprintChange;
 pub use model::UnitFootprints;
+pub(super) use model::{range_ends, swept_range};
 pub(super) use record::{bound_dummies, record_footprints};
+pub(super) use values::UnitValues;
 pub use versions::FootprintComparison;
 pub(super) use versions::compare;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::formula::FootprintFormula;
-use crate::affine::{SumText, SymbolicSubscript, TextualSum, replace_names};
+use crate::affine::{SymbolicSubscript, TextualSum, operand_text, plus_scaled, replace_names};
 use crate::snapshot::{Provenance, subscripts_text};
 
 /// The footprints of a program unit, with the facts that are needed to compare them.
@@ -47,6 +47,8 @@ pub(super) struct Footprint {
     pub reads: BTreeMap<ElementRead, Provenance>,
     /// The arithmetic of an assignment that reads a neighbour.
     pub formula: Option<FootprintFormula>,
+    /// The arrays that a specification comment describes for the assignment.
+    pub specified_arrays: Vec<String>,
     /// A hash of the conditions that the range does not express, or 0 if there are none.
     pub region_hash: u64,
     pub location: Provenance,
@@ -142,18 +144,6 @@ pub(super) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> Str
     format!("{function}({array},{})", dimension + 1)
 }
 
-/// Returns `sum + factor * addend`, which is one atom if a number overflows.
-pub(super) fn plus_scaled(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
-    let opaque_sum = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
-    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque_sum)
-}
-
-/// Returns the text of a sum, in parentheses unless it is a number or an atom.
-pub(super) fn operand_text(sum: &TextualSum) -> String {
-    let is_atom = sum.constant_term() == 0 && matches!(sum.single_term(), Some((_, 1)));
-    if is_atom || sum.as_constant().is_some() { SumText(sum).to_string() } else { format!("({})", SumText(sum)) }
-}
-
 /// Returns the indices `first:last:step`. A step of 1 or -1 is omitted, and the lower end then comes first.
 pub(super) fn triplet(first: TextualSum, last: TextualSum, step: Option<TextualSum>) -> SymbolicSubscript {
     match step.as_ref().map_or(Some(1), TextualSum::as_constant) {
@@ -164,7 +154,7 @@ pub(super) fn triplet(first: TextualSum, last: TextualSum, step: Option<TextualS
 }
 
 /// Returns the least and the greatest index of a range without gaps.
-pub(super) fn range_ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSum)> {
+pub(crate) fn range_ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSum)> {
     match range {
         SymbolicSubscript::Index(index) => Some((index, index)),
         SymbolicSubscript::Section(Some(lower), Some(upper), None) => Some((lower, upper)),
@@ -208,7 +198,7 @@ pub(super) fn substituted_subscript(
 }
 
 /// Returns the indices that a subscript takes while an atom runs through `values`: `2:n+1` for `i+1` and `1:n`.
-pub(super) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
+pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
     let SymbolicSubscript::Section(Some(first), Some(last), step) = values else {
         return substituted_subscript(subscript, &|name| values.upper().filter(|_| name == atom).cloned());
     };

@@ -1,6 +1,7 @@
 //! Computes the footprints of the units of a file.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
@@ -9,21 +10,22 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::limits;
+use camfort_stencil::attach::specified_arrays;
 use camfort_stencil::formula::{ElementId, ElementSite, Formula, Inlining};
 use camfort_stencil::indices::{LowerBounds, ScalarMemo, ValueContext};
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Reference, StatementKind, UnitKind};
+use camfort_syntax::{Reference, StatementId, StatementKind, UnitKind};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::assignment::{Designator, EvaluatedAssignment};
 use super::formula::FootprintFormula;
 use super::model::{
-    ElementRead, Footprint, FootprintKind, UnitFootprints, origin_atom, plus_scaled, substituted_subscript, swept_range,
+    ElementRead, Footprint, FootprintKind, UnitFootprints, origin_atom, substituted_subscript, swept_range,
 };
 use super::region::GuardedRegion;
 use super::values::{UnitValues, as_counter, counter_atom, counters_in};
-use crate::affine::{SymbolicSubscript, TextualSum, names_in, shifted};
+use crate::affine::{SymbolicSubscript, TextualSum, names_in, plus_scaled, shifted};
 use crate::branches::configuration_views;
 use crate::record::FileRecorder;
 use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
@@ -73,7 +75,7 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
 }
 
 fn configuration_footprints(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
-    let (mut shapes, mut units) = (FxHashMap::default(), Vec::new());
+    let (mut shapes, mut units, specifications) = (FxHashMap::default(), Vec::new(), specified_arrays(file.tree));
     let (procedures, lower_bounds) =
         (&FileProcedures::new(file.tree, file.resolved), &LowerBounds::new(file.tree, file.resolved));
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
@@ -98,7 +100,9 @@ fn configuration_footprints(file: &FileRecorder<'_>) -> Vec<(String, UnitFootpri
             is_summarising: false,
             memo,
         };
-        recorder.record_assignments(&|position| Formula::new(&scalars, procedures, position, Inlining::WithoutReads));
+        recorder.record_assignments(&specifications, &|position| {
+            Formula::new(&scalars, procedures, position, Inlining::WithoutReads)
+        });
         let footprints = UnitFootprints { constants: values.constants.take(), ..recorder.footprints };
         units.push((unit, recorder.arrays, footprints));
     }
@@ -131,7 +135,7 @@ impl UnitRecorder<'_, '_> {
             // A component has no symbol, but a variable may have the same name.
             let symbol = values
                 .symbol(position, entity.name.name)
-                .filter(|_| !file.is_in_type_definition(values.flow.statements[position]));
+                .filter(|_| file.defined_type(values.flow.statements[position]).is_none());
             self.footprints.temporaries.extend(symbol.filter(|&symbol| values.is_local(symbol)).map(|_| name.clone()));
             let evaluate =
                 |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| values.evaluate(position, bound));
@@ -190,7 +194,11 @@ impl UnitRecorder<'_, '_> {
     }
 
     /// Records the assignments to arrays, and those scalar assignments whose value flows into no other footprint.
-    fn record_assignments<'t>(&mut self, formula_at: &dyn Fn(FlowPosition) -> SitedFormula<'t>) {
+    fn record_assignments<'t>(
+        &mut self,
+        specifications: &[(RangeInclusive<StatementId>, String)],
+        formula_at: &dyn Fn(FlowPosition) -> SitedFormula<'t>,
+    ) {
         let positions = self.values.flow.statements.indices();
         let assignments: BTreeMap<_, _> = positions
             .filter_map(|position| Some((position, EvaluatedAssignment::new(self.values, position)?)))
@@ -206,6 +214,9 @@ impl UnitRecorder<'_, '_> {
                 if footprint.reads_neighbour() {
                     footprint.formula = self.formula(formula_at(root), target, region);
                 }
+                let id = self.values.flow.statements[root];
+                let own_specifications = specifications.iter().filter(|(statements, _)| statements.contains(&id));
+                footprint.specified_arrays = own_specifications.map(|(_, array)| array.clone()).collect();
                 footprints.insert(root, footprint);
             }
         }
@@ -315,6 +326,7 @@ impl UnitRecorder<'_, '_> {
             loops: indices.iter().map(header).collect(),
             reads: reads.collect(),
             formula: None,
+            specified_arrays: Vec::new(),
             region_hash: region.residual_hash,
             location,
         }

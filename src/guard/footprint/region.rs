@@ -6,9 +6,9 @@ use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
 use rustc_hash::FxHashMap;
 
-use super::model::{contiguous_union, plus_scaled, range_ends, triplet};
+use super::model::{contiguous_union, range_ends, triplet};
 use super::values::{UnitValues, as_counter};
-use crate::affine::{SymbolicSubscript, TextualSum, shifted, text_of};
+use crate::affine::{SymbolicSubscript, TextualSum, plus_scaled, shifted, text_of};
 
 /// The number of enclosing constructs, and of branches in each, that identify a region.
 const MAX_CONTEXT: usize = 16;

@@ -14,8 +14,8 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
-use super::model::{operand_text, triplet};
-use crate::affine::{SumText, SymbolicSubscript, TextualSum, names_in, sum_with, text_of};
+use super::model::{substituted_subscript, triplet};
+use crate::affine::{SumText, SymbolicSubscript, TextualSum, names_in, operand_text, sum_with, text_of};
 use crate::record::FileRecorder;
 use crate::snapshot::subscripts_text;
 
@@ -47,11 +47,11 @@ pub(super) fn counters_in(text: &str) -> BTreeSet<usize> {
 }
 
 /// The loop counters and index scalars of a unit.
-pub(super) struct UnitValues<'t> {
+pub(crate) struct UnitValues<'t> {
     pub file: &'t FileRecorder<'t>,
     pub flow: UnitFlow,
     /// The counters in source order.
-    pub counters: Vec<Counter>,
+    pub(super) counters: Vec<Counter>,
     /// The named constants in the expressions that were evaluated.
     pub constants: RefCell<FxHashMap<String, i64>>,
     /// The value that each assignment to an index scalar stores.
@@ -60,7 +60,7 @@ pub(super) struct UnitValues<'t> {
 
 impl<'t> UnitValues<'t> {
     /// Evaluates the loop headers and scalar assignments of a unit in source order.
-    pub(super) fn new(file: &'t FileRecorder<'t>, unit: UnitId, statements: Vec<StatementId>) -> Self {
+    pub(crate) fn new(file: &'t FileRecorder<'t>, unit: UnitId, statements: Vec<StatementId>) -> Self {
         let FileRecorder { tree, resolved, .. } = *file;
         let mut effects = effects(tree, resolved, &statements);
         // The effects omit the scalars in loop bounds, allocations and most arguments.
@@ -88,8 +88,7 @@ impl<'t> UnitValues<'t> {
     }
 
     pub(super) fn context(&self, position: FlowPosition) -> ExpressionContext<'t> {
-        let FileRecorder { tree, resolved, .. } = *self.file;
-        ExpressionContext { tree, resolved, statement: self.flow.statements[position] }
+        self.file.context(self.flow.statements[position])
     }
 
     pub(super) fn symbol(&self, position: FlowPosition, name: Name) -> Option<SymbolId> {
@@ -186,6 +185,22 @@ impl<'t> UnitValues<'t> {
 
     pub(super) fn evaluate_subscript(&self, position: FlowPosition, argument: &Argument) -> SymbolicSubscript {
         SymbolicSubscript::from_argument(argument, &|expression| self.evaluate(position, expression))
+    }
+
+    /// Evaluates an index in terms of the program's own names. A scalar is replaced only by a single value without
+    /// array references, whose text a new layout could change.
+    pub(crate) fn evaluate_in_names(&self, position: FlowPosition, index: &Expression) -> TextualSum {
+        let names = &self.file.tree.names;
+        let plain_value = |operand: &Expression| {
+            let ExpressionKind::Reference(reference) = &operand.kind else { return None };
+            let value = self.scalar_value(position, reference)?;
+            let is_plain = !value.atoms().any(|atom| atom.contains(['(', '{']));
+            let value = substituted_subscript(&SymbolicSubscript::Index(value), &|atom| self.counter_name(atom));
+            value.upper().filter(|_| is_plain).cloned()
+        };
+        sum_with(index, names, &|operand| {
+            plain_value(operand).unwrap_or_else(|| TextualSum::atom(text_of(operand, names)))
+        })
     }
 
     fn reference_text(&self, position: FlowPosition, reference: &Reference) -> String {

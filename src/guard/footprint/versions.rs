@@ -7,11 +7,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use similar::Algorithm;
 
 use super::difference::{self, FootprintChange};
-use super::model::{
-    ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, plus_scaled, substituted_subscript,
-};
+use super::model::{ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript};
 use super::pairing::TargetFootprints;
-use crate::affine::{SymbolicSubscript, TextualSum, names_in, renamed_text, shifted};
+use crate::affine::{SymbolicSubscript, TextualSum, names_in, plus_scaled, renamed_text, shifted};
 use crate::aligned::AlignedVersions;
 use crate::calls::{ProceduresByName, dummy_name};
 use crate::changes::ChangedArrays;
@@ -51,7 +49,7 @@ pub(crate) fn compare(
             result.renamings.push(format!("assumed in '{}': {}", units[1].name, assumptions.join(", ")));
         }
         let reshaped_arrays =
-            arrays_of(units[1]).filter(|(_, array)| arrays.is_changed(array)).map(|(name, _)| name).collect();
+            arrays_of(units[1]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();
         let old = &renamed_footprints(old, &names);
         result.changes.push(UnitVersions { units, old, new, reshaped_arrays, calls }.changes());
     }
@@ -112,7 +110,7 @@ struct UnitVersions<'a, 's> {
     units: [&'a UnitSnapshot; 2],
     old: &'a UnitFootprints,
     new: &'a UnitFootprints,
-    /// The arrays whose layout changed. The rules G001 to G006 compare their uses.
+    /// The arrays whose subscripts have to change. The rules G001 to G006 compare their uses.
     reshaped_arrays: FxHashSet<&'a str>,
     calls: &'a ProceduresByName<'a, 's>,
 }
@@ -132,6 +130,7 @@ impl UnitVersions<'_, '_> {
         for footprint in new {
             targets.entry((footprint.kind, footprint.target.clone())).or_default().new.push(footprint);
         }
+        let mut unpaired = TargetFootprints::default();
         for ((kind, target), mut rest) in targets {
             if kind == FootprintKind::Call {
                 changes.extend(self.changed_arguments(&target, rest));
@@ -140,7 +139,16 @@ impl UnitVersions<'_, '_> {
             for (old, new) in self.pair_footprints(&mut rest) {
                 changes.extend(difference::compare_pair(&old, &new, &rest));
             }
+            unpaired.old.append(&mut rest.old);
+            unpaired.new.append(&mut rest.new);
         }
+        // A temporary that only one version has replaces nothing.
+        let is_lasting = |footprint: &Footprint, own: &UnitFootprints, other: &UnitFootprints| {
+            !own.temporaries.contains(&footprint.target) || other.bounds.contains_key(&footprint.target)
+        };
+        unpaired.old.retain(|footprint| is_lasting(footprint, self.old, self.new));
+        unpaired.new.retain(|footprint| is_lasting(footprint, self.new, self.old));
+        changes.extend(difference::changed_targets(&unpaired));
         changes
     }
 

@@ -46,7 +46,7 @@ pub fn lower_harmless(file: &FileContext<'_>, program: Option<&ProgramModel>, fi
         let reasons: Option<Vec<_>> =
             consequences.sites(&finding.location).map(|site| consequences.harmless_reason(finding, &site)).collect();
         if let Some(reason) = reasons.into_iter().flatten().max() {
-            finding.lower_severity(reason);
+            reason.lower(finding);
         }
     }
 }

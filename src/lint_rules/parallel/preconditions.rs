@@ -7,7 +7,7 @@
 use camfort_semantics::flow::{canonical_symbol, is_statement_function};
 use camfort_semantics::names::{Symbol, SymbolId};
 use camfort_semantics::procedures::listed_names;
-use camfort_semantics::values::accesses::DataAccess;
+use camfort_semantics::values::accesses::{AccessLoopId, DataAccess, LoopCounter};
 use camfort_syntax::directives::DirectiveLeaf::{
     self, Atomic, Critical, Distribute, Do, Kernels, Loop, Ordered, Parallel, Sections, Serial, Simd, Single, Target,
     Task, Taskloop, Teams,
@@ -76,11 +76,34 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         let mut flow = VariableFlow::new(self.effects, self.advice.construct_index, self.advice.symbol);
         if !flow.sets_before_use(clause == NewClause::FirstPrivate) {
             Some(format!("the region may use a value of '{name}' that the same iteration or thread has not set"))
+        } else if clause == NewClause::LastPrivate && !flow.is_set_by_every_iteration() {
+            Some(format!("the last iteration may not set all of '{name}'"))
         } else if clause == NewClause::LastPrivate {
-            (!flow.is_set_by_every_iteration()).then(|| format!("the last iteration may not set all of '{name}'"))
+            self.may_lose_earlier_value()
+                .then(|| format!("'{name}' would lose its earlier value if the loop has no iteration"))
         } else {
             flow.may_be_used_afterwards().then(|| format!("the value of '{name}' may be needed after the region"))
         }
+    }
+
+    /// Tests whether the variable may have a value before the construct, and a loop of the construct may be empty.
+    fn may_lose_earlier_value(&self) -> bool {
+        let (file, statements) = (&self.nest.file.accesses, &self.construct.statements);
+        let unit = file.unit(self.nest.unit_id);
+        let may_be_empty = |&id: &AccessLoopId| {
+            let bounds = unit.loops[id].counter.as_ref().and_then(LoopCounter::bounds);
+            bounds.and_then(|(first, last)| last.distance_from(first)).is_none_or(|distance| distance < 0)
+        };
+        let is_repeated = unit.cycle_around(statements.start).is_some()
+            || self.construct.loops.first().is_some_and(|&id| unit.loops[id].parent.is_some());
+        let is_earlier_write = |access: &DataAccess| {
+            access.variable.symbol == self.advice.symbol
+                && access.kind.may_change()
+                && access.statement < statements.start
+        };
+        let is_fresh =
+            file.procedures.is_local(self.nest.unit_id, self.variable) && !self.variable.is_saved && !is_repeated;
+        self.construct.loops.iter().any(may_be_empty) && (!is_fresh || unit.accesses.iter().any(is_earlier_write))
     }
 
     /// Returns all possible accesses of the construct to the variable.

@@ -5,8 +5,8 @@
 //!
 //! 1. The repository is the nearest directory with a `.git` entry. A clone cannot contain such an entry, whereas git's
 //!    own search also accepts a committed directory that looks like a bare repository.
-//! 2. Only the subcommands of [`GitQuery`] run. They read objects, references and the index, and never the work tree,
-//!    so they apply no filter. Hooks and the file system monitor are turned off.
+//! 2. Only the subcommands of [`GitQuery`] run. They read objects, references and the index, and only list the work
+//!    tree, so they apply no filter. Hooks and the file system monitor are turned off.
 //! 3. A missing object cannot be fetched. Every transport is forbidden, and git has no search path on which it could
 //!    find `git fetch`. This also holds for versions that do not know `GIT_NO_LAZY_FETCH`.
 //!
@@ -51,6 +51,8 @@ pub(super) enum GitQuery<'q> {
     Inventory { commit: &'q str, size_limit: u64 },
     /// Requests the entries of the index, separated by NUL.
     Index,
+    /// Requests the paths that are neither tracked nor ignored, separated by NUL.
+    Untracked,
     /// Requests the objects whose ids are written to standard input.
     Objects,
 }
@@ -112,6 +114,7 @@ impl Repository {
                 .args(["rev-list", "--objects", "--no-object-names", "--no-walk", "--missing=print"])
                 .args([&format!("--filter=blob:limit={size_limit}"), commit, "--"]),
             GitQuery::Index => command.args(["ls-files", "--stage", "-z"]),
+            GitQuery::Untracked => command.args(["ls-files", "--others", "--exclude-standard", "-z"]),
             GitQuery::Objects => command.args(["cat-file", "--batch"]),
         };
         command

@@ -9,12 +9,12 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use camfort_diagnostics::paths;
 use camfort_source::HeaderChoice;
-use camfort_source::dependencies::record_header;
+use camfort_source::dependencies::{record_header, untraced};
 use rustc_hash::FxHashMap;
 
 use super::digest::digest;
 use super::discovery::{self, Exclusions};
-use super::files;
+use super::files::Files;
 use super::layout::ProgramLayout;
 
 /// The extensions of files that exist to be included.
@@ -36,6 +36,10 @@ struct HeaderIndex {
     directories: Vec<PathBuf>,
     exclusions: Arc<Exclusions>,
     working_directory: PathBuf,
+    /// The contents of the files in the version that is searched.
+    contents: Files,
+    /// The files of that version that are not on the disk.
+    removed_files: Vec<PathBuf>,
     /// All files by their names. The directories are walked on first use.
     files: OnceLock<FxHashMap<OsString, Vec<PathBuf>>>,
     /// Whether many include file names occur in several directories. Computed on first use.
@@ -49,6 +53,21 @@ struct HeaderIndex {
 impl HeaderSearch {
     /// Creates a search below these directories. It skips the subdirectories that the search for sources skips.
     pub fn new(directories: &[PathBuf], exclusions: Arc<Exclusions>) -> Self {
+        HeaderSearch::with_contents(directories, exclusions, Files::default(), Vec::new())
+    }
+
+    /// Returns the same search in another version of the files, which also has `removed_files`.
+    pub(super) fn in_version(&self, contents: Files, removed_files: Vec<PathBuf>) -> Self {
+        let Some(index) = &self.0 else { return HeaderSearch::default() };
+        HeaderSearch::with_contents(&index.directories, Arc::clone(&index.exclusions), contents, removed_files)
+    }
+
+    fn with_contents(
+        directories: &[PathBuf],
+        exclusions: Arc<Exclusions>,
+        contents: Files,
+        removed_files: Vec<PathBuf>,
+    ) -> Self {
         let mut directories: Vec<PathBuf> = directories.iter().map(|directory| paths::canonical(directory)).collect();
         directories.sort();
         directories.dedup();
@@ -56,6 +75,8 @@ impl HeaderSearch {
             directories,
             exclusions,
             working_directory: std::env::current_dir().unwrap_or_default(),
+            contents,
+            removed_files,
             files: OnceLock::new(),
             has_variants: OnceLock::new(),
             layout: OnceLock::new(),
@@ -70,7 +91,14 @@ impl HeaderSearch {
     /// Returns a search with the same exclusions below other directories.
     #[must_use]
     pub fn with_directories(&self, directories: &[PathBuf]) -> Self {
-        let relocate = |index: &Arc<HeaderIndex>| HeaderSearch::new(directories, Arc::clone(&index.exclusions));
+        let relocate = |index: &Arc<HeaderIndex>| {
+            HeaderSearch::with_contents(
+                directories,
+                Arc::clone(&index.exclusions),
+                index.contents.clone(),
+                index.removed_files.clone(),
+            )
+        };
         self.0.as_ref().map(relocate).unwrap_or_default()
     }
 
@@ -171,7 +199,8 @@ impl HeaderIndex {
         let suffix = paths::strip_root(Path::new(""), Path::new(name));
         let same_name_files = suffix.file_name().and_then(|file_name| self.files().get(file_name));
         let matching_paths = same_name_files.into_iter().flatten().filter(|path| path.ends_with(&suffix));
-        let hashed_paths = matching_paths.filter_map(|path| Some((path.clone(), digest(&files::read(path).ok()?))));
+        let hashed_paths = matching_paths
+            .filter_map(|path| Some((path.clone(), digest(&untraced(|| self.contents.read(path)).ok()?))));
         let candidates: HeaderCandidates = Arc::new(hashed_paths.collect());
         cache().insert(name.to_owned(), Arc::clone(&candidates));
         candidates
@@ -181,6 +210,8 @@ impl HeaderIndex {
         self.files.get_or_init(|| {
             let walk = |directory: &PathBuf| discovery::files_of_any_kind(directory, &self.exclusions);
             let mut all_files: Vec<PathBuf> = self.directories.iter().flat_map(walk).collect();
+            let is_searched = |path: &&PathBuf| self.exclusions.includes(&self.directories, path);
+            all_files.extend(self.removed_files.iter().filter(is_searched).cloned());
             all_files.sort();
             all_files.dedup();
             let mut by_name: FxHashMap<OsString, Vec<PathBuf>> = FxHashMap::default();

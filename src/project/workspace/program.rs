@@ -8,7 +8,7 @@ use camfort_diagnostics::paths;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
-use super::revision::{self, MAX_INCLUDE_BYTES, Revision};
+use super::revision::{MAX_INCLUDE_BYTES, Revision};
 use super::{SourceOptions, files};
 
 /// A file of a program.
@@ -49,10 +49,7 @@ impl Program {
 
     /// Returns whether a file of this program is unchanged in the other version, where its contents are `bytes`.
     pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
-        match &self.revision {
-            Some(revision) => !revision.different_files.contains_key(&file.path),
-            None => self.options.files.read(&file.path).is_ok_and(|own_bytes| own_bytes == bytes),
-        }
+        self.options.files.read(&file.path).is_ok_and(|own_bytes| own_bytes == bytes)
     }
 
     /// Returns the lower-case file stems of the non-Fortran files that differ between this program and `other`. A
@@ -61,7 +58,7 @@ impl Program {
         let stem = |path: &Path| path.file_stem().map(|stem| stem.to_string_lossy().to_lowercase());
         let is_not_fortran = |path: &Path| !discovery::is_fortran(path);
         if let Some(revision) = &self.revision {
-            let paths = revision.different_files.keys();
+            let paths = revision.changed_paths().chain(other.revision.iter().flat_map(Revision::changed_paths));
             return paths.filter(|path| is_not_fortran(path)).filter_map(|path| stem(path)).collect();
         }
         let non_fortran_files = |program: &Program| {
@@ -152,22 +149,22 @@ pub fn versions_from_directory(
     Ok(Versions { old: program(programs.0, base_options, roots.0), new: program(programs.1, options.clone(), roots.1) })
 }
 
-/// Pairs the files that were found at these paths with their version in a revision of the repository that contains the
-/// first path.
-///
-/// # Errors
-///
-/// When there is no such revision.
+/// Pairs the files that were found at these paths, or else their `staged` versions, with their versions in a revision.
+/// The two `options` read the old and the new version.
 pub fn versions_from_revision(
-    name: &str,
+    revision: Revision,
+    staged: Option<Revision>,
     named_paths: &[PathBuf],
     files: Vec<PathBuf>,
-    options: &SourceOptions,
+    [old_options, options]: [&SourceOptions; 2],
     exclusions: &Exclusions,
-) -> anyhow::Result<Versions> {
-    let revision = revision::read(name, named_paths.first().map_or(Path::new("."), PathBuf::as_path))?;
-    let current_program = Program::relative_to_directory(files, options, &revision.root);
-    Ok(Versions { old: revision_program(revision, named_paths, options, exclusions), new: current_program })
+) -> Versions {
+    let mut new = Program::relative_to_directory(files, options, &revision.root);
+    if let Some(index) = staged {
+        new.files.retain(|file| index.contains(&file.path));
+        (new.options, new.revision) = (index.source_options(options), Some(index));
+    }
+    Versions { old: revision_program(revision, named_paths, old_options, exclusions), new }
 }
 
 /// Creates the program of a revision. Unchanged files are read from the work tree.

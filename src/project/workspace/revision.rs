@@ -3,6 +3,9 @@
 //! Git supplies only objects and the listing of the index (module `git`). Contents are compared here, byte for byte,
 //! and an unchanged file is read from the disk. Nothing is fetched, so it is an error if the clone lacks the revision,
 //! one of its source files, or a file that these include. A partial clone may lack all other files.
+//!
+//! A revision has its own symbolic links and the commits of its submodules. Of the files that git does not track, it
+//! has only the ignored ones, which are taken to be generated.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -23,6 +26,11 @@ const MAX_BYTES: u64 = 64 << 20;
 /// The maximum size of an included file that is read from a revision, in bytes.
 pub(super) const MAX_INCLUDE_BYTES: u64 = 4 << 20;
 
+/// The beginnings of git's modes for a regular file, a symbolic link and a submodule.
+const FILE_MODE: &str = "100";
+const LINK_MODE: &str = "120";
+const SUBMODULE_MODE: &str = "160";
+
 /// The files that differ between a revision and the work tree, each with its contents in the revision, or `None` if the
 /// file was added later.
 pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
@@ -37,11 +45,99 @@ pub struct Revision {
     files: Vec<PathBuf>,
     /// The files that differ between this revision and the work tree.
     pub(super) different_files: Arc<DifferentFiles>,
+    /// The paths that the revision has in another form than the work tree.
+    paths: Arc<DifferentPaths>,
     /// The files whose contents this clone lacks, each with whether an analysis has tried to read it.
     unavailable: Arc<BTreeMap<PathBuf, AtomicBool>>,
 }
 
+/// The differences between the directory trees of a revision and the work tree.
+#[derive(Clone, Debug, Default)]
+struct DifferentPaths {
+    /// The revision's symbolic links that the work tree lacks or points elsewhere, each with its target.
+    links: HashMap<PathBuf, PathBuf>,
+    /// The untracked files and the added submodules.
+    absent: HashSet<PathBuf>,
+}
+
+impl DifferentPaths {
+    /// Follows the revision's own links in a path. Returns `None` if the path has none.
+    fn follow_links(&self, path: &Path) -> Option<PathBuf> {
+        /// The number of links in one path at which Linux gives up too.
+        const MAX_LINKS: usize = 40;
+        let follow_one = |path: &PathBuf| {
+            path.ancestors().find_map(|ancestor| {
+                let directory = paths::canonical(ancestor.parent()?);
+                let target = directory.join(self.links.get(&directory.join(ancestor.file_name()?))?);
+                Some(paths::normalised(&target.join(path.strip_prefix(ancestor).ok()?)))
+            })
+        };
+        let start = (!self.links.is_empty()).then(|| paths::normalised(path));
+        std::iter::successors(start, follow_one).skip(1).take(MAX_LINKS).last()
+    }
+
+    /// Returns the key of a file in the revision.
+    fn resolve(&self, path: &Path, different_files: &DifferentFiles) -> PathBuf {
+        let path = self.follow_links(path).unwrap_or_else(|| paths::normalised(path));
+        // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
+        if different_files.contains_key(&path) || self.absent.contains(&path) { path } else { paths::canonical(&path) }
+    }
+
+    /// Returns the contents of a resolved path in the revision, or `None` if they are those on the disk.
+    fn contents(&self, key: &Path, different_files: &DifferentFiles) -> Option<io::Result<Vec<u8>>> {
+        let is_absent = || key.ancestors().any(|ancestor| self.absent.contains(ancestor));
+        let contents = different_files.get(key).cloned().or_else(|| is_absent().then_some(None))?;
+        Some(contents.ok_or_else(|| io::ErrorKind::NotFound.into()))
+    }
+}
+
 impl Revision {
+    /// Returns the revision's version of a file, or `None` if it is the one on the disk.
+    pub fn different_contents(&self, path: &Path) -> Option<io::Result<Vec<u8>>> {
+        self.paths.contents(&self.paths.resolve(path, &self.different_files), &self.different_files)
+    }
+
+    /// Returns the paths that the revision has with other contents than the work tree.
+    pub(super) fn changed_paths(&self) -> impl Iterator<Item = &PathBuf> {
+        self.different_files.keys().chain(self.paths.links.keys())
+    }
+
+    /// Adds the links and the submodules in a listing of this revision, and marks the untracked files as absent.
+    /// `read_submodule` reads a submodule, given its directory and its commit.
+    fn add_structure(
+        &mut self,
+        repository: &Repository,
+        listing: &[u8],
+        read_submodule: &dyn Fn(&Path, &str) -> anyhow::Result<Revision>,
+    ) -> anyhow::Result<()> {
+        let links = objects(listing, LINK_MODE).collect();
+        let is_different = |path: &Path, target: &[u8]| path.read_link().ok() != Some(path_from_bytes(target));
+        let links = read_blobs(repository, &self.name, links, &is_different)?.into_iter();
+        let links = links.map(|(path, target)| (path, path_from_bytes(&target))).collect();
+        let untracked_files = repository.output(GitQuery::Untracked)?;
+        let untracked_files = untracked_files.split(|&byte| byte == 0).filter(|path| !path.is_empty());
+        let own_links: HashSet<PathBuf> = objects(listing, LINK_MODE).map(|(path, _)| self.root.join(path)).collect();
+        let untracked_files = untracked_files.map(|path| self.root.join(path_from_bytes(path)));
+        let absent =
+            untracked_files.filter(|path| self.files.binary_search(path).is_err() && !own_links.contains(path));
+        let mut paths = DifferentPaths { links, absent: absent.collect() };
+        for (path, commit) in objects(listing, SUBMODULE_MODE) {
+            let directory = self.root.join(&path);
+            // A submodule that is not checked out is missing from both versions.
+            if directory.join(".git").exists() && paths::canonical(&directory) == directory {
+                let submodule =
+                    read_submodule(&directory, commit).with_context(|| format!("submodule '{}'", path.display()))?;
+                self.files.extend(submodule.files);
+                Arc::make_mut(&mut self.different_files).extend(Arc::unwrap_or_clone(submodule.different_files));
+                paths.links.extend(submodule.paths.links.clone());
+                paths.absent.extend(submodule.paths.absent.iter().cloned());
+            }
+        }
+        self.files.sort();
+        self.paths = Arc::new(paths);
+        Ok(())
+    }
+
     /// Returns whether the revision has a version of a file.
     pub fn contains(&self, path: &Path) -> bool {
         self.files.binary_search(&paths::canonical(path)).is_ok()
@@ -73,26 +169,25 @@ impl Revision {
         sources
     }
 
-    /// Returns options that read files as they were in the revision. A file that git does not track, such as a
-    /// generated file or a file in a submodule, is read from the disk.
+    /// Returns options that read files as they were in the revision.
     pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
         let (different_files, unavailable) = (Arc::clone(&self.different_files), Arc::clone(&self.unavailable));
-        let roots = options.roots.clone();
-        let read = move |path: &Path| {
-            // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
-            let revision_path =
-                Some(paths::normalised(path)).filter(|path| different_files.get(path).is_some_and(Option::is_some));
-            let key = revision_path.unwrap_or_else(|| paths::canonical(path));
+        let (roots, paths) = (options.roots.clone(), Arc::clone(&self.paths));
+        let files = Files::new(move |path| {
+            let key = paths.resolve(path, &different_files);
             if let Some(is_needed) = unavailable.get(&key) {
                 is_needed.store(true, Ordering::Relaxed);
             }
-            match different_files.get(&key) {
-                Some(Some(bytes)) => Ok(bytes.clone()),
-                None if roots.contains(path) => files::read(path),
-                Some(None) | None => Err(io::Error::from(io::ErrorKind::NotFound)),
+            let link_target = paths.follow_links(path);
+            match paths.contents(&key, &different_files) {
+                _ if link_target.is_some() && !roots.contains_real_path(&key) => Err(io::ErrorKind::NotFound.into()),
+                Some(contents) => contents,
+                None if link_target.is_some() || roots.contains(path) => files::read(&key),
+                None => Err(io::ErrorKind::NotFound.into()),
             }
-        };
-        SourceOptions { files: Files::new(read), ..options.clone() }
+        });
+        let removed_files = self.changed_paths().filter(|path| path.symlink_metadata().is_err()).cloned().collect();
+        SourceOptions { headers: options.headers.in_version(files.clone(), removed_files), files, ..options.clone() }
     }
 
     /// Checks that the analysis of the revision was complete.
@@ -128,12 +223,13 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     };
     let (revision_paths, tracked_paths) = (listed_paths(&tree), listed_paths(&repository.output(GitQuery::Index)?));
     // Files that were added later do not exist in the revision.
-    let mut different_files: DifferentFiles =
-        tracked_paths.difference(&revision_paths).map(|path| (root.join(path), None)).collect();
+    let added_paths = Vec::from_iter(tracked_paths.difference(&revision_paths).map(|path| root.join(path)));
+    let (added_submodules, added_files): (Vec<_>, Vec<_>) = added_paths.into_iter().partition(|path| path.is_dir());
+    let mut different_files: DifferentFiles = added_files.into_iter().map(|path| (path, None)).collect();
     let source_inventory = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete_message)?;
     let other_inventory = inventory(&repository, &commit, MAX_INCLUDE_BYTES).with_context(incomplete_message)?;
     let (mut files, mut wanted_blobs, mut unavailable) = (Vec::new(), Vec::new(), BTreeMap::new());
-    for (path, id) in tree.split(|&byte| byte == 0).filter_map(blob) {
+    for (path, id) in objects(&tree, FILE_MODE) {
         let (file, is_source) = (root.join(&path), discovery::is_fortran(&path));
         match if is_source { &source_inventory } else { &other_inventory }.get(id) {
             Some(Availability::Present) => wanted_blobs.push((path, id)),
@@ -152,7 +248,11 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     different_files.extend(different_blobs(&repository, name, wanted_blobs)?);
     files.sort();
     let (different_files, unavailable) = (Arc::new(different_files), Arc::new(unavailable));
-    Ok(Revision { name: name.to_owned(), root, files, different_files, unavailable })
+    let mut revision =
+        Revision { name: name.to_owned(), root, files, different_files, unavailable, paths: Arc::default() };
+    revision.add_structure(&repository, &tree, &|directory, commit| read(commit, directory))?;
+    Arc::make_mut(&mut revision.paths).absent.extend(added_submodules);
+    Ok(revision)
 }
 
 /// Reads a revision to compare findings with. Renamed files appear under their names in `staged`, or else in the work
@@ -200,12 +300,17 @@ pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::
 pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let (root, index) = (repository.root().to_path_buf(), repository.output(GitQuery::Index)?);
-    let staged_blobs = index.split(|&byte| byte == 0).filter_map(blob);
-    let mut files = Vec::from_iter(staged_blobs.clone().map(|(path, _)| root.join(path)));
+    let mut files = Vec::from_iter(objects(&index, FILE_MODE).map(|(path, _)| root.join(path)));
     files.sort();
-    let wanted_blobs = staged_blobs.filter(|(path, _)| is_comparable(&root.join(path))).collect();
-    let different_files = Arc::new(different_blobs(&repository, "the index", wanted_blobs)?);
-    Ok(Revision { root, files, different_files, ..Revision::default() })
+    let is_removed_source =
+        |path: &Path| discovery::is_fortran(path) && path.parent().is_some_and(Path::is_dir) && !path.exists();
+    let is_wanted = |path: &Path| is_comparable(path) || is_removed_source(path);
+    let wanted_blobs = objects(&index, FILE_MODE).filter(|(path, _)| is_wanted(&root.join(path))).collect();
+    let name = "the index".to_owned();
+    let different_files = Arc::new(different_blobs(&repository, &name, wanted_blobs)?);
+    let mut revision = Revision { name, root, files, different_files, ..Revision::default() };
+    revision.add_structure(&repository, &index, &|directory, commit| read(commit, directory))?;
+    Ok(revision)
 }
 
 /// Returns whether a path in the work tree is a regular file within the size limit.
@@ -241,15 +346,15 @@ fn split_entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     Some((path_from_bytes(&entry[tab_offset + 1..]), std::str::from_utf8(&entry[..tab_offset]).ok()?))
 }
 
-/// Returns the path and id of the regular file in an [entry](split_entry), or `None` for a link or submodule.
-fn blob(text: &[u8]) -> Option<(PathBuf, &str)> {
-    let (path, fields) = split_entry(text)?;
-    // The fields are `MODE KIND ID` in a tree, and `MODE ID STAGE` in the index.
-    let id = fields.split_ascii_whitespace().skip(1).find(|&field| field != "blob")?;
-    let is_file = fields.starts_with("100");
-    // A crafted tree can have an entry named `..`.
-    let is_inside = path.components().all(|component| matches!(component, Component::Normal(_)));
-    (is_file && is_inside).then_some((path, id))
+/// Returns the path and id of each [entry](split_entry) of a listing whose mode starts with `mode`.
+fn objects<'l>(listing: &'l [u8], mode: &'l str) -> impl Iterator<Item = (PathBuf, &'l str)> {
+    listing.split(|&byte| byte == 0).filter_map(split_entry).filter_map(move |(path, fields)| {
+        // The fields are `MODE KIND ID` in a tree, and `MODE ID STAGE` in the index.
+        let id = fields.split_ascii_whitespace().skip(1).find(|field| !matches!(*field, "blob" | "commit"))?;
+        // A crafted tree can have an entry named `..`.
+        let is_inside = path.components().all(|component| matches!(component, Component::Normal(_)));
+        (fields.starts_with(mode) && is_inside).then_some((path, id))
+    })
 }
 
 /// Returns the id of the commit that a revision name refers to.
@@ -267,7 +372,19 @@ fn commit_id(repository: &Repository, name: &str) -> anyhow::Result<String> {
 
 /// Returns the contents of the blobs that differ from their files in the work tree.
 fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &str)>) -> anyhow::Result<DifferentFiles> {
-    let mut different_files = DifferentFiles::new();
+    let is_different = |path: &Path, bytes: &[u8]| files::read(path).ok().as_deref() != Some(bytes);
+    let different_blobs = read_blobs(repository, name, blobs, &is_different)?;
+    Ok(different_blobs.into_iter().map(|(path, bytes)| (path, Some(bytes))).collect())
+}
+
+/// Reads blobs, and returns those that `is_wanted` accepts, each with its path in the work tree.
+fn read_blobs(
+    repository: &Repository,
+    name: &str,
+    blobs: Vec<(PathBuf, &str)>,
+    is_wanted: &dyn Fn(&Path, &[u8]) -> bool,
+) -> anyhow::Result<Vec<(PathBuf, Vec<u8>)>> {
+    let mut wanted_blobs = Vec::new();
     let mut command = repository.command(GitQuery::Objects);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = command.spawn().context("cannot start git")?;
@@ -289,12 +406,12 @@ fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &st
         output.read_exact(&mut bytes).context("git ended early")?;
         bytes.pop();
         let path = repository.root().join(path);
-        if files::read(&path).ok().as_ref() != Some(&bytes) {
-            different_files.insert(path, Some(bytes));
+        if is_wanted(&path, &bytes) {
+            wanted_blobs.push((path, bytes));
         }
     }
     drop(output);
     let _ = child.wait();
     let _ = writer.join();
-    Ok(different_files)
+    Ok(wanted_blobs)
 }

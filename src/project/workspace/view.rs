@@ -90,13 +90,15 @@ impl<'p> FileView<'p> {
     /// Returns the view of the file as compiled with OpenMP. Returns `None` unless the file has directives and also
     /// uses `!$` lines or `_OPENMP`.
     pub fn with_openmp(&self) -> Option<FileView<'p>> {
+        (!self.tree().source.directives.is_empty() && self.depends_on_openmp()).then(|| self.in_openmp_build())
+    }
+
+    /// Returns whether the file has `!$` lines or mentions `_OPENMP`.
+    pub fn depends_on_openmp(&self) -> bool {
         let source = &self.tree().source;
-        let has_sentinel =
-            || source.comments.iter().any(|comment| is_conditional_line(source.texts.bytes(comment.span)));
         let has_macro = |text: &SourceText| memchr::memmem::find(&text.bytes, b"_OPENMP").is_some();
-        let is_different =
-            !source.directives.is_empty() && (has_sentinel() || source.texts.all().iter().any(has_macro));
-        is_different.then(|| self.in_openmp_build())
+        source.comments.iter().any(|comment| is_conditional_line(source.texts.bytes(comment.span)))
+            || source.texts.all().iter().any(has_macro)
     }
 
     /// Returns a new view of the file as compiled with OpenMP, even if that makes no difference.

@@ -20,6 +20,8 @@ pub use position::{denote_finding, finding, name_span, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};
 pub(crate) use stranded::stranded_message;
 
+use std::ops::RangeInclusive;
+
 use camfort_diagnostics::Finding;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
@@ -99,6 +101,21 @@ pub(crate) fn specified_spans(tree: &Tree) -> Vec<Span> {
     let comments = comment_texts(tree);
     let statement = |text: &SpecificationText| tree.statements.get(statement_below(&comments, text));
     specification_texts(&comments).iter().filter_map(statement).map(|statement| statement.span).collect()
+}
+
+/// Returns each array that a specification names, in lower case, with the statements that the specification covers.
+pub fn specified_arrays(tree: &Tree) -> Vec<(RangeInclusive<StatementId>, String)> {
+    let (comments, mut arrays) = (comment_texts(tree), Vec::new());
+    for text in specification_texts(&comments) {
+        let first = statement_below(&comments, &text);
+        if let (Ok(parsed), Ok(construct_end)) = (parse(&text.text), attachment_target(tree, first))
+            && let SpecificationLine::Specification(specification) = parsed.line
+        {
+            let last = construct_end.unwrap_or_else(|| statements_on_line(tree, first).end - 1);
+            arrays.extend(specification.variables.iter().map(|name| (first..=last, name.text.to_ascii_lowercase())));
+        }
+    }
+    arrays
 }
 
 /// Parses one specification comment above the statement `next`, and adds the result or the error to `result`.

@@ -228,7 +228,8 @@ impl<'f> Evaluation<'f> {
     }
 
     /// Returns a denominator as a number times one symbol. The number is 1 if a term has that coefficient, as in
-    /// `4 - step`. Otherwise it is the constant term, unless that is a small regularisation, or the largest coefficient.
+    /// `4 - step`. Otherwise it is the constant term, unless that is a small regularisation, or the largest
+    /// coefficient.
     fn as_monomial(&mut self, sum: Polynomial, id: NodeId) -> Option<Polynomial> {
         let magnitude = |(_, coefficient): &(Monomial, Rational)| *coefficient.max(&-coefficient);
         let magnitudes = || sum.terms().iter().map(magnitude);

@@ -74,7 +74,8 @@ impl Tree {
         self.source.statements.get(id.index()).is_some_and(|statement| statement.is_fypp_generated)
     }
 
-    /// Returns the constructs that contain a statement, the innermost first. A header is in the construct that it opens.
+    /// Returns the constructs that contain a statement, the innermost first. A header is in the construct that it
+    /// opens.
     pub fn constructs_around(&self, id: StatementId) -> impl Iterator<Item = &Construct> + Clone {
         self.construct_ids_around(id).map(|construct| &self.constructs[construct])
     }

@@ -30,8 +30,9 @@ const ENTRY_OVERHEAD: i64 = 64;
 
 /// The settings of a connection. Its page cache of 32 MB holds the index of the keys and one batch of writes.
 const SETTINGS: &str = "PRAGMA synchronous = OFF; PRAGMA cache_size = -32000; PRAGMA page_size = 8192";
-const SCHEMA: &str = "
-    CREATE TABLE IF NOT EXISTS entries (position INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, value BLOB NOT NULL)";
+const COLUMNS: &str = "entries (position INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, value BLOB NOT NULL)";
+/// Returns the definitions of all tables, views, indices and triggers.
+const SCHEMA: &str = "SELECT group_concat(sql) FROM sqlite_schema";
 const SELECT: &str = "SELECT value, (SELECT max(position) FROM entries) - position FROM entries WHERE key = ?1";
 const LAST_POSITION: &str = "SELECT coalesce(max(position), 0) FROM entries";
 const INSERT: &str = "INSERT OR REPLACE INTO entries VALUES (?1, ?2, ?3)";
@@ -101,12 +102,20 @@ impl Database {
             Ok(_) => return Err(DatabaseError::Damaged),
             Err(_) => create_private_file(directory, &path)?,
         }
+        // Opening a pipe would block.
+        if fs::symlink_metadata(directory.join(JOURNAL_NAME)).is_ok_and(|metadata| !metadata.is_file()) {
+            return Err(DatabaseError::Damaged);
+        }
         // SQLite would read a relative path that starts with `file:` as a URI.
         let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
         let connection = Connection::open_with_flags(std::path::absolute(path)?, flags)?;
         connection.busy_timeout(LOCK_TIMEOUT)?;
         connection.execute_batch(SETTINGS)?;
-        connection.execute_batch(SCHEMA)?;
+        connection.execute_batch(&format!("CREATE TABLE IF NOT EXISTS {COLUMNS}"))?;
+        // A planted view or trigger could make a statement run for ever.
+        if connection.query_row(SCHEMA, [], |row| row.get::<_, String>(0))? != format!("CREATE TABLE {COLUMNS}") {
+            return Err(DatabaseError::Damaged);
+        }
         Ok(Database { connection, max_bytes })
     }
 

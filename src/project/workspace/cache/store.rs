@@ -234,6 +234,18 @@ mod tests {
     }
 
     #[test]
+    fn a_database_with_another_schema_is_replaced() {
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let endless_view = "CREATE VIEW entries AS WITH RECURSIVE rows(position, key, value) AS
+            (SELECT 1, 0, 0 UNION ALL SELECT position + 1, 0, 0 FROM rows) SELECT * FROM rows";
+        let connection = rusqlite::Connection::open(directory.path().join("entries.sqlite"));
+        connection.and_then(|connection| connection.execute_batch(endless_view)).expect("the directory can be written");
+        assert_eq!(open(directory.path(), "").get::<u8>(1), None);
+        open(directory.path(), "").put(1, &7u8);
+        assert_eq!(open(directory.path(), "").get::<u8>(1), Some(7));
+    }
+
+    #[test]
     fn a_changed_byte_makes_an_entry_absent() {
         let directory = tempfile::tempdir().expect("a temporary directory");
         open(directory.path(), "").put(1, &"value of the entry");

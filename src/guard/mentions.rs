@@ -1,0 +1,187 @@
+//! The places that may depend on the layout of an array, but hold no use that can be compared.
+//!
+//! Name resolution cannot tell which array such a place concerns, so it is matched by name and reported as not
+//! compared. A clean run therefore does not rest on code that was not read.
+
+use std::sync::Arc;
+
+use camfort_project::workspace::FileView;
+use camfort_source::{LineRole, Span, is_name_byte, line_role};
+use rustc_hash::FxHashMap;
+
+use super::changes::ChangedArrays;
+use super::disambiguate::plain_name;
+use super::layout::LayoutChange;
+use super::record::FileRecorder;
+use super::report::{ArrayReport, ComparedUse, UseClass};
+use super::snapshot::{Provenance, Snapshot, UnitSnapshot, unqualified_name};
+
+/// A name that may stand for a changed array, or for something that contains one.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Mention {
+    pub(super) kind: MentionKind,
+    /// The name in lower case. A component starts with `%`.
+    pub(super) name: Arc<str>,
+    pub(super) provenance: Provenance,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum MentionKind {
+    /// A variable or component whose declaration was not found.
+    Unresolved,
+    /// A word on a line that no analysed configuration compiles.
+    Uncompiled,
+    /// A word with subscripts in an OpenMP or OpenACC directive.
+    Directive,
+    /// A COMMON block in a COMMON statement.
+    CommonBlock,
+    /// A derived type whose components are constructed or transferred together.
+    Structure,
+    /// A procedure that gets arguments which cannot be compared, for example through a generic name.
+    Procedure,
+    /// A function with an array result, as `function::result`.
+    FunctionResult,
+}
+
+/// Adds the words on the lines that are not part of any statement to their units. `views` are the configurations of one
+/// file, the primary one first.
+pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnapshot]) {
+    for view in views {
+        let (tree, texts) = (view.tree(), view.texts());
+        let inactive_spans = tree.source.inactive_spans.iter().filter(|_| view.configuration().is_primary());
+        let root = texts.root();
+        let lines = inactive_spans
+            .filter(|&&span| texts.is_in_root(span))
+            .flat_map(|span| root.line_at(span.start)..=root.line_at(span.end.saturating_sub(1)))
+            .filter(|&line| line_role(root.line(line), tree.source.form) == LineRole::Code)
+            .filter(|&line| !views.iter().any(|view| view.is_active(&root.path, line)));
+        let code = lines.map(|line| {
+            let length = root.line(line).iter().take_while(|&&byte| byte != b'!').count() as u32;
+            (Span::new(root.line_start(line), root.line_start(line) + length), MentionKind::Uncompiled)
+        });
+        let directives = tree.source.directives.iter().map(|directive| (directive.span, MentionKind::Directive));
+        let recorder = FileRecorder::new(tree, view.names());
+        let own_statements: Vec<_> =
+            tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span)).collect();
+        for (span, kind) in code.chain(directives) {
+            let count = own_statements.partition_point(|(_, statement)| statement.span.start < span.start);
+            let unit = own_statements.get(count.saturating_sub(1)).and_then(|&(id, _)| tree.unit_of[id]);
+            let name = unit.map(|unit| tree.unit_path(unit));
+            if let Some(unit) = units.iter_mut().find(|unit| Some(&unit.name) == name.as_ref()) {
+                unit.mentions.extend(words(&recorder, span, kind));
+            }
+        }
+    }
+}
+
+/// Returns a mention for each name in a span. In a directive, only the names with subscripts count.
+fn words(recorder: &FileRecorder<'_>, span: Span, kind: MentionKind) -> Vec<Mention> {
+    let text = recorder.tree.source.texts.bytes(span);
+    let (mut mentions, mut end) = (Vec::new(), 0);
+    for word in text.chunk_by(|&left, &right| is_name_byte(left) && is_name_byte(right)) {
+        let start = end;
+        end += word.len();
+        if word[0].is_ascii_alphabetic()
+            && (kind != MentionKind::Directive || text[end..].trim_ascii_start().starts_with(b"("))
+        {
+            let prefix = if text[..start].trim_ascii_end().ends_with(b"%") { "%" } else { "" };
+            let name = recorder.texts.intern(format!("{prefix}{}", String::from_utf8_lossy(word).to_ascii_lowercase()));
+            let provenance = recorder.provenance(Span::new(span.start + start as u32, span.start + end as u32));
+            mentions.push(Mention { kind, name, provenance });
+        }
+    }
+    mentions
+}
+
+/// Reports each mention that may concern a changed array.
+pub(super) fn report_mentions(
+    program: &Snapshot,
+    changes: &ChangedArrays<'_>,
+    arrays: &mut FxHashMap<String, ArrayReport>,
+) {
+    let units: FxHashMap<&str, &UnitSnapshot> = program.units.iter().map(|unit| (unit.name.as_str(), unit)).collect();
+    let mut by_name: FxHashMap<String, Vec<ChangedArray<'_>>> = FxHashMap::default();
+    for (array, layout) in changes.changed_arrays() {
+        let scope = array.rsplit_once("::").map(|(scope, _)| scope);
+        let changed_array = ChangedArray { array, layout, unit: scope.and_then(|scope| units.get(scope).copied()) };
+        changed_array.names().into_iter().for_each(|name| by_name.entry(name).or_default().push(changed_array));
+    }
+    for unit in &program.units {
+        for mention in &unit.mentions {
+            for changed_array in by_name.get(&*mention.name).into_iter().flatten() {
+                if let Some(message) = changed_array.doubt(mention, unit, changes) {
+                    let report = ComparedUse::new(UseClass::NotCompared, &mention.provenance, &unit.name, message);
+                    ArrayReport::entry(arrays, changed_array.array).uses.push(report);
+                }
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct ChangedArray<'a> {
+    array: &'a str,
+    layout: &'a LayoutChange,
+    /// The unit that declares the array, unless it is a component or is in COMMON or in a BLOCK.
+    unit: Option<&'a UnitSnapshot>,
+}
+
+impl ChangedArray<'_> {
+    /// Returns the name of the array's COMMON block, derived type or unit.
+    fn owner(&self) -> &str {
+        let qualifier = &self.array[..self.array.len() - unqualified_name(self.array).len()];
+        plain_name(qualifier.trim_matches(['/', '%', ':']))
+    }
+
+    /// Returns the array's name as a mention has it.
+    fn own_name(&self) -> &str {
+        self.array.rfind('%').map_or(unqualified_name(self.array), |start| &self.array[start..])
+    }
+
+    /// Returns the names of the mentions that may concern the array.
+    fn names(&self) -> [String; 3] {
+        [self.own_name().to_owned(), self.owner().to_owned(), format!("{}::{}", self.owner(), self.own_name())]
+    }
+
+    /// Returns whether the array's name may be accessible in a unit.
+    fn may_be_visible_in(&self, unit: &UnitSnapshot) -> bool {
+        let is_host = |host: &UnitSnapshot| format!("{}::", unit.name).starts_with(&format!("{}::", host.name));
+        self.unit.is_none_or(|owner| owner.kind == camfort_syntax::UnitKind::Module || is_host(owner))
+    }
+
+    /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
+    fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<String> {
+        let (name, owner) = (unqualified_name(self.array), self.owner());
+        let is_named = *mention.name == *self.own_name() && self.may_be_visible_in(unit);
+        let is_owner = *mention.name == *owner;
+        let is_reshaped = self.layout.moves_dimensions() || self.layout.is_resized();
+        let is_dummy = self.unit.is_some_and(|unit| unit.dummies.iter().any(|dummy| dummy == name));
+        let block_of = |array: &str| Some(array.strip_prefix('/')?.split([' ', '/']).next()?.to_owned());
+        let has_own_change = || {
+            let mut members = unit.arrays.iter().filter(|member| block_of(&member.array).as_deref() == Some(owner));
+            members.any(|member| changes.is_changed(&member.array))
+        };
+        Some(match mention.kind {
+            MentionKind::Unresolved if is_named => {
+                format!("This may be a use of '{name}', but its declaration was not found")
+            }
+            MentionKind::Uncompiled if is_named => {
+                format!("This line mentions '{name}', but no configuration reaches it")
+            }
+            MentionKind::Directive if is_named => format!("The subscripts of '{name}' in a directive are not compared"),
+            MentionKind::CommonBlock if is_owner && is_reshaped && self.array.starts_with('/') && !has_own_change() => {
+                format!("This COMMON block holds the storage of '{name}' under another name or shape")
+            }
+            MentionKind::Structure if is_owner && is_reshaped && self.array.contains('%') => {
+                format!("This structure includes '{name}', which now has a different number or order of elements")
+            }
+            MentionKind::Procedure
+                if is_owner && is_dummy && (is_reshaped || changes.has_deferred_shape(self.array)) =>
+            {
+                format!("The argument that '{owner}' gets for '{name}' in this way cannot be compared")
+            }
+            MentionKind::FunctionResult if is_reshaped => format!("The result of '{owner}' has a new shape"),
+            _ => return None,
+        })
+    }
+}
