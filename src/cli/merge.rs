@@ -488,6 +488,9 @@ pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ign
         selected.iter().filter_map(|selector| RULES.find_retired(selector)).map(|retired_rule| retired_rule.successor),
     );
     selected.iter().filter_map(|selector| RULES.find(selector)).for_each(|rule| levels.turn_on(rule));
+    if !selected.is_empty() {
+        levels.mark_selected();
+    }
     let is_off =
         |rule: &&'static Rule| ignored_rules.contains(rule) || (!selected.is_empty() && !selected_rules.contains(rule));
     RULES.rules().filter(is_off).for_each(|rule| levels.turn_off(rule));

@@ -34,12 +34,21 @@ crate::reasons! {
         NoEffect => Note: "No result of the procedure depends on this value",
         /// The wrong value reaches nothing but local variables and messages.
         OnlyInMessage => Note: "The value only appears in a message",
+        /// See [`Rule::is_rarely_harmful`](super::Rule::is_rarely_harmful).
+        RarelyHarmful => Note: "In code that has been in use, such a fault hardly ever changes a result; it keeps \
+            its severity with --since, --staged or --select",
     }
 }
 
 impl Harmless {
-    const ALL: [Harmless; Self::IDENTIFIERS.len()] =
-        [Self::UnreachableProcedure, Self::UnbuiltFile, Self::InfeasiblePath, Self::NoEffect, Self::OnlyInMessage];
+    const ALL: [Harmless; Self::IDENTIFIERS.len()] = [
+        Self::UnreachableProcedure,
+        Self::UnbuiltFile,
+        Self::InfeasiblePath,
+        Self::NoEffect,
+        Self::OnlyInMessage,
+        Self::RarelyHarmful,
+    ];
 
     /// Lowers a finding for this reason. An infeasible path is a doubt about the fault itself, so it is never undone.
     pub fn lower(self, finding: &mut Finding) {
@@ -70,6 +79,7 @@ impl Harmless {
             Self::InfeasiblePath => "on infeasible paths",
             Self::NoEffect => "without effect",
             Self::OnlyInMessage => "only in messages",
+            Self::RarelyHarmful => "rarely harmful in old code",
         }
     }
 }

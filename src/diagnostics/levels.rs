@@ -27,6 +27,8 @@ pub struct Levels {
     per_file: Vec<FileLevels>,
     global: BTreeMap<&'static Rule, Level>,
     reports_harmless: bool,
+    /// Whether the command line selects the rules to run.
+    has_selection: bool,
 }
 
 /// The levels of rules in the files that match a glob.
@@ -84,6 +86,16 @@ impl Levels {
     /// Returns whether harmless findings keep the severity of their rule.
     pub fn reports_harmless(&self) -> bool {
         self.reports_harmless
+    }
+
+    /// Records that the user has selected the rules that remain on.
+    pub fn mark_selected(&mut self) {
+        self.has_selection = true;
+    }
+
+    /// Returns whether the user has asked for a rule in a file, by selecting it or by setting its level.
+    pub fn is_requested(&self, rule: &Rule, path: &Path) -> bool {
+        self.has_selection || self.is_configured(rule, path)
     }
 
     /// Turns a rule off, overriding all other settings.

@@ -118,6 +118,9 @@ pub struct Rule {
     /// Whether the rule missed the required precision on unseen codes. Its findings are then notes, unless the user
     /// selects it by name or sets its level.
     pub is_provisional: bool,
+    /// Whether the rule's true findings in established codes were hardly ever bugs. They are then notes in `lint`,
+    /// except in new code, or if the user selects the rule or sets its level.
+    pub is_rarely_harmful: bool,
     /// The way in which the rule's faults do harm.
     pub harm: Harm,
     /// Markdown paragraphs headed `**What it does.**`, `**Why it matters.**` and, if any apply, `**Options.**`.
@@ -151,6 +154,7 @@ impl Rule {
         aliases: &[],
         level: Level::Error,
         is_provisional: false,
+        is_rarely_harmful: false,
         harm: Harm::Text,
         explanation: "",
         bad_example: Example::File(""),

@@ -147,8 +147,8 @@ pub static SOURCE_FORM_GUESSED: Rule = Rule {
     explanation: "\
 **What it does.** Reports a file whose source form differs from the one that its extension suggests: fixed form for
 `.f` or `.for`, free form for `.f90`. The file is read in the form that its contents suggest. The rule also reports a
-fixed-form file that parses with lines of 132 columns, but not with the standard 72. The finding is a warning if
-`infer` would insert comments in the guessed form.
+fixed-form file whose statements continue beyond column 72, and that is read with longer lines. The finding is a
+warning if `infer` would insert comments in the guessed form.
 
 **Why it matters.** A compiler chooses the form by the extension, so it may read the file differently unless the
 build passes a flag.

@@ -1,10 +1,14 @@
 //! Turns the raw findings of rule families into the findings that a user sees.
 
-use camfort_diagnostics::{Finding, Levels, Registry, Rule, Suppressions, sort_findings};
+use camfort_diagnostics::{
+    Finding, Harm, Harmless, Levels, Location, Registry, Rule, Severity, Suppressions, sort_findings,
+};
 use camfort_lint_rules::context::FileContext;
-use camfort_lint_rules::{Family, consequence, replacements};
+use camfort_lint_rules::{Family, consequence, replacements, undefined};
 use camfort_project::analysis::Analysis;
 use camfort_project::program::ProgramModel;
+use camfort_source::Span;
+use camfort_syntax::Tree;
 
 use super::{Lint, flood};
 
@@ -72,11 +76,35 @@ impl Reporter<'_> {
             sort_findings(&mut family_findings);
             findings.append(&mut family_findings);
         }
+        remove_misread(file.tree(), &mut findings);
         if !self.levels.reports_harmless() {
             consequence::lower_harmless(file, program, &mut findings);
+            for finding in &mut findings {
+                let is_requested = self.levels.is_requested(finding.rule, &finding.location.path);
+                if finding.severity > Severity::Note && is_rarely_harmful(finding) && !is_requested {
+                    Harmless::RarelyHarmful.lower(finding);
+                }
+            }
         }
         let was_run = |rule: &Rule| is_lint_rule(rule) && families.iter().any(|family| family.rules().contains(&rule));
         findings.extend(suppressions.unused_findings(was_run));
         findings
+    }
+}
+
+fn is_rarely_harmful(finding: &Finding) -> bool {
+    finding.rule.is_rarely_harmful || undefined::may_read_value_of_caller(finding)
+}
+
+/// Removes the findings that depend on the control flow of a procedure whose constructs do not nest.
+fn remove_misread(tree: &Tree, findings: &mut Vec<Finding>) {
+    let location = |span| Location::from_span(&tree.source.texts, span);
+    for unit in tree.units.iter().filter(|_| !tree.nesting_errors.is_empty()) {
+        let [first, last] = [unit.first, unit.contains.unwrap_or(unit.last)].map(|id| tree.statements[id].span);
+        let body = Span::new(first.start, last.end.max(first.start));
+        if tree.nesting_errors.iter().any(|(span, _)| body.encloses(*span)) {
+            let body = location(body);
+            findings.retain(|finding| finding.rule.harm == Harm::Text || !body.encloses(&finding.location));
+        }
     }
 }

@@ -46,6 +46,7 @@ pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, statement: &CheckedStateme
             .or_else(|| empty_argument(unit, obligation, &guarded_path))
             .or_else(|| configured_size(unit, statement, obligation, &guarded_path))
             .or_else(|| unused_option(unit, obligation, &guarded_path))
+            .or_else(|| option_of_callers(unit, obligation, &guarded_path))
             .or_else(|| zero_capacity(unit, statement, obligation));
         if reason.is_some() {
             return reason;
@@ -91,6 +92,28 @@ fn switch_mitigation(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Opt
     let is_constant = |conjunct: &&Condition| !conjunct.any_variable(&mut |variable| !unit.is_named_constant(variable));
     let variables = condition_variables(path_condition.conjuncts().iter().filter(is_simple).find(is_constant)?);
     Some(Mitigation::Switch { name: unit.store.variables.info(*variables.first()?).text.to_string() })
+}
+
+/// Recognises a failure that rests on the sizes that all calls pass, in a branch that another argument selects. The
+/// calls may never select it; if one does, the check of that call reports it.
+fn option_of_callers(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, path: &Condition) -> Option<Mitigation> {
+    let requirement = std::slice::from_ref(&obligation.condition);
+    let sizes = unit.store.dependency_closure(requirement);
+    let dummy_aspect = |unit: &SymbolicUnit<'_>, variable| match &unit.store.variables.info(variable).origin {
+        VariableOrigin::Entry(entry) if matches!(entry.root, EntryVariable::Dummy(_)) => Some(entry.aspect),
+        _ => None,
+    };
+    let has_passed_size = sizes.iter().any(|&size| matches!(dummy_aspect(unit, size), Some(Aspect::Extent(_))));
+    if !has_passed_size || unit.fact_sources(requirement, &[]).is_empty() {
+        return None;
+    }
+    let branches = Vec::from_iter(path.conjuncts().iter().filter(|test| is_branch_condition(unit, test)).cloned());
+    let tested_variables = unit.store.dependency_closure(&branches);
+    let is_option = |variable: &SymbolicVariable| {
+        !sizes.contains(variable) && matches!(dummy_aspect(unit, *variable), Some(Aspect::Value | Aspect::Present))
+    };
+    let option = tested_variables.into_iter().find(is_option)?;
+    Some(Mitigation::OptionOfCallers { name: unit.store.variables.info(option).text.to_string() })
 }
 
 /// Recognises a branch that is reached only if the subscripted array is empty. For example, the array is declared as

@@ -28,6 +28,7 @@ camfort_diagnostics::reasons! {
         UnusedIndex { name: String } => Note: "'{name}' may be 0 because it belongs to an option that is never \
             selected",
         /// Whether the statement is reached depends on a named constant whose value is not known.
+        OptionOfCallers { name: String } => Note: "The statement depends on '{name}', so no call may reach it",
         Switch { name: String } => Note: "The named constant '{name}' may switch this statement off",
         /// The statement fails only if a value that the analysis does not track satisfies a branch condition.
         UntrackedTest { name: String } => Note: "The statement fails only because of a test of '{name}', which may \

@@ -50,7 +50,7 @@ fn counter_index(note: &SourceNote) -> Option<usize> {
         SourceNote::FormGuessed { .. } | SourceNote::LineLengthGuessed { .. } => 1,
         SourceNote::Malformed { .. } => 2,
         SourceNote::UnbalancedConditional { .. } => 3,
-        SourceNote::Preprocessor { .. } => 4,
+        SourceNote::Preprocessor { .. } | SourceNote::Prose { .. } => 4,
     })
 }
 

@@ -158,6 +158,11 @@ pub enum SourceNote {
         /// The number of significant columns.
         columns: u32,
     },
+    /// F001: prose in a preprocessor branch, which is meant to stop the compiler.
+    Prose {
+        /// The explanation, as one sentence.
+        reason: String,
+    },
     /// F001: text that cannot form a statement, such as an unterminated character constant or stray bytes.
     Malformed {
         /// The explanation, as one sentence.
@@ -216,6 +221,11 @@ pub struct Prescanned {
 }
 
 impl Prescanned {
+    /// Tests whether a preprocessor conditional contains the first span but not the second.
+    pub fn leaves_conditional(&self, first: Span, second: Span) -> bool {
+        self.conditionals.iter().any(|lines| lines.encloses(first) && !lines.encloses(second))
+    }
+
     /// Returns the source bytes of `span`, a part of `statement`, without continuation marks. Returns `None` if the
     /// span covers several lines and the statement uses a macro.
     pub fn statement_part(&self, statement: &LogicalStatement, span: Span) -> Option<Vec<u8>> {

@@ -95,6 +95,7 @@ fn is_parse_problem(note: &SourceNote) -> bool {
         }
         SourceNote::NotIncluded { .. }
         | SourceNote::AmbiguousInclude { .. }
+        | SourceNote::Prose { .. }
         | SourceNote::FormGuessed { .. }
         | SourceNote::LineLengthGuessed { .. } => false,
     }

@@ -103,7 +103,8 @@ fn gaps_are_summarised_in_the_closing_line() {
     assert_eq!(
         outcome.notes,
         "2 files, 13 lines; 76 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
-         parsed; 2 modules are missing; 1 include file is missing); -v shows the details
+         parsed; 2 modules are missing; 1 include file is missing); 2 files have a fault, most often a missing include \
+         file: name its directory with -I; -v shows the details
 not checked without 'ice', 'ocean': bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
   help: add the source of each missing module to the project or to the paths
 not checked without 'grid.inc': undefined values (U) in the including procedures, and uses of the included names

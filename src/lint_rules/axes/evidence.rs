@@ -174,6 +174,8 @@ pub struct FileAxes {
     /// See [`FileSites::resized_extents`].
     pub(super) resized_extents: Vec<(usize, Option<usize>)>,
     pub(super) lengths: Vec<LengthFact>,
+    /// See [`FileSites::parts`].
+    pub(super) parts: Vec<(usize, usize)>,
 }
 
 pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
@@ -201,8 +203,19 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     let calls = call_evidence(&sites);
     let square_uses = square_uses(&sites);
     let lengths = lengths::length_facts(&sites);
-    let FileSites { variables, resized_extents, .. } = sites;
-    FileAxes { variables, units, ties: ties.weights, definitions, arrays, calls, square_uses, resized_extents, lengths }
+    let FileSites { variables, resized_extents, parts, .. } = sites;
+    FileAxes {
+        variables,
+        units,
+        ties: ties.weights,
+        definitions,
+        arrays,
+        calls,
+        square_uses,
+        resized_extents,
+        lengths,
+        parts,
+    }
 }
 
 fn square_uses(sites: &FileSites) -> Vec<(usize, usize)> {

@@ -29,6 +29,8 @@ pub(super) struct ProgramEvidence {
     /// one array, as in `a(n,n)`.
     pub square_uses: Vec<(usize, usize)>,
     pub lengths: ProgramLengths,
+    /// The pairs of a size and one that is at least as large.
+    pub parts: Vec<(usize, usize)>,
 }
 
 /// Maps the indices of one file to those of the program.
@@ -98,6 +100,9 @@ impl ProgramEvidence {
             let renumber_use =
                 |&(unit, variable): &(usize, usize)| (numbering.procedures[unit], numbering.variables[variable]);
             program.square_uses.extend(file.square_uses.iter().map(renumber_use));
+            program.parts.extend(
+                file.parts.iter().map(|&(part, whole)| (numbering.variables[part], numbering.variables[whole])),
+            );
             program.add_signatures(file, &numbering);
             numberings.push(numbering);
         }

@@ -26,9 +26,6 @@ const OPPOSITION_PER_MIXTURE: [u32; 4] = [0, 15, 15, 60];
 const OPPOSITION_PER_MIXTURE_FOR_NOTE: u32 = 12;
 /// Using an axis in two dimensions of an array counts as unusual if at most one in this many procedures does so.
 const PROCEDURES_PER_SQUARE: usize = 30;
-/// A named constant up to this value is assumed to be a count of vector components or cell corners. Such constants are
-/// interchangeable if their values are equal.
-const MAX_SMALL_CONSTANT: i64 = 12;
 
 /// How certain it is that two indices are on different axes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -106,6 +103,8 @@ pub struct ProgramAxes {
     neighbours: FxHashSet<(usize, usize)>,
     /// The pairs of a variable and the axis of a value that is assigned to the variable.
     sources: FxHashSet<(usize, usize)>,
+    /// The pairs of axes in which the first has a part of the indices of the second.
+    parts: FxHashSet<(usize, usize)>,
     /// For each node and axis, the evidence for and against the node being on that axis.
     balance_by_node: FxHashMap<(usize, usize), EvidenceBalance>,
     arrays: FxHashMap<(String, usize), Vec<Option<DimensionAxis>>>,
@@ -118,9 +117,11 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> P
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
     let (partition, groups) = infer_axes(&program, stated_axes);
-    let ProgramEvidence { variables, indices, arrays, signatures, square_uses, origins, lengths, .. } = program;
+    let ProgramEvidence { variables, indices, arrays, signatures, square_uses, origins, lengths, parts, .. } = program;
     let mut model = ProgramAxes { variables, indices, signatures, origins, lengths, ..ProgramAxes::default() };
     model.add_members(&partition, &groups, stated_axes);
+    let extent_axis = |variable: usize| model.axis_of(&[variable]).filter(|_| model.variables[variable].is_extent);
+    model.parts = parts.into_iter().filter_map(|(part, whole)| extent_axis(part).zip(extent_axis(whole))).collect();
     let mut mixtures = model.add_ties(&partition);
     for (key, dimensions) in arrays {
         let axes = dimension_axes(&dimensions, &|variables| model.axis_of(variables));
@@ -304,15 +305,12 @@ impl ProgramAxes {
         };
         let contrast = axis_contrast.min(best_contrast(left, right_axis)?).min(best_contrast(right, left_axis)?);
         let contrast = if is_one_vector && contrast == Contrast::Sparse { Contrast::Clear } else { contrast };
-        let small_constant = |variables: &[usize]| match *variables {
-            [variable] => self.variables[variable].constant.filter(|&value| value <= MAX_SMALL_CONSTANT),
+        let constant = |variables: &[usize]| match *variables {
+            [variable] => self.variables[variable].constant,
             _ => None,
         };
-        Some(if small_constant(left).is_some() && small_constant(left) == small_constant(right) {
-            Contrast::Doubtful
-        } else {
-            contrast
-        })
+        let is_equal = constant(left).is_some() && constant(left) == constant(right);
+        Some(if is_equal || self.parts.contains(&(left_axis, right_axis)) { Contrast::Doubtful } else { contrast })
     }
 
     /// Returns how certain it is that a variable is not on an axis. A variable can join a large axis through one weak

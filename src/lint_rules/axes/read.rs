@@ -4,7 +4,7 @@ use camfort_project::workspace::FileView;
 use camfort_semantics::names::PartClass;
 use camfort_semantics::sums::{constant_value, integer_literal};
 use camfort_source::{Span, limits};
-use camfort_syntax::forms::{as_name, as_reference};
+use camfort_syntax::forms::{ShiftedExpression, as_name, as_reference};
 use camfort_syntax::visit::{
     Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement, walk_subexpressions,
 };
@@ -142,10 +142,24 @@ impl<'t> SiteReader<'t> {
     fn record_definition(&mut self, variable: usize, expression: &Expression) {
         let value = self.0.read_index(expression);
         if self.0.sites.sets[value.set].contains(&variable) {
-            let is_in_loop = self.is_in_loop();
+            let (is_in_loop, tree, id) = (self.is_in_loop(), self.0.tree, self.0.statement);
+            let is_conditional = tree.statements[id].kind.action().is_some()
+                || tree.constructs_around(id).next().is_some_and(|construct| construct.kind == ConstructKind::If);
+            let range =
+                self.0.innermost_loop().filter(|_| is_conditional && ShiftedExpression::new(expression).offset == 1);
+            let limit = range.and_then(|range| self.0.sites.ranges[range].length);
+            self.0.sites.parts.extend(limit.map(|limit| (variable, limit)));
             let variable = &mut self.0.sites.variables[variable];
             variable.is_incremented |= variable.is_local && is_in_loop;
             return;
+        }
+        if let ExpressionKind::Binary(product) = &expression.kind
+            && product.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Multiply)
+        {
+            for factor in product.operands().filter_map(as_reference) {
+                let factor = self.0.designated_variable(factor);
+                self.0.sites.parts.extend(factor.map(|factor| (factor, variable)));
+            }
         }
         if let ExpressionKind::Reference(table) = &expression.kind
             && value.origin == IndexOrigin::Variable
@@ -179,7 +193,7 @@ impl<'t> SiteReader<'t> {
         }
     }
 
-    /// Returns the two variable sets whose axes an equality test relates: the two sides of `nx == ny`, or the indices
+    /// Returns the two variable sets whose axes a comparison relates: the two sides of `nx <= ny`, or the indices
     /// in a symmetry test such as `a(i,j) == a(j,i)`.
     fn compared_sets(&mut self, left: &Expression, right: &Expression) -> Option<(usize, usize)> {
         let (ExpressionKind::Reference(left), ExpressionKind::Reference(right)) = (&left.kind, &right.kind) else {
@@ -317,7 +331,8 @@ impl<'t> Visitor<'t> for SiteReader<'t> {
         if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
             self.open_loop(implied_do.variable, Some(&implied_do.lower), &implied_do.upper);
         } else if let ExpressionKind::Binary(comparison) = &expression.kind
-            && let [(BinaryOperator::Equal | BinaryOperator::NotEqual, second)] = &comparison.rest[..]
+            && let [(operator, second)] = &comparison.rest[..]
+            && operator.is_relational()
             && let Some((left, right)) = self.compared_sets(&comparison.first, second)
         {
             self.0.sites.comparisons.push((self.0.unit, left, right));

@@ -71,7 +71,9 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
             declaration.indices.iter().map(|index| index.set).eq(tuple.indices.iter().map(|index| index.set))
         };
         let is_convention = || declarations().filter(has_same_shape).nth(MIN_DECLARATIONS_FOR_CONVENTION - 1).is_some();
-        if !is_unusual || second == first + 1 && !has_siblings() || is_convention() {
+        // A matrix may couple each level with every level and with a few boundaries.
+        let bounds = |dimension: usize| file.text(tuple.statement, tuple.indices[dimension].span).to_ascii_lowercase();
+        if !is_unusual || bounds(first) != bounds(second) || second == first + 1 && !has_siblings() || is_convention() {
             continue;
         }
         let (array, phrase) = (file.array_name(tuple), file.axis_phrase(&file.sets[set]));

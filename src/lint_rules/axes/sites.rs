@@ -55,9 +55,11 @@ pub(super) struct FileSites {
     /// The expressions that map one axis to another, such as `owner(t)` or `i + (j-1)*nx`. Each entry holds the unit,
     /// the variable set of the result and the variable set of one index.
     pub lookups: Vec<(UnitId, usize, usize)>,
-    /// For each test or loop that relates two axes, such as `nx /= ny`, `a(i,j) == a(j,i)` or `do j = i, ny`: the unit
+    /// For each test or loop that relates two axes, such as `nx > ny`, `a(i,j) == a(j,i)` or `do j = i, ny`: the unit
     /// and the variable sets of the two sides.
     pub comparisons: Vec<(UnitId, usize, usize)>,
+    /// The pairs of a size and one that is at least as large: its multiple, or the range in which it counts.
+    pub parts: Vec<(usize, usize)>,
     pub calls: Vec<CallWithAxes>,
     pub procedures: Vec<ProcedureSite>,
     /// The groups of operands that must have equal lengths.

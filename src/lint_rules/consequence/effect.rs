@@ -3,32 +3,40 @@
 //! A value is harmless only as an operand of an assignment or of a message. In a condition, a subscript or an argument
 //! it may change anything.
 
+use std::cell::OnceCell;
+
 use camfort_diagnostics::Harmless;
-use camfort_math::symbolic::Condition;
-use camfort_semantics::flow::ends_program;
+use camfort_project::program::{Termination, is_named_like_stop};
 use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::procedures::{HiddenText, StopReport, is_error_message, literal_text, opening_message};
+use camfort_semantics::procedures::{HiddenText, literal_text};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::limits;
+use camfort_syntax::directives::Directives;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{
-    BinaryOperator, ConstructKind, Expression, ExpressionKind, InputOutput, IoControl, IoOperation, StatementId,
-    StatementKind, Tree, UnitId, UnitKind,
+    BinaryOperator, ConstructKind, Expression, ExpressionKind, InputOutput, IoControl, IoOperation, Name, StatementId,
+    StatementKind, Tree, UnitId,
 };
 
 use super::{FaultSite, overwrites};
 
 /// The maximum number of assignments through which one value is traced.
 const MAX_TRACED: usize = 32;
-/// The number of the unit for standard error.
-const ERROR_UNIT: i64 = 0;
-/// The beginnings or ends of words in the usual names of that unit and of log files, as in `iulog` and `error_unit`.
-const LOG_WORDS: &[&str] = &["err", "log", "debug"];
-/// The beginnings or ends of words that mark output as a diagnostic, in its text or in a condition around it.
-const DIAGNOSTIC_WORDS: &[&str] = &["debug", "dbg", "verbos", "warn"];
+/// The numbers of the units for standard error and standard output.
+const STANDARD_UNITS: [i64; 2] = [0, 6];
 /// The maximum number of statements in a branch that only reports an error.
 const MAX_ERROR_BRANCH_LENGTH: usize = 8;
+
+/// The place to which a statement writes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Destination {
+    Error,
+    Terminal,
+    /// A unit whose name means the same in each call.
+    Named(Name),
+    Other,
+}
 
 /// The trace of one wrong value. Each step returns the greatest [`Harmless`] reason that the uses of the value need, or
 /// `None` if a result may depend on the value.
@@ -39,11 +47,13 @@ pub(super) struct ValueTrace<'a, 't> {
     is_infeasible: &'a dyn Fn(&FaultSite) -> bool,
     /// The assignments that have been followed.
     traced_assignments: Vec<StatementId>,
+    directives: OnceCell<Directives>,
 }
 
 impl<'a, 't> ValueTrace<'a, 't> {
     pub(super) fn new(file: &'a FileAccesses<'t>, id: UnitId, is_infeasible: &'a dyn Fn(&FaultSite) -> bool) -> Self {
-        ValueTrace { file, tree: file.procedures.tree, unit_id: id, is_infeasible, traced_assignments: Vec::new() }
+        let (traced_assignments, directives) = Default::default();
+        ValueTrace { file, tree: file.procedures.tree, unit_id: id, is_infeasible, traced_assignments, directives }
     }
 
     /// Traces the values of some wrong expressions.
@@ -101,7 +111,8 @@ impl<'a, 't> ValueTrace<'a, 't> {
             StatementKind::InputOutput(output) => output.items.iter().any(has_site) && self.is_message(id, output),
             StatementKind::Call { procedure } => {
                 let mut arguments = procedure.arguments().filter_map(|argument| argument.expression());
-                arguments.any(|argument| has_site(argument) && is_error_text(tree, argument))
+                arguments.any(|argument| has_site(argument) && is_sentence(tree, argument))
+                    && !self.file.procedures.resolved.classify(tree, id, procedure).contains(&PartClass::Intrinsic)
             }
             _ => false,
         };
@@ -134,13 +145,19 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let (symbol, accesses) = (store.variable.symbol, self.accesses_of(store.variable.symbol));
         let (variable, is_confined) =
             (self.file.procedures.resolved.symbol(symbol), self.file.is_confined(self.unit_id, symbol));
-        if variable.is_allocatable && store.is_whole {
-            // The value may determine the size or the length.
+        // The value may determine a size, a length or a clause.
+        if variable.is_allocatable && store.is_whole || self.is_in_clause(variable.name) {
             return None;
         }
         let later_accesses = &accesses[accesses.partition_point(|access| access.statement <= id)..];
         let is_overwrite = |next: &&DataAccess| {
+            // A READ that fails keeps the value, and another build may lack a statement in an `#if`.
             overwrites(next)
+                && !matches!(
+                    self.tree.statements[next.statement].kind.executed_statement(),
+                    StatementKind::InputOutput(_)
+                )
+                && !self.tree.source.leaves_conditional(next.span, store.span)
                 && next.innermost_loop == store.innermost_loop
                 && store.guard.evidently_implies(&next.guard)
         };
@@ -153,6 +170,17 @@ impl<'a, 't> ValueTrace<'a, 't> {
         }
         let is_repeated = store.innermost_loop.is_some() || unit.cycle_around(id).is_some() || variable.is_saved;
         if is_confined { self.trace_reads(if is_repeated { &accesses } else { later_accesses }) } else { None }
+    }
+
+    /// Tests whether an expression in a clause of the procedure, such as NUM_THREADS, has a name.
+    fn is_in_clause(&self, name: Name) -> bool {
+        let (tree, unit) = (self.tree, &self.tree.units[self.unit_id]);
+        let body = tree.statements[unit.first].span.start..tree.statements[unit.last].span.end;
+        let clauses =
+            self.directives.get_or_init(|| Directives::parse(tree)).all.iter().flat_map(|directive| &directive.clauses);
+        let clauses = clauses.filter(|clause| !clause.lists_variables && body.contains(&clause.span.start));
+        let mut words = clauses.flat_map(|clause| camfort_source::words(tree.source.texts.bytes(clause.span)));
+        words.any(|word| word.eq_ignore_ascii_case(tree.names.text(name).as_bytes()))
     }
 
     /// Tests whether a statement from `first` to `last` may call a procedure.
@@ -168,56 +196,93 @@ impl<'a, 't> ValueTrace<'a, 't> {
         })
     }
 
-    /// Tests whether a statement writes a message. Output is a result, unless there is a sign to the contrary: it goes
-    /// to a log with a label, it is a warning or serves debugging, or it reports an error.
+    /// Tests whether a statement writes a message. Output is a result, unless it is formatted, has a label, and either
+    /// goes to the log, goes to the terminal under a condition, or precedes a failure.
     fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
         let tree = self.tree;
-        let specifier_value = |position: usize, keyword: &str| {
+        let Some((destination, format)) = self.formatted_output(id, output) else { return false };
+        let has_label = output.items.iter().any(|item| !literals(tree, item).is_empty())
+            || format.and_then(|format| self.format_text(id, format)).is_some_and(|text| text.contains(['\'', '"']));
+        let is_conditional = || {
+            tree.statements[id].kind.action().is_some()
+                || tree.constructs_around(id).any(|construct| is_choice(construct.kind))
+        };
+        let is_routine_message = || match destination {
+            Destination::Error => true,
+            Destination::Terminal => is_conditional(),
+            Destination::Named(_) => self.is_log(destination),
+            Destination::Other => false,
+        };
+        has_label && is_routine_message() || self.is_in_failing_branch(id, destination == Destination::Terminal)
+    }
+
+    /// Returns the destination and the format of a statement that writes formatted output.
+    fn formatted_output<'o>(
+        &self,
+        id: StatementId,
+        output: &'o InputOutput,
+    ) -> Option<(Destination, Option<&'o Expression>)> {
+        let (tree, resolved) = (self.tree, self.file.procedures.resolved);
+        let specifier = |position: usize, keyword: &str| {
             let is_named =
                 |specifier: &&IoControl| specifier.keyword.is_some_and(|key| tree.names.text(key.name) == keyword);
             let positional_specifier = output.control.get(position).filter(|specifier| specifier.keyword.is_none());
-            positional_specifier.or_else(|| output.control.iter().find(is_named))?.value.as_ref()
+            positional_specifier
+                .or_else(|| output.control.iter().find(is_named))
+                .map(|specifier| specifier.value.as_ref())
         };
-        let resolved = self.file.procedures.resolved;
-        let type_of = |name| resolved.symbol(resolved.symbol_at(id, name)?).type_;
-        let is_string = |name| type_of(name).is_some_and(|type_| type_.is_character());
-        let is_log = |unit: &Expression| {
-            as_name(unit).is_some_and(|name| has_word(tree.names.text(name), LOG_WORDS) && !is_string(name))
-                || resolved.integer_constant(tree, id, unit) == Some(ERROR_UNIT)
+        let (unit, format) = match output.operation {
+            IoOperation::Print => (None, specifier(0, "fmt").flatten()),
+            IoOperation::Write => (specifier(0, "unit")?, specifier(1, "fmt")?),
+            _ => return None,
         };
-        let (is_logged, format) = match output.operation {
-            IoOperation::Print => (false, specifier_value(0, "fmt")),
-            IoOperation::Write => (specifier_value(0, "unit").is_some_and(is_log), specifier_value(1, "fmt")),
-            _ => return false,
+        let Some(unit) = unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star)) else {
+            return Some((Destination::Terminal, format));
         };
-        let mut texts = Vec::from_iter(output.items.iter().flat_map(|item| literals(tree, item)));
-        texts.extend(format.and_then(|format| self.format_text(id, format)).filter(|text| text.contains(['\'', '"'])));
-        let (text, unit) = (texts.join(" ").to_ascii_lowercase(), self.unit());
-        let guard = unit.points(id).last().map_or(&Condition::True, |point| &point.guard);
-        let is_switch = |test: &Condition| {
-            !matches!(test, Condition::Logical(_, false))
-                && test.any_variable(&mut |variable| has_word(&unit.value_info(variable).text, DIAGNOSTIC_WORDS))
+        let is_shared_unit = |name: &Name| {
+            let symbol = resolved.symbol_at(id, *name).map(|symbol| resolved.symbol(symbol));
+            symbol.is_some_and(|symbol| !symbol.is_dummy && !symbol.type_.is_some_and(|type_| type_.is_character()))
         };
-        let may_be_skipped = *guard != Condition::True || tree.units[self.unit_id].kind != UnitKind::MainProgram;
-        is_logged && !texts.is_empty()
-            || has_word(&text, DIAGNOSTIC_WORDS)
-            || guard.conjuncts().iter().any(is_switch)
-            || may_be_skipped && reports_error(&text)
-            || self.is_in_error_branch(id)
+        let number = resolved.integer_constant(tree, id, unit);
+        let destination = match STANDARD_UNITS.iter().position(|&standard| Some(standard) == number) {
+            Some(0) => Destination::Error,
+            Some(_) => Destination::Terminal,
+            None => as_name(unit).filter(is_shared_unit).map_or(Destination::Other, Destination::Named),
+        };
+        Some((destination, format))
     }
 
-    /// Tests whether a statement is in a short branch that begins with an error message, or that stops the program.
-    fn is_in_error_branch(&self, id: StatementId) -> bool {
-        let (tree, statements) = (self.tree, self.file.procedures.statements(self.unit_id));
-        let Some(construct) = tree.construct_of[id].map(|construct| &tree.constructs[construct]) else { return false };
-        let ends = [construct.branch_header(id).unwrap_or(id) + 1, construct.branch_end(id)];
-        let [start, end] = ends.map(|end| statements.partition_point(|&statement| statement < end));
-        let Some(branch @ &[.., last]) = statements.get(start..end) else { return false };
-        let ends_run = ends_program(tree, self.file.procedures.resolved, last, &tree.statements[last].kind);
-        matches!(construct.kind, ConstructKind::If | ConstructKind::SelectCase)
-            && branch.len() <= MAX_ERROR_BRANCH_LENGTH
-            && (reports_error(&opening_message(tree, branch))
-                || ends_run && StopReport::new(tree, statements, last).may_be_failure())
+    /// Tests whether a unit is the log, which shows in the file writing to it just before a failure.
+    fn is_log(&self, destination: Destination) -> bool {
+        self.tree.statements.iter_enumerated().any(|(id, statement)| {
+            let StatementKind::InputOutput(output) = statement.kind.executed_statement() else { return false };
+            self.formatted_output(id, output).is_some_and(|(other, _)| other == destination)
+                && self.is_in_failing_branch(id, false)
+        })
+    }
+
+    /// Tests whether a statement is in a short branch that ends with a failure. With `accepts_stop`, any STOP counts.
+    fn is_in_failing_branch(&self, id: StatementId, accepts_stop: bool) -> bool {
+        let tree = self.tree;
+        let Some(construct) = tree.constructs_around(id).next().filter(|construct| is_choice(construct.kind)) else {
+            return false;
+        };
+        let (header, end) = (construct.branch_header(id).unwrap_or(id), construct.branch_end(id));
+        let is_stop = |id: StatementId| matches!(tree.statements[id].kind, StatementKind::Stop { .. });
+        end > id
+            && end.index() - header.index() - 1 <= MAX_ERROR_BRANCH_LENGTH
+            && (self.is_failure(end - 1) || accepts_stop && is_stop(end - 1))
+    }
+
+    /// Tests whether a statement ends the program with a code or an abort.
+    fn is_failure(&self, id: StatementId) -> bool {
+        let (tree, kind) = (self.tree, self.tree.statements[id].kind.executed_statement());
+        if let StatementKind::Call { procedure } = kind {
+            let name = procedure.parts.last().map_or("", |part| tree.names.text(part.name.name));
+            return is_named_like_stop(name)
+                || Termination::from_call(tree, self.file.procedures.resolved, id).is_some();
+        }
+        matches!(kind, StatementKind::Stop { is_error_stop: true, .. } | StatementKind::Stop { code: Some(_), .. })
     }
 
     /// Returns the text of a format that is a character literal or the label of a FORMAT statement.
@@ -270,32 +335,20 @@ fn nullified_if_associated(file: &FileAccesses<'_>, id: StatementId) -> Option<S
     (tested_names.eq([Some(name)]) && !HiddenText::new(tree).may_hide(name, id, last)).then_some(symbol)
 }
 
-/// Tests whether a word of a lower-case text begins or ends with one of `affixes`.
-fn has_word(text: &str, affixes: &[&str]) -> bool {
-    let mut words = text.split(|character: char| !character.is_ascii_alphabetic());
-    words.any(|word| affixes.iter().any(|&affix| word.starts_with(affix) || word.ends_with(affix)))
-}
-
-/// Tests whether a text reports an error. In "maximum error" and "error =", the error is a computed result.
-fn reports_error(text: &str) -> bool {
-    let mut text = text.to_ascii_lowercase();
-    if let Some((prefix, suffix)) = text.split_once("error")
-        && (prefix.trim_end().ends_with(char::is_alphanumeric) || suffix.trim_start().starts_with('='))
-    {
-        text = text.replace("error", "");
-    }
-    is_error_message(&text)
+fn is_choice(kind: ConstructKind) -> bool {
+    matches!(kind, ConstructKind::If | ConstructKind::SelectCase)
 }
 
 fn may_be_call(class: &PartClass) -> bool {
     matches!(class, PartClass::Function | PartClass::StructureConstructor | PartClass::Unknown)
 }
 
-/// Tests whether an expression joins strings to the text of an error message.
-fn is_error_text(tree: &Tree, expression: &Expression) -> bool {
+/// Tests whether an expression joins strings to a literal of several words.
+fn is_sentence(tree: &Tree, expression: &Expression) -> bool {
     let ExpressionKind::Binary(operations) = &expression.kind else { return false };
+    let is_word = |word: &&str| word.len() > 1 && word.starts_with(char::is_alphabetic);
     operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Concatenate)
-        && literals(tree, expression).iter().any(|text| text.contains(' ') && is_error_message(text))
+        && literals(tree, expression).iter().any(|text| text.split_whitespace().filter(is_word).count() > 1)
 }
 
 /// Returns the character literals in an expression.

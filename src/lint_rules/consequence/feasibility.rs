@@ -11,13 +11,16 @@ use camfort_math::symbolic::{
 };
 use camfort_project::program::InitialValues;
 use camfort_project::workspace::Project;
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind, TypeCategory};
 use camfort_semantics::procedures::{HiddenText, may_lack_code};
 use camfort_semantics::values::accesses::{AccessLoopId, DataAccess, FileAccesses, UnitAccesses, ValueOrigin};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
-use camfort_syntax::{Expression, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree, UnitId, declarative};
+use camfort_syntax::visit::walk_expressions;
+use camfort_syntax::{
+    BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree, UnitId, declarative,
+};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
@@ -53,6 +56,7 @@ impl<'a, 't> Feasibility<'a, 't> {
         let (tree, id) = (self.file.procedures.tree, site.statement);
         let paths = tree.unit_of[id].and_then(|unit| self.unit_paths[unit].get_or_init(|| self.paths(unit)).as_ref());
         let Some(paths) = paths else { return false };
+        let id = self.construct_entered_by_nan(id).unwrap_or(id);
         // Control comes to ELSE IF and CASE from the start of the construct, and not from the preceding statement.
         let headers = tree.construct_of[id].map(|construct| &tree.constructs[construct].headers);
         let points =
@@ -64,6 +68,28 @@ impl<'a, 't> Feasibility<'a, 't> {
         let values = self.value_facts(paths, &path_condition, &mut 0);
         let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
         solver.is_impossible(&[path_condition, values]) || solver.is_impossible(&[ranges, paths.valid_extents(id)])
+    }
+
+    /// Returns the start of the outermost IF construct in which a statement follows a failed `<=` or `>=` of reals.
+    /// Path conditions take such a test for the opposite of `>` or `<`, but both fail for a NaN.
+    fn construct_entered_by_nan(&self, id: StatementId) -> Option<StatementId> {
+        let (tree, resolved) = (self.file.procedures.tree, self.file.procedures.resolved);
+        let compares_reals = |&statement: &StatementId| {
+            let (context, mut is_found) = (ExpressionContext { tree, resolved, statement }, false);
+            walk_expressions(&tree.names, &tree.statements[statement].kind, &mut |expression| {
+                let ExpressionKind::Binary(test) = &expression.kind else { return };
+                let is_real =
+                    |operand| context.type_of(operand).is_none_or(|type_| type_.category == TypeCategory::Real);
+                is_found |= matches!(test.rest[..], [(BinaryOperator::LessEqual | BinaryOperator::GreaterEqual, _)])
+                    && test.operands().any(is_real);
+            });
+            is_found
+        };
+        let constructs = tree.constructs_around(id).filter(|construct| {
+            let own_header = construct.branch_header(id).unwrap_or(id);
+            construct.headers.iter().take_while(|&&header| header < own_header).any(compares_reals)
+        });
+        constructs.last()?.headers.first().copied()
     }
 
     fn paths(&self, id: UnitId) -> Option<UnitPaths> {
@@ -170,11 +196,15 @@ impl UnitPaths {
         Condition::all(loops.filter_map(|id| self.unit.loops[id].counter.as_ref()?.range()))
     }
 
-    /// Returns the condition that no array of a statement is declared with a negative extent. A loop such as
+    /// Returns the condition that no array that a statement indexes is declared with a negative extent. A loop such as
     /// `do k = n, -1` would run only if `a(n)` were.
     fn valid_extents(&self, id: StatementId) -> Condition {
-        let bounds =
-            self.unit.accesses_in(id..=id).iter().filter_map(|access| self.unit.bounds.get(&access.variable.symbol));
+        let bounds = self
+            .unit
+            .accesses_in(id..=id)
+            .iter()
+            .filter(|access| !access.is_whole)
+            .filter_map(|access| self.unit.bounds.get(&access.variable.symbol));
         let distances =
             bounds.flatten().filter_map(|dimension| difference(dimension.upper.as_ref()?, dimension.lower.as_ref()?));
         let variable = distances.filter(|distance| distance.as_constant().is_none());

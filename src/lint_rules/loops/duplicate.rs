@@ -54,6 +54,7 @@ enum DuplicateKind {
     Logical,
     Extremum,
     Branch,
+    Blend,
 }
 
 /// Returns the L005 findings on the duplicates of a whole file.
@@ -111,6 +112,7 @@ fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {
         DuplicateKind::Comparison => format!("'{operand}' is compared with itself"),
         DuplicateKind::Logical => format!("'{operand}' is tested twice"),
         DuplicateKind::Extremum => format!("'{operand}' is passed twice to MIN or MAX"),
+        DuplicateKind::Blend => format!("'{operand}' is interpolated with itself"),
         DuplicateKind::Branch => format!("'{operand}' is tested by an earlier branch, so this branch never runs"),
     };
     let site = SuspectToken { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
@@ -180,7 +182,9 @@ impl<'t> DuplicateSearch<'_, 't> {
         let is_pair = operations.rest.len() == 1;
         let find_operands = || self.find_repeat(operations.operands()).map(|_| [&operations.first, second]);
         match operator {
-            BinaryOperator::Add | BinaryOperator::Subtract => self.find_in_sum(expression),
+            BinaryOperator::Add | BinaryOperator::Subtract => {
+                self.find_in_sum(expression).or_else(|| self.find_in_blend(expression))
+            }
             BinaryOperator::And | BinaryOperator::Or => self.find_in_logical(operations),
             BinaryOperator::Divide if is_pair => {
                 let operands = find_operands()?;
@@ -295,8 +299,33 @@ impl<'t> DuplicateSearch<'_, 't> {
         })
     }
 
-    /// Tests whether this statement is the first or the middle one of five that all subtract the element `centre`. A
-    /// table of the differences between a cell and all its neighbours often lists the cell itself too.
+    /// Finds `(1 - w)*x + w*x`, with the terms and the factors in any order.
+    fn find_in_blend(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
+        let [(false, left), (false, right)] = terms(sum)[..] else { return None };
+        let orders = |term: &'t Expression| {
+            let ExpressionKind::Binary(product) = &unparenthesised(term).kind else { return None };
+            let [(BinaryOperator::Multiply, second)] = &product.rest[..] else { return None };
+            Some([(&product.first, second), (second, &product.first)])
+        };
+        let is_complement = |complement: &Expression, weight: &Expression| {
+            let [(false, one), (true, subtrahend)] = terms(complement)[..] else { return false };
+            form(subtrahend) == form(weight)
+                && self.file.resolved.real_constant(self.file.tree, self.statement, one) == Some(1.0)
+        };
+        let (left_orders, right_orders) = (orders(left)?, orders(right)?);
+        let mut pairs = left_orders.into_iter().flat_map(|left| right_orders.map(|right| (left, right)));
+        let ((_, first), (_, second)) = pairs.find(|&((left_weight, first), (right_weight, second))| {
+            form(first) == form(second)
+                && (is_complement(left_weight, right_weight) || is_complement(right_weight, left_weight))
+                && self.is_written_twice(first, second)
+        })?;
+        let reason = self.is_at_boundary(second).then_some(LoopReason::AtBoundary);
+        Some(self.duplicate([first, second], DuplicateKind::Blend, reason))
+    }
+
+    /// Tests whether this statement is the first or the middle one of five that all subtract the element `centre`,
+    /// or the first of three that fill an array. A table of the differences between a cell and all its neighbours often
+    /// lists the cell itself too.
     fn is_centre_of_table(&self, centre: &Expression) -> bool {
         let subtracts_centre = |index: Option<usize>| {
             let statement = index.and_then(|index| self.file.tree.statements.raw.get(index));
@@ -306,7 +335,9 @@ impl<'t> DuplicateSearch<'_, 't> {
             matches!(terms(value)[..], [(first, _), (second, term)] if first != second && form(term) == form(centre))
         };
         let is_row = |offset| subtracts_centre(self.statement.index().checked_add_signed(offset));
-        [-2, -1, 1, 2].into_iter().all(is_row) || !is_row(-1) && (1..=4).all(is_row)
+        let kind = &self.file.tree.statements[self.statement].kind;
+        let fills_array = matches!(kind, StatementKind::Assignment { target, .. } if last_subscripts(target).is_some());
+        [-2, -1, 1, 2].into_iter().all(is_row) || !is_row(-1) && (1..=if fills_array { 2 } else { 4 }).all(is_row)
     }
 
     /// Tests whether a nearby statement divides something else by `divisor`. A table of values relative to a reference
@@ -416,7 +447,11 @@ impl<'t> DuplicateSearch<'_, 't> {
         let reason = if body(first_index).eq(body(index)) {
             Some(LoopReason::RedundantBranch)
         } else {
-            self.file.leaves_conditional(first.span, second.span).then_some(LoopReason::SeparateConditionals)
+            self.file
+                .tree
+                .source
+                .leaves_conditional(first.span, second.span)
+                .then_some(LoopReason::SeparateConditionals)
         };
         let statement = construct.headers[index];
         Some(Duplicate { statement, ..self.duplicate([first, second], DuplicateKind::Branch, reason) })

@@ -71,11 +71,6 @@ impl<'t> LoopFile<'t> {
         self.tree.excerpt(id, span)
     }
 
-    /// Tests whether a preprocessor conditional contains the first span but not the second.
-    pub(super) fn leaves_conditional(&self, first: Span, second: Span) -> bool {
-        self.tree.source.conditionals.iter().any(|lines| lines.encloses(first) && !lines.encloses(second))
-    }
-
     pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }

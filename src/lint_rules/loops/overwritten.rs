@@ -5,7 +5,7 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::Access;
-use camfort_syntax::{Expression, ExpressionKind, StatementId, StatementKind, Tree};
+use camfort_syntax::{Expression, ExpressionKind, StatementId, StatementKind, Tree, UnaryOperator};
 
 use super::file::SuspectToken;
 use super::forms::{ShiftedExpression, designator_form, form, last_subscripts, terms, unparenthesised};
@@ -62,7 +62,7 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
         || flow.control.block_of[first.position] != flow.control.block_of[second.position]
         || file.hidden_text.may_hide(variable.name, start, end)
         || has_directive_between(file.tree, start, end)
-        || file.leaves_conditional(reference_span(first.reference), reference_span(second.reference))
+        || file.tree.source.leaves_conditional(reference_span(first.reference), reference_span(second.reference))
     {
         return None;
     }
@@ -157,6 +157,12 @@ fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences>
                 pending.extend(old.operands().zip(new.operands()));
             }
             (ExpressionKind::Unary(_, old), ExpressionKind::Unary(_, new)) => pending.push((&**old, &**new)),
+            // A leading sign makes another value of the same formula.
+            (ExpressionKind::Unary(UnaryOperator::Minus, operand), _) => {
+                counts.leaves += 1;
+                pending.push((&**operand, new));
+            }
+            (_, ExpressionKind::Unary(UnaryOperator::Minus, _)) => pending.push((new, old)),
             (ExpressionKind::Reference(old), ExpressionKind::Reference(new))
                 if old.parts.iter().map(|part| part.name.name).eq(new.parts.iter().map(|part| part.name.name)) =>
             {

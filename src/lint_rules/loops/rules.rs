@@ -63,6 +63,7 @@ end subroutine
 pub(super) static LOOP_REPEATS_ASSIGNMENT: Rule = Rule {
     code: "L002",
     name: "loop-repeats-assignment",
+    is_rarely_harmful: true,
     explanation: "\
 **What it does.** Reports a loop over one dimension of an array in which every iteration assigns the same element,
 because the loop variable is missing from the subscript. It does not report sums, or an element that the loop also

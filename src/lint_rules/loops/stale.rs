@@ -299,7 +299,10 @@ fn epilogue_reason(
     let (limit, end) =
         (ShiftedExpression::new(finished_loop.limit), unit.flow.loops.loops[finished_loop.id].last_position);
     let stops_short = match finished_loop.increment {
-        Some(1) => limit.base.is_some() && limit.offset < 0,
+        Some(1) if limit.base.is_none() => {
+            reads.iter().all(|read| excess_over_bound(unit, finished_loop, read) == Some(0))
+        }
+        Some(1) => limit.offset < 0,
         _ => limit.offset > i64::from(limit.base.is_none()),
     };
     let next = ShiftedExpression { offset: limit.offset.saturating_add(finished_loop.increment.unwrap_or(0)), ..limit };

@@ -20,7 +20,6 @@ macro_rules! example {
 pub(super) static MPI_DATATYPE: Rule = Rule {
     code: "M001",
     name: "mpi-datatype",
-    is_provisional: true,
     explanation: "\
 **What it does.** Reports a buffer whose type or kind differs from its predefined MPI datatype, also through wrappers.
 A datatype in a variable is reported if none of its values fits. A default kind matches every size, because compiler

@@ -116,6 +116,7 @@ pub(super) struct Transfers {
 impl Transfers {
     pub(super) fn new(program: &[(&Path, &ProcedureFacts)]) -> Self {
         let (mut table, mut pending) = (Transfers::default(), library_transfers());
+        let generics = BTreeSet::from_iter(program.iter().flat_map(|(_, unit)| &unit.generics).map(|&(name, _)| name));
         for _ in 0..=MAX_WRAPPER_DEPTH {
             pending
                 .drain(..)
@@ -130,7 +131,10 @@ impl Transfers {
                         let [buffer, count, datatype] =
                             [callee_transfer.buffer, callee_transfer.count, callee_transfer.datatype]
                                 .map(|operand| operand.translate_to_caller(call, caller));
-                        if let Operand::Argument(..) = buffer {
+                        // The calls of a generic name must not be matched with an external procedure of that name.
+                        if matches!(buffer, Operand::Argument(..))
+                            && (caller.has_host || !generics.contains(&key(&caller.name)))
+                        {
                             let transfer = Transfer {
                                 buffer,
                                 count,

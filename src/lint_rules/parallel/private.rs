@@ -1,5 +1,6 @@
 //! P003 and P004: a value is lost on entry to a construct, or on exit from it, because the variable is private.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use camfort_diagnostics::Finding;
@@ -54,12 +55,66 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
             }
             variables[position].accesses.push(access);
         }
+        findings.extend(carried_values(nest, construct_index));
         for variable in variables.iter().filter(|variable| variable.is_fully_tracked()) {
             let finding = variable.check_uninitialised().or_else(|| variable.check_lost_value());
             findings.extend(finding.filter(|_| !file.threadprivate.may_be_threadprivate(variable.symbol)));
         }
     }
     with_replacements(effects, findings)
+}
+
+/// Reports the FIRSTPRIVATE scalars that some iterations set from their data, and the others only read. Such a read
+/// gets the value of whichever iteration its thread ran before.
+fn carried_values(nest: &ConstructNest<'_, '_>, index: usize) -> Vec<AdvisedFinding> {
+    let (file, unit, construct) = (nest.file, nest.unit, &nest.constructs[index]);
+    let clause_of = |symbol| {
+        construct
+            .listed_sharing(symbol)
+            .filter(|clause| clause.listing_clause.is_some_and(|listing| listing.name == "firstprivate"))
+    };
+    let mut by_symbol: BTreeMap<SymbolId, Vec<&DataAccess>> = BTreeMap::new();
+    for access in nest.accesses_in(&construct.statements).iter().filter(|_| !construct.loops.is_empty()) {
+        if clause_of(access.variable.symbol).is_some() {
+            by_symbol.entry(access.variable.symbol).or_default().push(access);
+        }
+    }
+    by_symbol.retain(|_, accesses| accesses.iter().any(|access| access.kind.may_write()));
+    let check = |(&symbol, accesses): (&SymbolId, &Vec<&DataAccess>)| {
+        let (reads, writes): (Vec<&DataAccess>, Vec<_>) =
+            accesses.iter().partition(|access| access.kind == AccessKind::Read);
+        // A test of another such variable suggests that each thread keeps a cache.
+        let is_plain = |access: &&DataAccess| {
+            access.is_whole
+                && !access.is_by_callee
+                && access.innermost_loop == construct.loops.last().copied()
+                && !by_symbol.keys().any(|&state| unit.depends_on(&access.guard, state))
+        };
+        let stores_element = |write: &&DataAccess| {
+            nest.accesses_in(&(write.statement..write.statement + 1)).iter().any(|operand| !operand.is_whole)
+        };
+        let is_carried = |read: &&&DataAccess| {
+            let is_excluded = |write: &&DataAccess| {
+                write.guard.conjuncts().iter().any(|test| read.guard.evidently_implies(&test.not()))
+            };
+            let stored_in = unit.assignment_of(file.tree, read).map(|(target, _)| target.variable.symbol);
+            writes.iter().all(is_excluded)
+                && stored_in.is_some_and(|target| nest.is_shared(target, read.statement, index))
+        };
+        let read = reads
+            .iter()
+            .find(is_carried)
+            .filter(|_| accesses.iter().all(is_plain) && writes.iter().all(stores_element))?;
+        let name = file.variable_name(read);
+        let message = format!("'{name}' is private, so it does not keep its value from the previous iteration");
+        let reason = Some(ParallelReason::CarriedValue);
+        let mut finding = file.finding(&PRIVATE_NOT_INITIALISED, reason, (read.statement, &name), message);
+        finding.blame(file.location(read.span), "depends on how the iterations are divided");
+        finding.cite(file.location(clause_of(symbol)?.span), "each thread starts from the value before the loop");
+        finding.cite(file.location(writes[0].span), "other iterations set it here");
+        Some(AdvisedFinding { finding, advice: None })
+    };
+    by_symbol.iter().filter_map(check).collect()
 }
 
 /// Tests whether a construct has a private copy of a variable that is not initialised from the variable's value

@@ -40,6 +40,7 @@ camfort_diagnostics::reasons! {
         SetUnderCondition => Warning: "The variable is undefined only if the region skips its assignment",
 
         // P006
+        CarriedValue => Warning: "The result is right only if the value may come from any earlier iteration",
         MayBePresent => Warning: "A caller may already have put the whole array on the device",
 
         // P007

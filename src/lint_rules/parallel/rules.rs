@@ -99,7 +99,8 @@ pub(super) static PRIVATE_NOT_INITIALISED: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a PRIVATE or LOCAL variable that is read before the region sets it. It also reports a
-variable that is set just before the region as a default, if the region sets it only under a condition.
+variable that is set just before the region as a default, if the region sets it only under a condition, and a
+FIRSTPRIVATE scalar that carries data from one iteration to another.
 
 **Why it matters.** A private copy starts undefined. It does not get the value that the variable had before the
 region.",

@@ -7,6 +7,8 @@ camfort_diagnostics::reasons! {
         WeakEvidence => Note: "The evidence is weak: correct code often differs from its twin in this way",
         /// The score would suffice for an array, or for a scalar in a series of three or more twins.
         SharedScalar => Note: "Two similar statements or terms often share a scalar on purpose",
+        Transfer => Note: "One statement adds the term that the other subtracts, as in a transfer between two pools",
+        OneSided => Note: "The statement treats the end of the loop around its twin, where formulas are one-sided",
         RecurringName => Note: "Another procedure has this formula with the same name, so the name may be intended",
         PermutedRanges => Note:
             "An adjacent statement has the expected range, so the ranges may be exchanged on purpose",

@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 
 use camfort_semantics::names::SymbolKind;
+use camfort_syntax::forms::{ShiftedExpression, as_reference, designator_form, form, terms};
+use camfort_syntax::{DoControl, Expression, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::clues::measure_clues;
@@ -10,7 +12,7 @@ use super::context::TwinContext;
 use super::fragment::{SkeletonId, SkeletonLabel};
 use super::reasons::TwinReason;
 use super::score::score;
-use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
+use super::site::{IndexBase, OffsetIndex, SiteId, SiteKind, key_of};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::usage::replaced_key;
 
@@ -65,7 +67,10 @@ pub(super) fn reported_suspicions<'s>(
         }
         suspects.insert(suspect);
         models.insert(model);
-        let reasons = Vec::from_iter(low_score_reason(context, suspicions, suspicion, points));
+        let reason = low_score_reason(context, suspicions, suspicion, points)
+            .or_else(|| is_transfer(context, suspicion).then_some(TwinReason::Transfer))
+            .or_else(|| leaves_range(context, suspicion).then_some(TwinReason::OneSided));
+        let reasons = Vec::from_iter(reason);
         let rivals =
             |site| by_suspect.get(&site).into_iter().flatten().filter(|rival| points - rival.0 < DECISIVE_LEAD);
         let is_undecided = rivals(model).next().is_some();
@@ -119,6 +124,47 @@ fn low_score_reason(
     let is_scalar = suspect.companion.is_none() && suspect.kind != SiteKind::Indices;
     (is_scalar && !suspicions.is_in_series(suspicion) && points < MIN_PAIR_WARNING_SCORE)
         .then_some(TwinReason::SharedScalar)
+}
+
+/// Returns whether the suspect is in a term that one twin adds to its target, and the other subtracts from its own.
+fn is_transfer(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
+    let increment = |site: SiteId| {
+        let site = context.site(site);
+        let kind = context.tree.statements[site.statement].kind.executed_statement();
+        let StatementKind::Assignment { target, value } = kind else { return None };
+        let [(false, old_value), (is_negated, term)] = terms(value)[..] else { return None };
+        let is_update = as_reference(old_value).map(designator_form) == Some(designator_form(target));
+        (is_update && term.span.encloses(site.span)).then(|| (is_negated, form(term)))
+    };
+    increment(suspicion.suspect)
+        .zip(increment(suspicion.model))
+        .is_some_and(|(copy, model)| copy == (!model.0, model.1))
+}
+
+/// Returns whether the correction moves a subscript such as `n` outwards, where the twin has the variable of a loop
+/// that stops short of `n`.
+fn leaves_range(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
+    let (tree, model) = (context.tree, context.site(suspicion.model));
+    suspicion.corrections(context).any(|(position, old, new)| {
+        let mut headers = tree.constructs_around(model.statement).filter_map(|construct| construct.headers.first());
+        old.base == new.base
+            && headers.any(|&header| {
+                let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } =
+                    &tree.statements[header].kind
+                else {
+                    return false;
+                };
+                let is_beyond = |bound: &Expression, side: i64| {
+                    let bound = ShiftedExpression::new(bound);
+                    bound.name.is_some()
+                        && bound.name == old.name()
+                        && bound.offset.signum() == -side
+                        && new.offset.cmp(&old.offset) as i64 == side
+                };
+                variable.as_name().map(|counter| counter.name) == model.value[position].name()
+                    && (is_beyond(lower, -1) || is_beyond(upper, 1))
+            })
+    })
 }
 
 /// Turns warnings into notes where several findings together look deliberate: the same wrong name recurs in the same

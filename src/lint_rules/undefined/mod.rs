@@ -16,6 +16,7 @@ mod allocation;
 mod callers;
 mod conditional;
 mod elements;
+mod locals;
 mod module_data;
 mod never;
 mod reasons;
@@ -30,7 +31,7 @@ use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use camfort_diagnostics::{Finding, Rule, Severity};
+use camfort_diagnostics::{Finding, Reason, Rule, Severity, reason_name};
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::SymbolType;
 use camfort_solve::DecisionProcedure;
@@ -62,6 +63,7 @@ impl Family for Undefined {
         let answers: Arc<SharedAnswers> = Arc::default();
         let mut findings = module_data::findings(context);
         for procedure in context.procedures().filter(|procedure| !procedure.repeats_primary()) {
+            findings.extend(locals::findings(&tracker, procedure.id));
             let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
             let (unit, mut variables) = (procedure.id, tracker.variables(procedure.id));
             variables.retain(|variable| !is_configuration_macro(view, view.tree().names.text(variable.symbol.name)));
@@ -88,7 +90,7 @@ impl Family for Undefined {
                     finding.lower_severity(UndefinedReason::DeadDefinition);
                 } else if is_certain(&finding) && !is_confirmed() {
                     finding.lower_severity(UndefinedReason::DependsOnConstant);
-                } else if finding.severity == Severity::Error && callers::may_provide_value(&tracker, unit, variable) {
+                } else if is_certain(&finding) && callers::may_provide_value(&tracker, unit, variable) {
                     finding.lower_severity(UndefinedReason::CallersValue);
                 }
                 findings.push(finding);
@@ -96,6 +98,11 @@ impl Family for Undefined {
         }
         findings
     }
+}
+
+/// Returns whether a finding is about an INTENT(OUT) argument that, in practice, keeps the value of the caller.
+pub fn may_read_value_of_caller(finding: &Finding) -> bool {
+    finding.reasons.iter().any(|name| *name == reason_name(UndefinedReason::CallersValue.identifier()))
 }
 
 /// Returns whether a name is a macro that the configuration sets. Such a macro is not expanded, so it looks like an

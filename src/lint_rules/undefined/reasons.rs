@@ -9,6 +9,7 @@ camfort_diagnostics::reasons! {
         ModuleVariable => Warning: "Most compilers set module variables to zero, and the code may rely on that",
         CallersValue => Warning: "Most compilers leave the caller's value in an INTENT(OUT) argument, and no call in \
             this file passes an undefined variable",
+        SetUnderMacro => Warning: "The variable has a value if every build defines the macro",
         ImplicitName => Warning: "The name is implicitly typed and never assigned, so it may be misspelt, or its USE \
             or COMMON statement may be missing",
         FilledAsBlock => Note: "A procedure receives the first component, and may fill the whole structure",

@@ -18,6 +18,9 @@ procedure or main program neither declares nor assigns the name, or if the varia
 module never defines. It is a note if the variable is only passed to a procedure that may read it, or if an undeclared
 name may be a macro or a variable of a host unit in another file.
 
+The rule also reports a local variable in the bounds of a declaration, and one that every call reads although only an
+inactive `#if` sets it.
+
 **Why it matters.** The value is whatever the memory held before. It is often zero in a small test, and changes with
 the compiler, its options and the number of threads.",
     bad_example: Example::File(
@@ -53,6 +56,7 @@ end subroutine
 pub(super) static ELEMENTS_NOT_DEFINED: Rule = Rule {
     code: "U002",
     name: "elements-not-defined",
+    is_rarely_harmful: true,
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a read of a local or INTENT(OUT) array that goes past the defined elements by a constant
@@ -137,6 +141,7 @@ end subroutine
 pub(super) static NOT_ALLOCATED: Rule = Rule {
     code: "U004",
     name: "not-allocated",
+    is_rarely_harmful: true,
     harm: Harm::Allocation,
     explanation: "\
 **What it does.** Reports an allocatable variable or a pointer that is used or deallocated where it certainly has no

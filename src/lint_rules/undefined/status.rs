@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use camfort_math::symbolic::Condition;
-use camfort_semantics::names::{Properties, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, Properties, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
 use camfort_source::limits;
@@ -73,7 +73,7 @@ fn own_effect<'a>(
     depth: usize,
 ) -> StatusEffect<'a> {
     let calls = |reference: &Reference, name| variable.is_intrinsic(access.statement, reference, name);
-    let derived_type = |value: &Reference| variable.resolved.type_of(variable.tree, access.statement, value)?.derived();
+    let context = ExpressionContext { tree: variable.tree, resolved: variable.resolved, statement: access.statement };
     match (access.kind, variable.tree.statements[access.statement].kind.executed_statement()) {
         (AccessKind::Allocate, _) => StatusEffect::Allocates(access),
         (AccessKind::Deallocate, _) => StatusEffect::Releases("DEALLOCATE"),
@@ -106,9 +106,9 @@ fn own_effect<'a>(
         (AccessKind::Write, StatementKind::Assignment { .. }) if variable.symbol.is_allocatable => {
             StatusEffect::Assigns
         }
-        // If either side is a structure, a defined assignment may associate the pointer.
+        // If either side may be a structure, a defined assignment may associate the pointer.
         (AccessKind::Write, StatementKind::Assignment { value, .. })
-            if has_intrinsic_type(&variable.symbol) && as_reference(value).and_then(derived_type).is_none() =>
+            if has_intrinsic_type(&variable.symbol) && context.type_of(value).is_some() =>
         {
             StatusEffect::Uses
         }

@@ -66,6 +66,10 @@ impl<'a, 't> Tracker<'a, 't> {
         !self.view.project().includers(self.view.path()).is_empty()
     }
 
+    pub(super) fn is_primary(&self) -> bool {
+        self.view.configuration().is_primary()
+    }
+
     /// Tests whether the file has neither inactive preprocessor branches nor missing include files.
     pub(super) fn sees_all_text(&self) -> bool {
         self.view.tree().source.inactive_spans.is_empty() && self.view.tree().source.missing_includes.is_empty()

@@ -240,6 +240,14 @@ impl CallGraph {
         self.nodes[procedure].leaves_project
     }
 
+    /// Returns the called procedures that neither the project nor a known library defines in the file of a
+    /// procedure.
+    pub(super) fn missing_callees(&self, procedure: usize) -> impl Iterator<Item = &String> {
+        let targets = self.callees[self.nodes[procedure].file].iter().map(|&index| &self.targets[index]);
+        let direct_targets = targets.filter(|targets| targets.form == CalleeForm::Direct && targets.leaves_project());
+        direct_targets.flat_map(|targets| &targets.missing_names)
+    }
+
     /// Returns the procedures that a procedure may call directly. The result may contain duplicates.
     pub(super) fn callees(&self, procedure: usize) -> impl Iterator<Item = usize> {
         self.edges.neighbors(NodeIndex::new(procedure)).map(NodeIndex::index)

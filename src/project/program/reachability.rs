@@ -25,16 +25,22 @@ use super::scan::FileScan;
 use crate::workspace::{FileView, ProgramLayout, Project};
 
 /// The code that can start a procedure.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 enum Callers {
     /// The operating system: the procedure is a main program.
     System,
     /// Code that the call graph does not show.
     Unseen,
-    /// Any code that names the procedure.
-    Public,
+    /// Any code that names the procedure. An external procedure needs no USE, so a library can call it too.
+    Public { is_external: bool },
     /// Only the procedure's module or host.
     Private,
+}
+
+impl Callers {
+    fn is_public(self) -> bool {
+        matches!(self, Callers::Public { .. })
+    }
 }
 
 /// The contribution of one file to [`Reachability`].
@@ -65,7 +71,7 @@ impl FileEntries {
             match unit.parent.map(|host| (host, tree.module_name(host))) {
                 _ if is_unseen || intrinsics::procedure(name).is_some() => Callers::Unseen,
                 Some((_, Some(module))) if scan.is_private(module, subprogram.name.name) => Callers::Private,
-                None | Some((_, Some(_))) => Callers::Public,
+                None | Some((_, Some(_))) => Callers::Public { is_external: unit.parent.is_none() },
                 Some((host, _)) if scan.units.binary_search(&host).is_ok() && !tree.is_fragment(host) => {
                     Callers::Private
                 }
@@ -122,28 +128,36 @@ impl Reachability {
         let is_built =
             |file: &&FileNodes<'_>| !omitted_paths.contains(file.path) || !project.includers(file.path).is_empty();
         let (built_files, unbuilt_files): (Vec<_>, Vec<_>) = files.iter().partition(is_built);
-        let nodes = |files: &[&FileNodes<'_>], caller_kind: Callers| -> Vec<usize> {
-            files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == caller_kind).collect()
+        let nodes = |files: &[&FileNodes<'_>], is_wanted: fn(Callers) -> bool| -> Vec<usize> {
+            files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| is_wanted(callers[node])).collect()
         };
-        let (layout, main_programs) = (project.options().headers.layout(), nodes(&built_files, Callers::System));
+        let (layout, main_programs) =
+            (project.options().headers.layout(), nodes(&built_files, |kind| kind == Callers::System));
         let reach = |start| {
             graph.transitive_closure(start, &|node, next| next.extend(linked_callees(graph, &files, &layout, node)))
         };
         let mut by_home: FilesByProgramDirectory<'_> = FxHashMap::default();
         built_files.iter().for_each(|&file| by_home.entry(layout.program_directory(file.path)).or_default().push(file));
         // The main loop of a program may be written in C.
-        let mut drivers = main_programs.clone();
+        let (mut drivers, mut callbacks) = (main_programs.clone(), Vec::new());
         for (program_directory, files) in &by_home {
             let Some(program_directory) = program_directory else { continue };
             let words = UnanalysedWords::read(project, layout.other_sources_in(program_directory));
-            drivers.extend(nodes(files, Callers::Public).into_iter().filter(|&node| words.contains(graph.name(node))));
+            drivers
+                .extend(nodes(files, Callers::is_public).into_iter().filter(|&node| words.contains(graph.name(node))));
+            // A main program that hands control to a missing library may be called back by name.
+            let own_programs = nodes(files, |kind| kind == Callers::System);
+            if own_programs.iter().flat_map(|&node| graph.missing_callees(node)).any(|name| !words.contains(name)) {
+                callbacks.extend(nodes(files, |kind| kind == Callers::Public { is_external: true }));
+            }
         }
         let libraries = library_files(by_home, &callers, &reach(drivers));
         let words = entries.iter().flat_map(|(_, file)| &file.directive_words);
         let directive_targets = Vec::from_iter(words.flat_map(|word| graph.procedures_named(word)).copied());
         let (unseen_entries, public_entries) =
-            (nodes(&built_files, Callers::Unseen), nodes(&libraries, Callers::Public));
-        let reachable_nodes = reach([main_programs, directive_targets, unseen_entries, public_entries].concat());
+            (nodes(&built_files, |kind| kind == Callers::Unseen), nodes(&libraries, Callers::is_public));
+        let reachable_nodes =
+            reach([main_programs, directive_targets, unseen_entries, public_entries, callbacks].concat());
         let built_files = built_files.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
         let files = built_files.chain(unbuilt_files.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
         let files = files.map(|(file, reason)| (file.path.to_path_buf(), (file.nodes.clone(), reason))).collect();
@@ -158,7 +172,7 @@ impl Reachability {
                 let (name, callers) =
                     (graph.name(node), Vec::from_iter(graph.callers(node).map(|caller| graph.name(caller))));
                 digests.add(reachability_key(name), &(path, *reason as u8, graph.procedures_named(name).len()));
-                digests.add(reachability_key(""), &(name, self.callers[node] as u8, callers));
+                digests.add(reachability_key(""), &(name, self.callers[node], callers));
             }
         }
     }
@@ -175,8 +189,7 @@ impl Reachability {
         reachability_key("").record();
         let read_words = || UnanalysedWords::read(view.project(), self.layout.other_sources.iter());
         let words = || self.unanalysed_words.get_or_init(read_words);
-        let is_named_elsewhere =
-            |node: usize| self.callers[node] == Callers::Public && words().contains(graph.name(node));
+        let is_named_elsewhere = |node: usize| self.callers[node].is_public() && words().contains(graph.name(node));
         let ancestors = graph.transitive_closure(nodes, &|node, next| {
             next.extend(graph.callers(node).filter(|&caller| !self.reached.contains(caller)))
         });
@@ -233,8 +246,7 @@ fn library_files<'f>(
     let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| reached.contains(node));
     let mut libraries = Vec::new();
     for (program_directory, files) in by_home {
-        let public_nodes =
-            files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == Callers::Public);
+        let public_nodes = files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node].is_public());
         let is_application = program_directory.is_some()
             && 2 * public_nodes.clone().filter(|&node| reached.contains(node)).count() >= public_nodes.count()
             && !files.iter().any(|file| file.lacks_code && is_linked(file));

@@ -30,7 +30,16 @@ pub struct Coverage {
     pub missing_includes: BTreeSet<String>,
     /// The include file names that match several different files.
     ambiguous_includes: BTreeSet<String>,
+    /// The number of files with a fault, for each of the [`FAULT_CAUSES`]. A file counts for its first cause only.
+    faulty_files: [usize; FAULT_CAUSES.len()],
 }
+
+/// The reasons why a file is not read completely, each with its remedy. An earlier one often causes the later ones.
+const FAULT_CAUSES: [&str; 3] = [
+    "a missing include file: name its directory with -I",
+    "a syntax error: check -D, --form and --fixed-line-length",
+    "a missing module: add its source to the paths",
+];
 
 /// How far a line was analysed in one configuration. The variants are ordered from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,6 +73,11 @@ impl Coverage {
             coverage.ambiguous_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
                 if let SourceNote::AmbiguousInclude { file, .. } = note { Some(file.clone()) } else { None }
             }));
+        }
+        let has_syntax_error = coverage.unbalanced_files > 0 || best_coverage.contains(&LineCoverage::Unparsed);
+        let faults = [!coverage.missing_includes.is_empty(), has_syntax_error, !coverage.missing_modules.is_empty()];
+        if let Some(cause) = faults.iter().position(|&has_fault| has_fault) {
+            coverage.faulty_files[cause] = 1;
         }
         Coverage {
             lines: best_coverage.len(),
@@ -100,7 +114,14 @@ impl Coverage {
         let (files, lines) = (counted_noun(self.files, "file", "files"), counted_noun(self.lines, "line", "lines"));
         let gaps = if gaps.is_empty() { String::new() } else { format!(" ({})", gaps.join("; ")) };
         let hint = if has_details && !lists_details { "; -v shows the details" } else { "" };
-        format!("{files}, {lines}; {percent} % analysed{gaps}{hint}")
+        format!("{files}, {lines}; {percent} % analysed{gaps}{}{hint}", self.fault_summary().unwrap_or_default())
+    }
+
+    /// Returns the number of files with a fault and the commonest cause, if there are several such files.
+    fn fault_summary(&self) -> Option<String> {
+        let total = Some(self.faulty_files.iter().sum::<usize>()).filter(|&total| total > 1)?;
+        let (cause, _) = FAULT_CAUSES.iter().zip(self.faulty_files).rev().max_by_key(|&(_, count)| count)?;
+        Some(format!("; {} files have a fault, most often {cause}", with_thousands_separators(total as u64)))
     }
 }
 
@@ -112,6 +133,7 @@ impl Additive for Coverage {
         self.has_all_branches |= other.has_all_branches;
         self.unparsed_lines += other.unparsed_lines;
         self.unbalanced_files += other.unbalanced_files;
+        self.faulty_files.iter_mut().zip(other.faulty_files).for_each(|(count, more)| *count += more);
         self.missing_modules.extend(other.missing_modules.iter().cloned());
         self.missing_includes.extend(other.missing_includes.iter().cloned());
         self.ambiguous_includes.extend(other.ambiguous_includes.iter().cloned());

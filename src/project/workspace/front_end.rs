@@ -77,14 +77,17 @@ fn source_note_finding(tree: &Tree, note: &SourceNote, span: Span) -> UnlocatedF
             UnlocatedFinding::new(&rules::SOURCE_FORM_GUESSED, span, message)
         }
         SourceNote::LineLengthGuessed { columns } => {
-            let message = format!(
-                "Lines are read up to column {columns}, because the file does not parse when they end at column 72"
-            );
+            let message =
+                format!("Lines are read up to column {columns}, because statements continue beyond column 72");
             UnlocatedFinding::new(&rules::SOURCE_FORM_GUESSED, span, message)
         }
         SourceNote::Malformed { reason } | SourceNote::Preprocessor { reason } => {
             UnlocatedFinding::new(&rules::STATEMENT_NOT_UNDERSTOOD, span, reason.clone())
         }
+        SourceNote::Prose { reason } => UnlocatedFinding {
+            doubt: Some(ReadingReason::Deliberate),
+            ..UnlocatedFinding::new(&rules::STATEMENT_NOT_UNDERSTOOD, span, reason.clone())
+        },
         SourceNote::UnbalancedConditional { reason } => {
             UnlocatedFinding::new(&rules::UNBALANCED_CONSTRUCT, span, reason.clone())
         }

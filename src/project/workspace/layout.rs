@@ -7,6 +7,7 @@
 //! The model uses only the directory tree, because include files must be chosen before anything is parsed. Following
 //! references from each main program would not help: it would follow the wrong references too.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::hash::{Hash, Hasher};
@@ -14,8 +15,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use camfort_diagnostics::paths;
+use camfort_source::SourceForm;
+use camfort_source::form::form_of_extension;
 use rustc_hash::FxHashMap;
 
+use super::line_length::Tails;
 use super::{discovery, files};
 
 /// The extensions of templates that the user copies and edits. They are valid source text.
@@ -23,10 +27,10 @@ const SAMPLE_EXTENSIONS: &[&str] = &["template", "tmpl", "default", "example", "
 /// The extensions of templates in which the build replaces placeholders.
 const PATTERN_EXTENSIONS: &[&str] = &["in", "cmake", "m4"];
 /// The extensions of sources that are not analysed, but may call Fortran procedures.
-const OTHER_EXTENSIONS: &[&str] = &["c", "cc", "cpp", "cxx", "cu", "pyf", "pyx"];
+const OTHER_EXTENSIONS: &[&str] = &["c", "cc", "cpp", "cxx", "cu", "cuf", "pyf", "pyx"];
 /// The names of directories whose files also serve the programs beside them, such as tests.
 const SHARED_DIRECTORIES: &[&str] = &["src", "source", "lib"];
-/// The number of bytes at the start of a file in which a PROGRAM statement is looked for.
+/// The number of bytes at the start of a file in which a PROGRAM statement and long lines are looked for.
 const HEAD_BYTES: u64 = 16 << 10;
 
 /// The programs of a directory tree. In the default value, every file belongs to a library.
@@ -37,13 +41,15 @@ pub(crate) struct ProgramLayout {
     templates: BTreeMap<OsString, BTreeSet<PathBuf>>,
     /// The files that may call Fortran procedures, but are not analysed: other languages and templates of sources.
     pub other_sources: BTreeSet<PathBuf>,
+    /// The number of fixed-form files with code after column 72, less the number with remarks there.
+    tail_balance: i64,
     /// The homes of the directories that were looked up, as they were spelled.
     program_directory_cache: Mutex<FxHashMap<OsString, Option<PathBuf>>>,
 }
 
 impl Hash for ProgramLayout {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (&self.program_directories, &self.templates, &self.other_sources).hash(hasher);
+        (&self.program_directories, &self.templates, &self.other_sources, self.tail_majority()).hash(hasher);
     }
 }
 
@@ -54,11 +60,13 @@ impl ProgramLayout {
         for path in paths {
             let (Some(directory), Some(stem)) = (path.parent(), path.file_stem()) else { continue };
             if discovery::is_fortran(path) {
-                if !layout.program_directories.contains(directory)
-                    && files::read_start(path, HEAD_BYTES).is_ok_and(|text| begins_with_program(&text))
-                {
-                    layout.program_directories.insert(directory.to_path_buf());
+                let is_fixed = form_of_extension(path) == Some(SourceForm::Fixed);
+                if !is_fixed && layout.program_directories.contains(directory) {
+                    continue;
                 }
+                let head = files::read_start(path, HEAD_BYTES).unwrap_or_default();
+                layout.program_directories.extend(begins_with_program(&head).then(|| directory.to_path_buf()));
+                layout.tail_balance += if is_fixed { Tails::new(&head).majority() as i64 } else { 0 };
             } else if has_extension(path, SAMPLE_EXTENSIONS) || has_extension(path, PATTERN_EXTENSIONS) {
                 layout.templates.entry(stem.to_owned()).or_default().insert(path.clone());
                 layout.other_sources.extend(discovery::is_fortran(Path::new(stem)).then(|| path.clone()));
@@ -67,6 +75,11 @@ impl ProgramLayout {
             }
         }
         layout
+    }
+
+    /// Returns the [majority](Tails::majority) among the fixed-form files.
+    pub(super) fn tail_majority(&self) -> Ordering {
+        self.tail_balance.cmp(&0)
     }
 
     /// Returns the innermost program directory around a file.

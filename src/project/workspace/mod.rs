@@ -28,6 +28,7 @@ mod git;
 mod header_search;
 mod in_order;
 mod layout;
+mod line_length;
 mod module_search;
 mod openings;
 mod options;

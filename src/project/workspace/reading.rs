@@ -1,9 +1,10 @@
 //! Parses one file, in the source layout that fits it best.
 //!
-//! The prescanner chooses the source form by extension and contents. If some statements do not parse, the alternatives
-//! are tried: the other form, and fixed form with 132 columns, which many build systems select
-//! (`-ffixed-line-length-132`). An alternative is used only if it is clearly better, and F005 reports the choice.
+//! The prescanner chooses the source form by extension and contents. The long lines of the file and of its project
+//! choose between 72 columns and the longer fixed-form lines that many builds select (`-ffixed-line-length-132`). If
+//! the result has syntax errors, the alternatives are tried. F005 reports a choice that differs from the default.
 
+use std::cell::OnceCell;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -18,15 +19,9 @@ use camfort_syntax::{ConstructKind, StatementKind, Tree, nesting};
 use super::build_description::macro_name;
 use super::expansion::{ExpandedText, failure_note};
 use super::forms::{FileOverrides, FixedLineLength};
+use super::line_length::{STANDARD_COLUMNS, Tails};
 use super::options::SourceOptions;
 use super::syntax_faults::fails_only_by_design;
-
-/// The default number of significant columns of a fixed-form line.
-const STANDARD_COLUMNS: u32 = 72;
-/// The width of the fixed-form label field, in columns.
-const LABEL_FIELD: usize = 5;
-/// The number of significant columns in sources that are compiled with long lines.
-const EXTENDED_COLUMNS: u32 = 132;
 
 /// The source form and line length with which a file is read.
 #[derive(Clone, Copy)]
@@ -61,7 +56,7 @@ pub(super) fn parse_declarations_in(
 ) -> Tree {
     let file = PendingFile::new(path, bytes, options, configuration);
     let source = file.first_prescan();
-    let may_be_wide = source.form == SourceForm::Fixed && has_long_lines(file.text());
+    let may_be_wide = source.form == SourceForm::Fixed && !file.tails().is_empty();
     if may_be_wide && file.line_length == FixedLineLength::Auto {
         return file.parse_from(source);
     }
@@ -115,6 +110,7 @@ struct PendingFile<'f> {
     /// The requested form and line length.
     form: FormChoice,
     line_length: FixedLineLength,
+    tails: OnceCell<Tails>,
 }
 
 impl<'f> PendingFile<'f> {
@@ -128,7 +124,19 @@ impl<'f> PendingFile<'f> {
         let line_length =
             overrides.fixed_line_length.or(chosen_length).or_else(|| build?.fixed_line_length).unwrap_or_default();
         let build_defines = build.map_or(&[][..], |build| &build.defines);
-        PendingFile { path, bytes, options, configuration, overrides, build_defines, expansion, form, line_length }
+        let tails = OnceCell::new();
+        PendingFile {
+            path,
+            bytes,
+            options,
+            configuration,
+            overrides,
+            build_defines,
+            expansion,
+            form,
+            line_length,
+            tails,
+        }
     }
 
     /// Returns the text to parse: the output of the user's preprocessor command if there is any, or else the file's
@@ -140,10 +148,15 @@ impl<'f> PendingFile<'f> {
         }
     }
 
+    fn tails(&self) -> Tails {
+        *self.tails.get_or_init(|| Tails::new(self.text()))
+    }
+
     /// Returns the source form and line length that are tried first.
     fn first_layout(&self) -> LineLayout {
         let columns = match self.line_length {
-            FixedLineLength::Auto => Some(STANDARD_COLUMNS),
+            FixedLineLength::Auto if form_of_extension(self.path) != Some(SourceForm::Fixed) => Some(STANDARD_COLUMNS),
+            FixedLineLength::Auto => Some(self.tails().likely_columns(self.options.headers.layout().tail_majority())),
             FixedLineLength::Columns(columns) => Some(columns),
             FixedLineLength::Unlimited => None,
         };
@@ -204,66 +217,80 @@ impl<'f> PendingFile<'f> {
             && tree.source.texts.all().iter().any(|text| has_marks(&text.bytes));
         let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
         let free_tree = self.parse(self.prescan(layout));
-        let fault_count = |tree: &Tree| failure_count(tree) + tree.nesting_errors.len();
         let is_better = fault_count(&free_tree) < fault_count(tree) && failure_count(&free_tree) <= failure_count(tree);
-        is_better.then(|| with_layout_notes(free_tree, self.path, layout))
+        is_better.then(|| self.with_form_note(free_tree))
     }
 
     /// Parses a file that was prescanned with the first guess at its source form and line length. Tries other guesses
     /// if necessary.
     fn parse_from(&self, source: Prescanned) -> Tree {
-        let tree = self.parse(source);
+        let mut tree = self.with_best_layout(self.parse(source));
+        let is_guessed = tree.source.form == SourceForm::Fixed && self.line_length == FixedLineLength::Auto;
+        if let Some(columns) = tree.source.columns.filter(|&columns| is_guessed && columns > STANDARD_COLUMNS)
+            && !self.tails().is_empty()
+        {
+            tree.source.notes.insert(0, (Span::default(), SourceNote::LineLengthGuessed { columns }));
+        }
+        tree
+    }
+
+    /// Returns `tree`, or a parse in another source form or with another line length that has fewer syntax errors.
+    fn with_best_layout(&self, tree: Tree) -> Tree {
         let failures = failure_count(&tree);
         let is_parsed = failures == tree.unparsed_statements().count() && fails_only_by_design(&tree);
         if is_parsed && tree.nesting_errors.is_empty() {
             return tree;
         }
-        let text = self.text();
         if let Some(free_tree) = self.with_free_continuations(&tree) {
             return free_tree;
         }
-        if is_parsed {
-            return tree;
-        }
-        let best_alternative = alternative_layouts(text, &tree, self.form, self.line_length)
-            .into_iter()
-            .map(|layout| (self.parse(self.prescan(layout)), layout))
+        let is_better = |alternative: &Tree| {
+            if alternative.source.form == tree.source.form {
+                return fault_count(alternative) < fault_count(&tree);
+            }
             // The other form must be clearly better, because a misread file rarely has only one bad statement.
-            .filter(|(alternative, _)| {
-                failure_count(alternative) * 4 < failures && may_replace(text, alternative, &tree)
-            })
-            .min_by_key(|(alternative, _)| failure_count(alternative));
-        best_alternative.map_or(tree, |(alternative, layout)| with_layout_notes(alternative, self.path, layout))
+            !is_parsed && failure_count(alternative) * 4 < failures && may_change_form(self.text(), alternative, &tree)
+        };
+        let alternatives = self.alternative_layouts(&tree).into_iter().map(|layout| self.parse(self.prescan(layout)));
+        alternatives.filter(is_better).min_by_key(failure_count).map_or(tree, |best| self.with_form_note(best))
     }
-}
 
-/// Adds notes to a tree if the source form or line length in `layout` differs from the one that the file's name
-/// suggests.
-fn with_layout_notes(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
-    let used_form = tree.source.form;
-    let notes = &mut tree.source.notes;
-    notes.retain(|(_, note)| !matches!(note, SourceNote::FormGuessed { .. }));
-    if form_of_extension(path).is_some_and(|suggested_form| suggested_form != used_form) {
-        notes.insert(0, (Span::default(), SourceNote::FormGuessed { used: used_form }));
+    /// Returns the other combinations of source form and line length in which the file could be read.
+    fn alternative_layouts(&self, tree: &Tree) -> Vec<LineLayout> {
+        let (is_fixed, mut layouts) = (tree.source.form == SourceForm::Fixed, Vec::new());
+        let is_extended = is_fixed && tree.source.columns != Some(STANDARD_COLUMNS);
+        let has_tails = || tree.source.texts.all().iter().any(|text| !Tails::new(&text.bytes).is_empty());
+        if self.line_length == FixedLineLength::Auto && (is_fixed || self.form == FormChoice::Auto) && has_tails() {
+            let columns = if is_extended { STANDARD_COLUMNS } else { self.tails().extended_columns() };
+            layouts.push(LineLayout { form: FormChoice::Fixed, columns: Some(columns) });
+        }
+        if self.form == FormChoice::Auto && may_be_in_other_form(tree) {
+            let other_form = if is_fixed { FormChoice::Free } else { FormChoice::Fixed };
+            layouts.push(LineLayout { form: other_form, columns: Some(STANDARD_COLUMNS) });
+        }
+        layouts
     }
-    if layout.columns == Some(EXTENDED_COLUMNS) && used_form == SourceForm::Fixed {
-        notes.insert(0, (Span::default(), SourceNote::LineLengthGuessed { columns: EXTENDED_COLUMNS }));
+
+    /// Adds a note to a tree if its source form differs from the one that the file's name suggests.
+    fn with_form_note(&self, mut tree: Tree) -> Tree {
+        let used_form = tree.source.form;
+        let notes = &mut tree.source.notes;
+        notes.retain(|(_, note)| !matches!(note, SourceNote::FormGuessed { .. }));
+        if form_of_extension(self.path).is_some_and(|suggested_form| suggested_form != used_form) {
+            notes.insert(0, (Span::default(), SourceNote::FormGuessed { used: used_form }));
+        }
+        tree
     }
-    tree
 }
 
 /// The minimum number of unparsed statements that justifies switching to the other source form when no line clearly
 /// belongs to that form. One typing error is not enough evidence.
 const MIN_FAILURES_WITHOUT_EVIDENCE: usize = 3;
 
-/// Returns whether `alternative`, a parse of the file with another source form or line length, may replace `tree`. If
-/// the source form changes, the lines must be valid in the new form, no loop or END may be lost, and no text after
-/// column 72 may become code.
-fn may_replace(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
+/// Returns whether `alternative`, a parse of the file in the other source form, may replace `tree`. The lines must be
+/// valid in the new form, no loop or END may be lost, and no text after column 72 may become code.
+fn may_change_form(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
     let form = alternative.source.form;
-    if form == tree.source.form {
-        return true;
-    }
     let loops = |tree: &Tree| tree.constructs.iter().filter(|construct| construct.kind == ConstructKind::Do).count();
     let (is_allowed, is_required) = form_compatibility(form, bytes);
     // A complete parse is evidence for free form, but not for fixed form, which ignores blanks and so accepts typing
@@ -277,44 +304,9 @@ fn may_replace(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
     let guessed_macros = macro_count(alternative).saturating_sub(macro_count(tree));
     is_allowed
         && (is_required || is_complete || failure_count(tree) >= MIN_FAILURES_WITHOUT_EVIDENCE + guessed_macros)
-        && (is_required || form == SourceForm::Fixed || !has_long_lines(bytes))
+        && (is_required || form == SourceForm::Fixed || Tails::new(bytes).is_empty())
         && loops(alternative) >= loops(tree)
         && alternative.nesting_errors.len() <= tree.nesting_errors.len()
-}
-
-/// Returns whether a line other than a plain fixed-form comment exceeds 72 columns. A tab in the label field advances
-/// to column 7.
-fn has_long_lines(bytes: &[u8]) -> bool {
-    let columns = |line: &[u8]| match line.iter().take(LABEL_FIELD).position(|&byte| byte == b'\t') {
-        Some(tab) => line.len() + LABEL_FIELD - tab,
-        None => line.len(),
-    };
-    let is_comment = |line: &[u8]| matches!(line.first(), Some(b'c' | b'C' | b'*' | b'!' | b'#'));
-    // The code ends at a comment character outside character constants.
-    let code = |line: &[u8]| match memchr::memchr3(b'!', b'\'', b'"', line) {
-        Some(offset) if line[offset] == b'!' => offset,
-        _ => line.len(),
-    };
-    let is_long =
-        |line: &[u8]| columns(line[..code(line)].trim_ascii_end()) > STANDARD_COLUMNS as usize && !is_comment(line);
-    let minimum_length = STANDARD_COLUMNS as usize - LABEL_FIELD;
-    bytes.split(|&byte| matches!(byte, b'\n' | b'\r')).any(|line| line.len() > minimum_length && is_long(line))
-}
-
-/// Returns the other combinations of source form and line length in which a file could be read.
-fn alternative_layouts(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<LineLayout> {
-    let is_fixed = tree.source.form == SourceForm::Fixed;
-    let may_be_wide = length == FixedLineLength::Auto && has_long_lines(bytes);
-    let wide_layout = LineLayout { form: FormChoice::Fixed, columns: Some(EXTENDED_COLUMNS) };
-    let mut layouts = Vec::new();
-    if may_be_wide && (is_fixed || form == FormChoice::Auto) {
-        layouts.push(wide_layout);
-    }
-    if form == FormChoice::Auto && may_be_in_other_form(tree) {
-        let other_form = if is_fixed { FormChoice::Free } else { FormChoice::Fixed };
-        layouts.push(LineLayout { form: other_form, columns: Some(STANDARD_COLUMNS) });
-    }
-    layouts
 }
 
 /// Returns whether unparsed statements suggest the other source form. Unparsed statements in an included file are
@@ -333,6 +325,10 @@ fn failure_count(tree: &Tree) -> usize {
     let malformed_count =
         tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. })).count();
     tree.unparsed_statements().count() + malformed_count
+}
+
+fn fault_count(tree: &Tree) -> usize {
+    failure_count(tree) + tree.nesting_errors.len()
 }
 
 #[cfg(test)]
@@ -376,26 +372,6 @@ mod tests {
         // Nor if text after column 72 would become code.
         let long_lines = format!("      CALL S(X{:60})\n", "").repeat(3) + "      END\n";
         assert_eq!(form("a.f", &long_lines), SourceForm::Fixed);
-    }
-
-    #[test]
-    fn lines_are_as_long_as_their_columns() {
-        let dots = |count: usize| ".".repeat(count);
-        for (line, is_long) in [
-            (dots(72), false),
-            (dots(73), true),
-            (format!("\t{}", dots(66)), false),
-            (format!("\t{}", dots(67)), true),
-            (format!("10\t{}  ", dots(66)), false),
-            (format!("10\t{}", dots(67)), true),
-            (format!("      x\t{}", dots(64)), false),
-            (format!("c{}", dots(90)), false),
-            (format!("      !{}", dots(90)), false),
-            (format!("      a = b !{}", dots(90)), false),
-            (format!("      a = '!'{}", dots(90)), true),
-        ] {
-            assert_eq!(has_long_lines(format!("\n{line}\r\n").as_bytes()), is_long, "{line}");
-        }
     }
 
     #[test]

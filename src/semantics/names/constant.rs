@@ -375,6 +375,8 @@ fn evaluate_array_inquiry<N>(
     };
     match inquiry {
         Evaluation::Extent => extent(selected_bounds),
+        // An empty dimension has the bounds 1:0 (Fortran 2023, 16.9.119 and 16.9.213).
+        _ if extent(selected_bounds) == Some(0) => Some(i64::from(inquiry == Evaluation::LowerBound)),
         Evaluation::LowerBound => selected_bounds.lower,
         _ => selected_bounds.upper,
     }

@@ -48,6 +48,28 @@ impl<'t> HiddenText<'t> {
             offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
         })
     }
+
+    /// Returns the only hidden text between two statements that may use a name, if that text is an inactive `#if`
+    /// without an alternative.
+    pub fn only_branch_with(&self, name: Name, first: StatementId, last: StatementId) -> Option<Span> {
+        let (source, [first, last]) = (&self.tree.source, [first, last].map(|id| self.tree.statements[id].span));
+        let is_between = |offset: &&u32| {
+            (first.start..last.end).contains(*offset) || **offset >= source.texts.root().bytes.len() as u32
+        };
+        let mut offsets =
+            self.inactive_names.get_or_init(|| inactive_names(self.tree)).get(&name)?.iter().filter(is_between);
+        let &start = offsets.next().filter(|&start| offsets.all(|other| other == start))?;
+        let &branch =
+            source.inactive_spans.iter().find(|span| span.start == start && source.texts.is_in_root(**span))?;
+        let &conditional =
+            source.conditionals.iter().filter(|lines| lines.encloses(branch)).max_by_key(|lines| lines.start)?;
+        let has_alternative = source
+            .texts
+            .bytes(conditional)
+            .split(|&byte| byte == b'#')
+            .any(|line| line.trim_ascii_start().starts_with(b"el"));
+        (!has_alternative && !self.gaps.iter().any(|gap| is_between(&gap))).then_some(branch)
+    }
 }
 
 /// Tests whether a missing include file may hold executable statements. It cannot if it belongs to a known library,

@@ -82,6 +82,7 @@ end subroutine
 pub(crate) static SUBSTRING_OUT_OF_BOUNDS: Rule = Rule {
     code: "A008",
     name: "substring-out-of-bounds",
+    is_rarely_harmful: true,
     explanation: "\
 **What it does.** Reports a substring that starts before the first character or ends after the last character of its
 string. An empty substring may have any bounds. The rule also reports a character argument that is shorter than the
@@ -120,6 +121,7 @@ end subroutine
 pub(crate) static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
     code: "A022",
     name: "relies-on-short-circuit",
+    is_rarely_harmful: true,
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a subscript that is protected only by an earlier operand of .AND. or .OR., as in

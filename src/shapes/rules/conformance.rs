@@ -105,6 +105,7 @@ end subroutine
 pub(crate) static CONTRADICTORY_SIZES: Rule = Rule {
     code: "A012",
     name: "contradictory-sizes",
+    is_rarely_harmful: true,
     explanation: "\
 **What it does.** Reports a statement whose requirements on array sizes contradict each other, or contradict the
 requirements of earlier statements. Each requirement could hold on its own.

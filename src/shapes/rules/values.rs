@@ -7,6 +7,7 @@ use super::defaults::SHAPES_DEFAULTS;
 pub(crate) static ONLY_WHEN_SQUARE: Rule = Rule {
     code: "A010",
     name: "only-when-square",
+    is_rarely_harmful: true,
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a statement that is correct only if two extents of an array are equal, when nothing in the
@@ -53,6 +54,7 @@ end subroutine
 pub(crate) static ONLY_WHEN_ONE: Rule = Rule {
     code: "A011",
     name: "only-when-one",
+    is_rarely_harmful: true,
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a statement that is correct only if an extent is 1, when nothing in the code guarantees

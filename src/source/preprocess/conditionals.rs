@@ -22,6 +22,8 @@ pub(crate) struct Conditional {
     /// Whether no `#elif` or `#else` has been seen.
     is_first_branch: bool,
     has_else: bool,
+    /// Whether the lines since the last directive are prose that stops the compiler.
+    pub(super) is_in_prose: bool,
 }
 
 impl Conditional {
@@ -30,8 +32,43 @@ impl Conditional {
     }
 }
 
+/// Returns whether a line is meant to stop the compiler, like `#error`: it starts a statement, but holds only a
+/// character constant or English prose. `is_continued` says whether the previous line has a continuation mark.
+pub(super) fn stops_compiler(line: &[u8], form: SourceForm, is_continued: bool) -> bool {
+    let column = line.len() - line.trim_ascii_start().len();
+    let is_fixed = form == SourceForm::Fixed;
+    if is_continued {
+        false
+    } else if is_character_constant(line) {
+        !is_fixed || column >= STATEMENT_FIELD_START
+    } else {
+        let may_be_continuation = is_fixed && column + 1 == STATEMENT_FIELD_START;
+        !may_be_continuation && (!is_fixed || column > 0) && is_prose(&line[column..line.len().min(72).max(column)])
+    }
+}
+
+/// Returns whether a text starts with a word, and has more consecutive words than a statement can have.
+fn is_prose(text: &[u8]) -> bool {
+    const MIN_WORDS: usize = 4;
+    /// The keywords of the statements that may have that many.
+    const KEYWORDS: [&str; 7] = ["function", "subroutine", "procedure", "precision", "block", "assign", "go"];
+    let is_sentence = |phrase: &[u8]| {
+        let mut words = phrase.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty());
+        let is_word = |word: &&[u8]| word.len() > 1 && word.iter().all(u8::is_ascii_alphabetic);
+        let is_keyword = |word: &[u8]| KEYWORDS.iter().any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes()));
+        words.clone().count() >= MIN_WORDS
+            && words.clone().filter(is_word).count() >= MIN_WORDS - 1
+            && !words.any(is_keyword)
+    };
+    // What follows these characters may be a string, a Hollerith constant or a comment.
+    let code = text.split(|byte| b"'\"!/(=".contains(byte)).next().unwrap_or_default();
+    code.first().is_some_and(u8::is_ascii_alphabetic)
+        && !text.contains(&b'=')
+        && code.split(|byte| b",.:;".contains(byte)).any(is_sentence)
+}
+
 /// Returns whether a line holds nothing but one character constant.
-pub(super) fn is_character_constant(line: &[u8]) -> bool {
+fn is_character_constant(line: &[u8]) -> bool {
     match line.trim_ascii() {
         [quote @ (b'\'' | b'"'), rest @ ..] => {
             memchr::memchr(*quote, rest).is_some_and(|index| index + 1 == rest.len())
@@ -55,6 +92,7 @@ impl Prescanner<'_> {
                     active: is_true,
                     is_first_branch: true,
                     has_else: false,
+                    is_in_prose: false,
                 });
             }
             b"elif" | b"else" => self.next_branch(name, rest, span),
@@ -82,18 +120,16 @@ impl Prescanner<'_> {
         true
     }
 
-    /// Handles a line that holds only a character constant and lies inside an `#if` branch. Returns false for any other
-    /// line. Such a line is not a statement. It is meant to stop the compiler with a message, like `#error`.
+    /// Handles a line in an `#if` branch that [stops the compiler](stops_compiler), or continues such prose. Returns
+    /// false for any other line.
     pub(super) fn process_compiler_stop(&mut self, line: &[u8], offset: u32) -> bool {
         let Some(conditional) = self.preprocessor.conditionals.last() else { return false };
         let text = line.trim_ascii();
         let column = line.len() - line.trim_ascii_start().len();
-        let begins_statement = match self.form {
-            SourceForm::Fixed => column >= STATEMENT_FIELD_START,
-            SourceForm::Free => !self.cooker.is_open(),
-        };
-        if !is_character_constant(text) || !begins_statement {
-            return false;
+        if conditional.is_in_prose
+            || !stops_compiler(line, self.form, self.form == SourceForm::Free && self.cooker.is_open())
+        {
+            return conditional.is_in_prose;
         }
         let message = String::from_utf8_lossy(text).into_owned();
         let reason = match self.disabling_macro(conditional) {
@@ -101,7 +137,12 @@ impl Prescanner<'_> {
             None => format!("Compilation fails here: {message}"),
         };
         let start = offset + column as u32;
-        self.report_preprocessor_problem(Span::new(start, start + text.len() as u32), reason);
+        let is_prose = !is_character_constant(text);
+        let note = if is_prose { SourceNote::Prose { reason } } else { SourceNote::Preprocessor { reason } };
+        self.notes.add(Span::new(start, start + text.len() as u32), note);
+        if let Some(conditional) = self.preprocessor.conditionals.last_mut() {
+            conditional.is_in_prose = is_prose;
+        }
         true
     }
 

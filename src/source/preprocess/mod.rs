@@ -138,6 +138,9 @@ impl Prescanner<'_> {
             return true;
         }
         if is_directive_line(line, self.form) {
+            if let Some(conditional) = self.preprocessor.conditionals.last_mut() {
+                conditional.is_in_prose = false;
+            }
             self.process_directive(line, offset, bytes, frame);
             return true;
         }

@@ -1,6 +1,7 @@
 //! The writes and the calls of a file, by procedure and by variable.
 
 use camfort_semantics::names::{self, ModuleSummary, Resolved, SymbolId, SymbolKind};
+use camfort_source::Span;
 use camfort_syntax::{
     Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
 };
@@ -118,9 +119,16 @@ impl<'t> FileScan<'t> {
             || self.is_private(module, variable)
     }
 
-    /// Returns whether an include file is missing, other than that of a known library.
+    /// Returns whether an include file is missing, other than that of a known library or one above the first
+    /// program unit, which can only define macros or other units.
     pub(crate) fn is_incomplete(&self) -> bool {
-        self.tree.source.missing_includes.iter().any(|(_, file)| names::external::external_include(file).is_none())
+        let tree = self.tree;
+        let first_opening = tree.units.first().and_then(|unit| unit.opening).map(|id| tree.statements[id].span);
+        let is_before_units = |line: Span| {
+            first_opening.is_some_and(|first| tree.source.texts.is_in_root(first) && line.end <= first.start)
+        };
+        let mut includes = tree.source.missing_includes.iter();
+        includes.any(|(line, file)| names::external::external_include(file).is_none() && !is_before_units(*line))
     }
 
     /// Returns the symbol of the first name in a reference: `a` in `a(i)%b`.

@@ -101,7 +101,13 @@ impl<'t> CallFinder<'t> {
         let type_ = self.resolved.type_of(self.tree, context.statement, target);
         let mut operands = self.contained_types(type_).as_ref().clone();
         if operands.is_empty() && !context.is_defined_assignment(target, value) {
-            return false;
+            // A value of unknown type may select any specific procedure that assigns to an intrinsic type.
+            let has_intrinsic_target = |procedure: &SpecificProcedure<'_>| {
+                let first = procedure.interface.and_then(|interface| interface.dummies.first());
+                first.is_none_or(|dummy| dummy.type_.is_none_or(|type_| type_.derived().is_none()))
+            };
+            return self.generic_specifics(context.statement, "=").procedures.iter().any(has_intrinsic_target)
+                && context.type_of(value).is_none();
         }
         operands.extend(self.operand_types(context.statement, value));
         self.has_impure_finaliser(type_) || self.has_impure_overload(context.statement, "=", &operands)

@@ -369,7 +369,7 @@ impl ObligationChecker<'_> {
     ) -> Option<Verdict> {
         for InstantiatedObligation { index: number, guard, condition, instances } in obligations {
             let premises = self.premises(context, operands, std::slice::from_ref(&guard));
-            let conditions: Vec<Condition> =
+            let mut conditions: Vec<Condition> =
                 instances.iter().map(|instance| instance.condition.clone()).chain([condition]).collect();
             if !self.is_impossible(premises.iter().chain(&conditions).cloned()) {
                 continue;
@@ -382,8 +382,10 @@ impl ObligationChecker<'_> {
                 .into_iter()
                 .filter(|_| is_loop_dependent)
                 .find(|instance| self.is_impossible(premises.iter().cloned().chain([instance.condition.clone()])));
-            let guarded_path = Condition::all([statement.path_condition.clone(), guard]);
-            let gap = self.gap(&guarded_path, &conditions);
+            // The guard is part of the path, as it would be in an IF construct, and not of the requirement.
+            conditions.pop();
+            conditions.push(statement.obligations[number].condition.clone());
+            let gap = self.gap(&Condition::all([statement.path_condition.clone(), guard]), &conditions);
             return Some(gap.map_or(Verdict::Fails(number, failing_instance), Verdict::Undecided));
         }
         None

@@ -25,6 +25,9 @@ const MAX_COMPARISONS: usize = 100;
 /// The maximum number of counters of one loop (DO CONCURRENT, FORALL) whose last values are examined.
 const MAX_COUNTERS: usize = 3;
 
+/// The maximum number of iterations at each end of a loop that are skipped because the path excludes them.
+const MAX_EXCLUDED_ITERATIONS: i64 = 3;
+
 /// A condition instantiated for particular iterations of the enclosing loops.
 #[derive(Clone, Debug)]
 pub struct Instance {
@@ -88,7 +91,8 @@ impl ValueStore {
             self.regions[region].first_values.iter().any(|(variable, _)| condition.mentions(*variable))
         };
         let is_relevant = |split: &usize| relevant_loops.contains(&loops[*split]) || changes(loops[*split]);
-        let combine = |split: usize| self.iteration_combinations(&loops[split..], &relevant_loops, stops);
+        let combine =
+            |split: usize| self.iteration_combinations(&loops[split..], &relevant_loops, path_condition, stops);
         let mut combinations: Vec<Iterations> = splits().filter(is_relevant).flat_map(combine).collect();
         if relevant_loops.len() == loops.len() {
             return combinations;
@@ -97,7 +101,9 @@ impl ValueStore {
             relevant_loops.contains(region) || self.may_differ_at_last(*region, path_condition, condition)
         };
         let with_last: Vec<LoopRegionId> = loops.iter().copied().filter(needs_last_iteration).collect();
-        for iterations in splits().flat_map(|split| self.iteration_combinations(&loops[split..], &with_last, stops)) {
+        for iterations in
+            splits().flat_map(|split| self.iteration_combinations(&loops[split..], &with_last, path_condition, stops))
+        {
             if combinations.len() >= 2 * MAX_INSTANCES {
                 break;
             }
@@ -151,6 +157,7 @@ impl ValueStore {
         &self,
         loops: &[LoopRegionId],
         with_last: &[LoopRegionId],
+        path_condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<Iterations> {
         let mut combinations: Vec<Iterations> = vec![Iterations::new()];
@@ -167,7 +174,9 @@ impl ValueStore {
             };
             let ends = (0..1 << count).filter(|&last_mask| is_available(last_mask)).map(|last_mask| {
                 let end = Iteration { region, last_value_bits: last_mask, shift: 0 };
-                let shift = self.shift_to_running_iteration(end, loops).filter(|_| comes_to_end).unwrap_or(0);
+                let shift = self.shift_to_running_iteration(end, loops).filter(|&shift| shift != 0);
+                let shift = shift.or_else(|| self.shift_past_excluded(end, path_condition)).filter(|_| comes_to_end);
+                let shift = shift.unwrap_or(0);
                 Iteration { shift, ..end }
             });
             let ends: SmallVec<[Iteration; 2]> = ends.collect();
@@ -198,6 +207,22 @@ impl ValueStore {
             margin.min(0).checked_mul(-slope)
         });
         shifts.max_by_key(|shift| shift.unsigned_abs()).filter(|_| counter.last.is_some())
+    }
+
+    /// Returns the offset from a loop's first or last iteration to the nearest one that no test on the path excludes.
+    /// The other branches of an IF often treat the ends.
+    fn shift_past_excluded(&self, end: Iteration, path_condition: &Condition) -> Option<i64> {
+        let [counter] = self.regions[end.region].counters.as_slice() else { return None };
+        let inwards = if end.is_last(0) == counter.is_descending { 1 } else { -1 };
+        let is_excluded = |shift: i64| {
+            let value = Iteration { shift, ..end }.value(&self.regions, 0);
+            let mut tests = path_condition.conjuncts().iter().filter(|test| test.mentions(counter.variable));
+            tests.any(|test| {
+                test.substitute(&|variable| value.clone().filter(|_| variable == counter.variable))
+                    == Some(Condition::False)
+            })
+        };
+        (0..=MAX_EXCLUDED_ITERATIONS).map(|count| count * inwards).find(|&shift| !is_excluded(shift))
     }
 
     /// Returns whether a procedure that is called in a loop may end the program.

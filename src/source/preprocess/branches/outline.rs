@@ -6,7 +6,7 @@ use memchr::memmem;
 use rustc_hash::FxHashMap;
 
 use super::condition::BranchCondition;
-use crate::preprocess::conditionals::is_character_constant;
+use crate::preprocess::conditionals::stops_compiler;
 use crate::preprocess::identifier::split_word;
 use crate::preprocess::{is_directive_line, without_c_comments};
 use crate::prescanned::SourceForm;
@@ -71,7 +71,7 @@ pub(super) enum OutlineItem {
     Macro(MacroDirective),
     /// The operand of `#include` or of an INCLUDE line.
     Include(Vec<u8>),
-    /// `#error`, or a line with only a character constant, which is meant to stop the compiler in the same way.
+    /// `#error`, or another line that is meant to stop the compiler in the same way.
     Error,
     /// A run of lines with code or annotations. Only code lines are counted, so that the comments which `infer` inserts
     /// do not change the choice of configurations.
@@ -159,7 +159,7 @@ impl TextOutline {
     }
 
     fn add_code(&mut self, line: &[u8], number: u32, is_continued: bool, form: SourceForm) {
-        if is_character_constant(line) && !is_continued && (form == SourceForm::Free || line.starts_with(b"      ")) {
+        if stops_compiler(line, form, is_continued) {
             return self.items.push(OutlineItem::Error);
         }
         self.add_text(number, 1, false);
