@@ -54,9 +54,28 @@ impl Solver for Z3 {
             return Answer::Unknown("the formula is too large".to_owned());
         }
         require_headroom();
+        SOLVER.with(|solver| {
+            solver.push();
+            let answer = self.find_difference(solver, left, right);
+            solver.pop(1);
+            answer
+        })
+    }
+}
+
+thread_local! {
+    /// Starting a solver takes far longer than a typical query, and ten times longer still if the logic is not named.
+    static SOLVER: ::z3::Solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
+}
+
+impl Z3 {
+    fn find_difference(
+        &self,
+        solver: &::z3::Solver,
+        left: &UnionNormalForm<IntegerSet>,
+        right: &UnionNormalForm<IntegerSet>,
+    ) -> Answer {
         let offsets: Vec<Int> = (0..left.rank()).map(|dimension| Int::new_const(dimension as u32)).collect();
-        // Z3 starts ten times faster if the logic is named.
-        let solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
         let mut limit = Params::new();
         limit.set_u32("rlimit", self.resource_limit);
         solver.set_params(&limit);

@@ -38,7 +38,7 @@ pub(super) struct Root {
     /// The positions of unparsed statements that may define a scalar that flows to the root.
     pub unparsed: Vec<FlowPosition>,
     /// Whether reads may be missing because the search was cut short: a statement flows in from too many iterations, or
-    /// the work limit for the unit was reached.
+    /// a work limit was reached.
     pub is_incomplete: bool,
     /// Whether a missing include file may define a scalar that flows to the root.
     pub has_missing_include: bool,

@@ -60,6 +60,8 @@ use state::{DISTANCES, SearchState};
 /// The maximum number of statements that the search visits in one program unit. Once it is reached, the search for a
 /// root is abandoned.
 const VISITS: usize = 2_000_000;
+/// The maximum number of times that the search for one root returns to a statement that it has already visited.
+const REPEATS: usize = 500;
 /// The maximum number of definitions examined per unit.
 const HOPS: usize = 16 * VISITS;
 /// The maximum number of reaching definitions computed per unit. Computing one is slower than examining it.
@@ -293,6 +295,14 @@ impl<'a, 't> FlowSearch<'a, 't> {
             }
             root.has_carried_history |= is_carried;
             return None;
+        }
+        // An incomplete root only needs the names of its arrays, and one visit to each statement finds them.
+        if !self.state.visits[edge.node].is_empty() {
+            self.state.repeat_count += 1;
+            root.is_incomplete |= limits::exceeds!(self.state.repeat_count, REPEATS);
+            if root.is_incomplete {
+                return None;
+            }
         }
         self.state.record_visit(edge.node, distance);
         self.is_within_limits(root, edge.node).then_some(distance)

@@ -43,6 +43,8 @@ pub(super) struct SearchState {
     /// The iteration distances at which each node was visited.
     pub(super) visits: IndexVec<FlowNodeId, SmallVec<[Visit; 1]>>,
     visited_nodes: Vec<FlowNodeId>,
+    /// The number of times that the search has returned to a visited node.
+    pub(super) repeat_count: usize,
     /// The visited calls with unknown reads.
     pub(super) unknown_calls: Vec<FlowNodeId>,
     /// The visited nodes that may keep a value for any number of iterations.
@@ -66,6 +68,7 @@ impl SearchState {
             defined_at: index_vec![None; variables],
             visits: (0..node_count).map(|_| SmallVec::new()).collect(),
             visited_nodes: Vec::new(),
+            repeat_count: 0,
             unknown_calls: Vec::new(),
             keeping_nodes: FxHashSet::default(),
         }
@@ -93,6 +96,7 @@ impl SearchState {
     /// Clears the record of which nodes the search has visited.
     pub(super) fn clear_visits(&mut self) {
         self.visited_nodes.drain(..).for_each(|node| self.visits[node].clear());
+        self.repeat_count = 0;
     }
 
     /// Pushes a statement on the search path.
