@@ -22,11 +22,10 @@ fn assumptions_of_procedures_are_listed() {
 
 #[test]
 fn undecided_checks_are_listed() {
-    let text = "subroutine step(a, b, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: a(n), b(n)\n  \
-                if (all(a(1:n) > b(1:n)) .eqv. is_wide(n)) a(2*n) = 0\nend subroutine\n";
+    let text = "subroutine step(a, k, n)\n  real :: a(n)\n  if (k > n .and. is_wide(k)) a(k) = 0\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
     let outcome = folder.run(&["shapes", "--undecided", "a.f90"]);
-    let line = "= subscript 1 of 'a(2*n)' must be within 1:n  undecided  A004  line 4  (depends on '";
+    let line = "= subscript 1 of 'a(k)' must be within 1:n  undecided  A004  line 3  (depends on '";
     assert!(outcome.output.contains(line), "{}", outcome.output);
     let json = folder.run(&["shapes", "--undecided", "--format", "json", "a.f90"]).output;
     let document: serde_json::Value = serde_json::from_str(&json).unwrap();

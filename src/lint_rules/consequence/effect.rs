@@ -196,8 +196,8 @@ impl<'a, 't> ValueTrace<'a, 't> {
         })
     }
 
-    /// Tests whether a statement writes a message. Output is a result, unless it is formatted, has a label, and either
-    /// goes to the log, goes to the terminal under a condition, or precedes a failure.
+    /// Tests whether a statement writes a message. Formatted output is one if it precedes a failure, or if it has a
+    /// label and goes to the log, goes to the terminal under a condition, or precedes an early return.
     fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
         let tree = self.tree;
         let Some((destination, format)) = self.formatted_output(id, output) else { return false };
@@ -207,13 +207,18 @@ impl<'a, 't> ValueTrace<'a, 't> {
             tree.statements[id].kind.action().is_some()
                 || tree.constructs_around(id).any(|construct| is_choice(construct.kind))
         };
+        let is_return = |last: StatementId| matches!(tree.statements[last].kind, StatementKind::Return(_));
         let is_routine_message = || match destination {
             Destination::Error => true,
             Destination::Terminal => is_conditional(),
-            Destination::Named(_) => self.is_log(destination),
+            Destination::Named(_) => self.ends_branch_with(id, is_return) || self.is_log(destination),
             Destination::Other => false,
         };
-        has_label && is_routine_message() || self.is_in_failing_branch(id, destination == Destination::Terminal)
+        let is_stop = |last: StatementId| matches!(tree.statements[last].kind, StatementKind::Stop { .. });
+        has_label && is_routine_message()
+            || self.ends_branch_with(id, |last| {
+                self.is_failure(last) || destination == Destination::Terminal && is_stop(last)
+            })
     }
 
     /// Returns the destination and the format of a statement that writes formatted output.
@@ -257,21 +262,18 @@ impl<'a, 't> ValueTrace<'a, 't> {
         self.tree.statements.iter_enumerated().any(|(id, statement)| {
             let StatementKind::InputOutput(output) = statement.kind.executed_statement() else { return false };
             self.formatted_output(id, output).is_some_and(|(other, _)| other == destination)
-                && self.is_in_failing_branch(id, false)
+                && self.ends_branch_with(id, |last| self.is_failure(last))
         })
     }
 
-    /// Tests whether a statement is in a short branch that ends with a failure. With `accepts_stop`, any STOP counts.
-    fn is_in_failing_branch(&self, id: StatementId, accepts_stop: bool) -> bool {
-        let tree = self.tree;
-        let Some(construct) = tree.constructs_around(id).next().filter(|construct| is_choice(construct.kind)) else {
+    /// Tests whether a statement is in a short branch whose last statement `is_wanted` accepts.
+    fn ends_branch_with(&self, id: StatementId, is_wanted: impl Fn(StatementId) -> bool) -> bool {
+        let Some(construct) = self.tree.constructs_around(id).next().filter(|construct| is_choice(construct.kind))
+        else {
             return false;
         };
         let (header, end) = (construct.branch_header(id).unwrap_or(id), construct.branch_end(id));
-        let is_stop = |id: StatementId| matches!(tree.statements[id].kind, StatementKind::Stop { .. });
-        end > id
-            && end.index() - header.index() - 1 <= MAX_ERROR_BRANCH_LENGTH
-            && (self.is_failure(end - 1) || accepts_stop && is_stop(end - 1))
+        end > id && end.index() - header.index() - 1 <= MAX_ERROR_BRANCH_LENGTH && is_wanted(end - 1)
     }
 
     /// Tests whether a statement ends the program with a code or an abort.

@@ -23,8 +23,9 @@ pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> V
     for (span, note) in &tree.source.notes {
         let is_customary =
             matches!(note, SourceNote::AmbiguousInclude { .. }) && project.options().headers.has_variants();
-        let reason = is_customary.then_some(ReadingReason::ManyVersions);
-        findings.push(UnlocatedFinding { doubt: reason, ..source_note_finding(tree, note, *span) });
+        let finding = source_note_finding(tree, note, *span);
+        let doubt = is_customary.then_some(ReadingReason::ManyVersions).or(finding.doubt);
+        findings.push(UnlocatedFinding { doubt, ..finding });
     }
     let is_included = || !project.includers(&tree.source.texts.root().path).is_empty();
     for SyntaxFault { rule, span, message, doubt: reason } in syntax_faults(tree, &is_included) {

@@ -22,7 +22,7 @@ const SEQUENCE_FIELD: usize = 8;
 pub(super) struct Tails {
     /// The number of tails that continue the statement before them.
     code_count: usize,
-    /// The number of tails that cannot be part of a statement.
+    /// The number of tails that cannot be part of a statement, including the `&` of code for both source forms.
     remark_count: usize,
     /// The number of columns of the longest line with a tail, or 0.
     max_columns: usize,
@@ -62,7 +62,7 @@ impl Tails {
         let is_second_name = !is_adjacent && !is_quoted && last.is_some_and(is_name_byte) && is_name_byte(first);
         // A complete term far from a complete head may have been moved there to disable it.
         let is_open = |last: Option<u8>| last.is_some_and(|last| b",(+-*/=".contains(&last));
-        if is_sequence_number || is_second_name {
+        if is_sequence_number || is_second_name || tail == b"&" {
             self.remark_count += 1;
         } else if first != b'&' && (is_adjacent || is_open(last) || is_open(tail.last().copied())) {
             self.code_count += 1;
@@ -105,7 +105,7 @@ mod tests {
             ("      call f(a)", "00000120", Ordering::Less),
             ("      x = y", "old", Ordering::Less),
             ("      x = y", "+f(y)", Ordering::Equal),
-            ("      x = y +", "&", Ordering::Equal),
+            ("      x = y +", "&", Ordering::Less),
             ("      if (x > y)", "then", Ordering::Equal),
             ("      x = 'y' ! so", "f(y)", Ordering::Equal),
         ] {
