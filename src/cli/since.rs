@@ -89,7 +89,7 @@ impl<A: Analysis> BaseSession<'_, A> {
             Some((path.to_path_buf(), Vec::from_iter(lost_units.cloned()))).filter(|(_, units)| !units.is_empty())
         };
         let paths = self.session.project().all_paths().filter(|&path| !units.is_empty() && path != view.path());
-        paths.filter_map(|path| origin(path)).collect()
+        paths.filter_map(origin).collect()
     }
 
     /// Returns whether a file of the revision names one of the included files in `texts`.

@@ -168,7 +168,8 @@ impl ShapeChange {
         let (UseKind::Inquiry(_, old_dimension @ 1..), 1.., Some(function)) =
             (&old.role, dimension, intrinsics::function(name))
         else {
-            return intrinsic_verdict(!self.is_changed() && !(self.is_shifted() && name.ends_with("bound")), new, name);
+            let may_differ = self.is_changed() || self.is_shifted() && name.ends_with("bound");
+            return intrinsic_verdict(!may_differ, new, name);
         };
         let (old_position, text) = (*old_dimension as usize - 1, new.text());
         let expected = self.old_positions().position(|position| position == Some(old_position));
@@ -196,7 +197,7 @@ impl ShapeChange {
             ResultShape::Bounds => !axis.is_resized() && is_zero(&axis.shift),
             ResultShape::Scalar => keeps_lower_end(axis),
             // The result is an operand of the enclosing expression.
-            ResultShape::Shifted => !axis.is_resized() && !(self.is_changed() && new.operands.has_unknown_shape),
+            ResultShape::Shifted => !(axis.is_resized() || self.is_changed() && new.operands.has_unknown_shape),
             _ => self.has_same_elements() && other_positions.is_sorted(),
         };
         intrinsic_verdict(is_accepted, new, name)

@@ -288,6 +288,13 @@ impl<'s> ComparedStatement<'_, 's> {
         let text = pair.new.text();
         if let Some(value) = doubtful_indices.find_map(|(_, index)| self.changed_value(index, context)) {
             UseVerdict::not_compared(format!("'{text}' depends on {value}, which may have changed with the layout"))
+        } else if by_text.class == UseClass::UnexplainedChange
+            && by_value.class != UseClass::UpToDate
+            && context.old.hash != self.statement().hash
+            && !self.changes.is_changed(&new.array)
+        {
+            // The old statement may be a sibling of the one that was rewritten.
+            UseVerdict::not_compared(format!("'{text}' may replace '{}' in a rewritten statement", pair.old.text()))
         } else if by_value.class == by_text.class {
             by_text
         } else if by_value.class == UseClass::UpToDate || has_same_names() {

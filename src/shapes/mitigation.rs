@@ -99,9 +99,9 @@ fn switch_mitigation(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Opt
 fn option_of_callers(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, path: &Condition) -> Option<Mitigation> {
     let requirement = std::slice::from_ref(&obligation.condition);
     let sizes = unit.store.dependency_closure(requirement);
-    let dummy_aspect = |unit: &SymbolicUnit<'_>, variable| match &unit.store.variables.info(variable).origin {
-        VariableOrigin::Entry(entry) if matches!(entry.root, EntryVariable::Dummy(_)) => Some(entry.aspect),
-        _ => None,
+    let dummy_aspect = |unit: &SymbolicUnit<'_>, variable| {
+        let VariableOrigin::Entry(entry) = &unit.store.variables.info(variable).origin else { return None };
+        matches!(entry.root, EntryVariable::Dummy(_)).then_some(entry.aspect)
     };
     let has_passed_size = sizes.iter().any(|&size| matches!(dummy_aspect(unit, size), Some(Aspect::Extent(_))));
     if !has_passed_size || unit.fact_sources(requirement, &[]).is_empty() {

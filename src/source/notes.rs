@@ -1,6 +1,6 @@
 //! The findings of the prescanner. Their number is limited, so that random bytes do not cause a flood of messages.
 
-use super::prescanned::{IncludeObstacle, SourceNote};
+use super::prescanned::SourceNote;
 use super::span::Span;
 
 /// The maximum number of notes (problems found by the prescanner) that are stored for each kind. Further notes are only
@@ -11,9 +11,9 @@ const MAX_NOTES_PER_KIND: u32 = 20;
 #[derive(Default)]
 pub(super) struct Notes {
     stored: Vec<(Span, SourceNote)>,
-    counts: [u32; 5],
+    counts: [u32; 4],
     /// For each kind of note, the span of the first note that was dropped because of the limit.
-    first_dropped: [Span; 5],
+    first_dropped: [Span; 4],
 }
 
 impl Notes {
@@ -41,28 +41,24 @@ impl Notes {
     }
 }
 
-/// Returns the index of the counter for this kind of note. Returns `None` for kinds that need no limit, because their
-/// number is bounded by the number of files in the project.
+/// Returns the index of the counter for this kind of note. Returns `None` for the notes on include files, which are all
+/// kept because the coverage report names each file.
 fn counter_index(note: &SourceNote) -> Option<usize> {
     Some(match note {
-        SourceNote::AmbiguousInclude { .. } => return None,
-        SourceNote::NotIncluded { .. } => 0,
-        SourceNote::FormGuessed { .. } | SourceNote::LineLengthGuessed { .. } => 1,
-        SourceNote::Malformed { .. } => 2,
-        SourceNote::UnbalancedConditional { .. } => 3,
-        SourceNote::Preprocessor { .. } | SourceNote::Prose { .. } => 4,
+        SourceNote::AmbiguousInclude { .. } | SourceNote::NotIncluded { .. } => return None,
+        SourceNote::FormGuessed { .. } | SourceNote::LineLengthGuessed { .. } => 0,
+        SourceNote::Malformed { .. } => 1,
+        SourceNote::UnbalancedConditional { .. } => 2,
+        SourceNote::Preprocessor { .. } | SourceNote::Prose { .. } => 3,
     })
 }
 
 fn dropped_summary(kind: usize, dropped_count: u32) -> SourceNote {
     match kind {
-        0 => {
-            SourceNote::NotIncluded { file: format!("{dropped_count} more files"), obstacle: IncludeObstacle::NotFound }
-        }
-        3 => {
+        2 => {
             SourceNote::UnbalancedConditional { reason: format!("{dropped_count} more conditionals are not balanced") }
         }
-        4 => {
+        3 => {
             SourceNote::Preprocessor { reason: format!("{dropped_count} more preprocessor lines could not be parsed") }
         }
         _ => SourceNote::Malformed {

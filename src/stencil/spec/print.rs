@@ -147,9 +147,12 @@ mod tests {
     fn inferred_unions_have_their_normal_form() {
         let text = |union| union_to_region(&union, &|_, _| None).map(|region| region.to_string());
         let star = text(exact(&[[0, 0], [1, 0], [-1, 0], [0, 1], [0, -1]]));
-        assert_eq!(star.unwrap(), "pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2)");
+        assert_eq!(
+            star.as_deref(),
+            Some("pointed(dim=1)*centered(depth=1, dim=2) + centered(depth=1, dim=1)*pointed(dim=2)")
+        );
         let corner = text(exact(&[[1, -2], [1, -1]]));
-        assert_eq!(corner.unwrap(), "forward(depth=1, dim=1, nonpointed)*backward(depth=2, dim=2, nonpointed)");
+        assert_eq!(corner.as_deref(), Some("forward(depth=1, dim=1, nonpointed)*backward(depth=2, dim=2, nonpointed)"));
         assert_eq!(text(UnionNormalForm::unconstrained(2)), None);
         assert_eq!(text(UnionNormalForm::empty(2)), None);
     }
@@ -160,10 +163,13 @@ mod tests {
         let text = |offsets: &[[i64; 3]], implied: [_; 3]| {
             union_to_short_region(&exact(offsets), &|_, _| None, &implied).map(|region| region.to_string())
         };
-        assert_eq!(text(&[[0, 0, 0]], [origin; 3]).unwrap(), "pointed");
-        assert_eq!(text(&[[0, 0, 0]], [origin, None, origin]).unwrap(), "pointed(dim=2)*pointed");
+        assert_eq!(text(&[[0, 0, 0]], [origin; 3]).as_deref(), Some("pointed"));
+        assert_eq!(text(&[[0, 0, 0]], [origin, None, origin]).as_deref(), Some("pointed(dim=2)*pointed"));
         assert_eq!(text(&[[0, 0, 0]], [None; 3]), None);
         let corner = text(&[[0, 0, 0], [1, 0, 0], [0, 1, 0]], [origin, origin, None]);
-        assert_eq!(corner.unwrap(), "(forward(depth=1, dim=1) + forward(depth=1, dim=2))*pointed(dim=3)*pointed");
+        assert_eq!(
+            corner.as_deref(),
+            Some("(forward(depth=1, dim=1) + forward(depth=1, dim=2))*pointed(dim=3)*pointed")
+        );
     }
 }
