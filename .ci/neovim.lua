@@ -19,15 +19,16 @@ check(client, "the server does not start")
 vim.lsp.buf_attach_client(0, client)
 check(vim.wait(patience, function() return vim.lsp.buf_is_attached(0, client) end), "the server does not answer")
 
--- Put a wrong word into the first specification of 'flux'.
+-- Put a wrong sign into the first specification of 'flux'.
 local line
 for number, text in ipairs(original) do
-  if text:find("backward.*:: flux") then line = number break end
+  if text:find("%-diff.*:: flux") then line = number break end
 end
-vim.api.nvim_buf_set_lines(0, line - 1, line, true, { (original[line]:gsub("backward", "forward")) })
+check(line, "the example has no such specification")
+vim.api.nvim_buf_set_lines(0, line - 1, line, true, { (original[line]:gsub("%-diff", "diff")) })
 local function errors() return vim.diagnostic.get(0, { severity = vim.diagnostic.severity.ERROR }) end
 check(vim.wait(patience, function() return #errors() == 1 end), "there is no diagnostic, or more than one")
-check(errors()[1].code == "S010", "the diagnostic is not S010")
+check(errors()[1].code == "S030", "the diagnostic is not S030")
 
 local position = { line = errors()[1].lnum, character = errors()[1].col }
 local document = { uri = vim.uri_from_bufnr(0) }

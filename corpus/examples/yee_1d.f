@@ -27,9 +27,9 @@ c        What leaves is remembered from before the step: no loop index.
 c= stencil -diff(dim=1, at=-1/2) :: h; readOnce, pointed :: ca, cb, e
             e(i) = ca(i)*e(i) - cb(i)*(h(i) - h(i-1))
    20    continue
-c= stencil interp(dim=1, at=2/3, order=2, points=0..1) :: e
+c= stencil forward(depth=1, dim=1) :: e
          e(0) = eleft - (e(1) - e(0))/3.0
-c= stencil value - 2/5*diff(dim=1, at=-1/2) :: e
+c= stencil backward(depth=1, dim=1) :: e
          e(n) = eright - 0.6*(e(n-1) - e(n))
          e(40) = e(40) + exp(-((k - 40.0)/12.0)**2)
          do 30 i = 0, n - 1

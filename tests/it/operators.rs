@@ -47,7 +47,11 @@ fn a_malformed_or_impossible_operator_is_explained() {
 
 #[test]
 fn weights_that_are_unknown_are_not_checked() {
-    for statement in ["d(i) = max(q(i+1) - q(i-1), 0.)", "t = q(i-1)\nif (dx > 0) t = q(i)\nd(i) = q(i+1) - t"] {
+    for statement in [
+        "d(i) = max(q(i+1) - q(i-1), 0.)",
+        "t = q(i-1)\nif (dx > 0) t = q(i)\nd(i) = q(i+1) - t",
+        "t = q(i-1)\nq(i-1) = 0\nd(i) = q(i+1) - q(i-1) + q(i-1) - t",
+    ] {
         let (before, last) = statement.rsplit_once("d(i) =").unwrap();
         let ran = run(&format!("{before}!= stencil 2*diff(dim=1) :: q\nd(i) ={last}"), &["check"]);
         assert!(ran.status == 1 && ran.notes.contains("0 hold, 1 not checked"), "{}{}", ran.output, ran.notes);
@@ -61,6 +65,7 @@ fn factors_with_one_name_and_different_values_do_not_cancel() {
         ("", "i*q(i+1) - j*q(i)"),
         ("t = dx*q(i+1)\ncall change(dx)", "t - dx*q(i)"),
         ("dx = 1\nt = q(i+1)/dx\ndx = 2", "t - q(i)/dx"),
+        ("", "g(a=dx, b=dy)*q(i+1) - g(b=dx, a=dy)*q(i)"),
         ("", "sign(a=dx, b=dy)*q(i+1) - sign(b=dx, a=dy)*q(i)"),
     ] {
         let body = format!("{before}\n!= stencil diff(dim=1, along=1, at=1/2) :: q\ne(i,j) = {value}");
@@ -69,6 +74,31 @@ fn factors_with_one_name_and_different_values_do_not_cancel() {
     let carried = "!= stencil diff(dim=1, at=1/2) :: q\nd(i) = i*q(i+1) - t\nt = i*q(i+1)";
     assert!(run(carried, &["check"]).output.contains("S030"));
     assert_eq!(run(&carried.replace("i*", "dx*"), &["check"]).output, "");
+}
+
+#[test]
+fn terms_do_not_cancel_at_an_element_that_is_no_longer_read() {
+    for (right, old, new) in [
+        ("d(i) = (1 - dx)*q(i) + dx*q(i-1)", "q(i) ", "q(i-1) "),
+        ("d(i) = 0.5*(1 + dx)*q(i-1) + 0.5*(1 - dx)*q(i+1)", "q(i+1)", "q(i-1)"),
+        ("e(i,j) = 0.25*(p(i-1,j) + p(i+1,j) + p(i,j-1) + p(i,j+1))", "p(i+1,j)", "p(i-1,j)"),
+    ] {
+        let annotated = run(right, &["infer", "--diff"]).output;
+        let comment = annotated.lines().find_map(|line| line.strip_prefix("+!= stencil value")).unwrap();
+        let check = |body: &str| run(&format!("!= stencil value{comment}\n{body}"), &["check"]);
+        assert_eq!(check(right).status, 0, "{right}");
+        assert!(check(&right.replace(old, new)).output.contains("S030"), "{right}");
+    }
+}
+
+#[test]
+fn no_comment_has_a_name_with_two_meanings() {
+    let shadowed = procedure("t = q(i+1)\nblock\nreal :: q(n)\nq = 1\nd(i) = t - q(i)\nend block");
+    let with_macro = format!("#define diff(x) (x(i+1) - x(i))\n{}", procedure("d(i) = diff(q)"));
+    for text in [shadowed, with_macro] {
+        let ran = Folder::with(&[("a.F90", &text)]).run(&["infer", "--report", "--why", "a.F90"]);
+        assert!(ran.output.contains("name-clash") && !ran.output.contains(":: q"), "{}", ran.output);
+    }
 }
 
 #[test]

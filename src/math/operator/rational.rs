@@ -49,8 +49,8 @@ fn is_bounded(number: &Rational) -> bool {
 /// Returns the fraction that a floating-point constant stands for: 1/4 for 0.25, and 1/12 for 0.0833333.
 ///
 /// A number with fewer than six significant digits is exact. A longer one must equal a fraction to its last digit, and
-/// that fraction must be so simple that a coincidence has a chance of about 1 %. Returns `None` for other numbers, such
-/// as π, and for very small and very large numbers.
+/// that fraction must be so simple, or so like a stencil weight, that a coincidence has a chance of about 2 %. Returns
+/// `None` for other numbers, such as π, and for very small and very large numbers.
 pub fn simple_rational(value: f64) -> Option<Rational> {
     if value.fract() == 0.0 {
         return (value.abs() < 1e12).then(|| Rational::from(value as i128));
@@ -71,13 +71,25 @@ pub fn simple_rational(value: f64) -> Option<Rational> {
         let whole = rest.floor();
         (previous, current) = (current, (whole * current.0 + previous.0, whole * current.1 + previous.1));
         let (numerator, denominator): (f64, f64) = current;
-        if denominator > MAX_DENOMINATOR || 100.0 * denominator * denominator * last_place > 1.0 {
+        // This is about the chance that some fraction with no larger denominator fits by coincidence.
+        let chance = denominator * denominator * last_place;
+        let is_plausible =
+            chance <= 0.01 || chance <= 0.1 && is_smooth(denominator as u32) || denominator % 256.0 == 0.0;
+        if denominator > MAX_DENOMINATOR || chance > 2.0 {
             return None;
-        } else if (value.abs() - numerator / denominator).abs() < 0.99 * last_place {
+        } else if is_plausible && (value.abs() - numerator / denominator).abs() < 0.99 * last_place {
             return Some(Rational::new(sign * numerator as i128, denominator as i128));
         }
         rest = 1.0 / (rest - whole);
     }
+}
+
+/// Returns whether a positive number has no prime factor above 7, like the denominators of most stencil weights.
+fn is_smooth(number: u32) -> bool {
+    let without = |rest: u32, prime: u32| {
+        (0..32).fold(rest, |rest, _| if rest.is_multiple_of(prime) { rest / prime } else { rest })
+    };
+    [2, 3, 5, 7].into_iter().fold(number, without) == 1
 }
 
 /// Formats a number as an exact decimal with at most nine places, if there is one.

@@ -111,21 +111,37 @@ impl OperatorSum {
     /// Compares the sum with the groups of an array's weights. They agree if the terms can be divided among the groups
     /// so that the weights are equal. The result is then `None`. Of several equal groups, only one needs terms.
     ///
+    /// `is_read` says whether the code reads a point. Terms may cancel at any other point only if they are the name of
+    /// the group. Otherwise `value - diff(dim=1, at=-1/2)` would hold for code that reads only `a(i-1)`.
+    ///
     /// # Errors
     ///
     /// If the sum is invalid, or a number is too large.
-    pub fn mismatch(&self, rank: usize, groups: &[WeightGroup]) -> Result<Option<Mismatch>, OperatorError> {
+    pub fn mismatch(
+        &self,
+        rank: usize,
+        groups: &[WeightGroup],
+        is_read: impl Fn(&Point) -> bool,
+    ) -> Result<Option<Mismatch>, OperatorError> {
         let terms: Vec<Weights> = self.terms.iter().map(|term| term.weights(rank)).collect::<Result<_, _>>()?;
         let members = |set: u32| (0..terms.len()).filter(move |index| set & (1 << index) != 0);
         let sum = |set| Weights::sum(members(set).flat_map(|index| terms[index].entries()));
         let all_terms = (1 << terms.len()) - 1;
         let sums: Vec<Option<Weights>> = (0..=all_terms).map(sum).collect();
+        let serves = |set: u32, weights: &Weights| {
+            let is_name = |name: OperatorSum| {
+                let named_terms = BTreeSet::from_iter(name.terms.iter().flat_map(|term| term.weights(rank)));
+                named_terms == members(set).map(|index| terms[index].clone()).collect()
+            };
+            let mut points = members(set).flat_map(|index| terms[index].entries());
+            sums[set as usize].as_ref() == Some(weights)
+                && (points.all(|(point, _)| is_read(&point)) || OperatorSum::from_weights(weights).is_some_and(is_name))
+        };
         // For each set of terms that the groups so far can use up, the fewest groups that are then unmatched.
         let mut assignments: BTreeMap<u32, Vec<&WeightGroup>> = BTreeMap::from([(0, Vec::new())]);
         for (index, group) in groups.iter().enumerate() {
             let is_repeated = groups[..index].iter().any(|other| !other.is_optional && other.weights == group.weights);
-            let all_sets: Vec<u32> =
-                (1..=all_terms).filter(|&set| sums[set as usize].as_ref() == Some(&group.weights)).collect();
+            let all_sets: Vec<u32> = (1..=all_terms).filter(|&set| serves(set, &group.weights)).collect();
             // Terms that cancel each other are not used by a group that does not need them.
             let sets =
                 all_sets.iter().filter(|&&set| all_sets.iter().all(|&other| other == set || other & set != other));

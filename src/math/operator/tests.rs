@@ -115,7 +115,7 @@ fn weights_have_the_names_that_an_author_would_use() {
 fn every_group_and_every_term_needs_a_counterpart() {
     let group = |row| WeightGroup { weights: grid([-1, 0], &[row]), names: Vec::new(), is_optional: false };
     let sum = OperatorSum::from_groups(&[group("0 1 0"), group("1 -2 1")]).expect("a name");
-    let holds = |groups: &[WeightGroup]| sum.mismatch(2, groups) == Ok(None);
+    let holds = |groups: &[WeightGroup]| sum.mismatch(2, groups, |_| true) == Ok(None);
     assert!(holds(&[group("1 -1 1")]) && holds(&[group("1 -2 1"), group("0 1 0"), group("1 -2 1")]));
     assert!(!holds(&[group("1 -2 1")]) && !holds(&[group("0 1 0"), group("1 -2 1"), group("-1 2 -1")]));
     assert!(!holds(&[group("0 1 0"), group("1 -1 1")]));
@@ -127,7 +127,8 @@ fn rounded_decimals_are_simple_fractions() {
     let fraction = |value| simple_rational(value).map(|number| number.to_string()).unwrap_or_default();
     let simple = [0.083333333, -0.666666, 2.0 / 3.0, 0.1 * 3.0, 1.171875, 0.3333, 9.81, 86400.0];
     assert_eq!(simple.map(fraction), ["1/12", "-2/3", "2/3", "3/10", "75/64", "3333/10000", "981/100", "86400"]);
-    let other = [0.083833333, std::f64::consts::PI, 9.80665, 1e-20, 1e30, f64::NAN, f64::INFINITY];
+    assert_eq!([0.0651042, 2.84722, 1.196289, 0.0797526].map(fraction), ["25/384", "205/72", "1225/1024", "245/3072"]);
+    let other = [0.577215665, std::f64::consts::PI, 9.80665, 1e-20, 1e30, f64::NAN, f64::INFINITY];
     assert_eq!(other.map(fraction), [""; 7]);
 }
 
@@ -141,6 +142,7 @@ proptest! {
         let weights = Term { factor: Rational::new(-3, 2), operators: vec![operator] }.weights(2).expect("valid");
         prop_assume!(weights.len() > 1);
         let sum = OperatorSum::from_weights(&weights).expect("a name");
-        prop_assert_eq!(sum.mismatch(2, &[WeightGroup { weights, names: Vec::new(), is_optional: false }]), Ok(None));
+        let group = WeightGroup { weights, names: Vec::new(), is_optional: false };
+        prop_assert_eq!(sum.mismatch(2, &[group], |_| false), Ok(None));
     }
 }

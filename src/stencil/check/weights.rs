@@ -91,6 +91,9 @@ fn diagnosis(Mismatch { terms, specified, groups, actual }: &Mismatch) -> String
     let sentence = match actual.ratio_to(specified) {
         _ if groups.is_empty() => Some("The code has no term with these weights".to_owned()),
         _ if terms.is_empty() => Some("The code has a further term, with another symbolic factor".to_owned()),
+        Some(ratio) if ratio == Rational::ONE && groups.len() == 1 => Some(
+            "The terms have these weights only if they cancel at an element that the code does not read".to_owned(),
+        ),
         Some(ratio) if ratio == Rational::ONE => {
             Some("The weights agree only if different symbolic factors are equal".to_owned())
         }

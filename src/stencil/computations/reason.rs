@@ -37,6 +37,8 @@ pub enum Reason {
     NotAComputation,
     /// The statement shares its line with others, so no comment can apply to it alone.
     SeveralStatementsOnLine,
+    /// A name in the comment would also denote another array, or a macro.
+    NameClash,
     /// A macro or fypp generates the statement or the reads, and the comment could not describe every expansion.
     InsideMacro,
     /// The statement is in an included file that cannot be annotated: the file is not an input, or the files that
@@ -50,7 +52,7 @@ pub enum Reason {
 }
 
 impl Reason {
-    pub const ALL: [Reason; 21] = [
+    pub const ALL: [Reason; 22] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,
         Reason::SymbolicOffset,
@@ -68,6 +70,7 @@ impl Reason {
         Reason::SectionLength,
         Reason::NotAComputation,
         Reason::SeveralStatementsOnLine,
+        Reason::NameClash,
         Reason::InsideMacro,
         Reason::InsideInclude,
         Reason::ConfigurationsDiffer,
@@ -94,6 +97,7 @@ impl Reason {
             Reason::SectionLength => "section-length",
             Reason::NotAComputation => "not-a-computation",
             Reason::SeveralStatementsOnLine => "several-statements-on-line",
+            Reason::NameClash => "name-clash",
             Reason::InsideMacro => "inside-macro",
             Reason::InsideInclude => "inside-include",
             Reason::ConfigurationsDiffer => "configurations-differ",
@@ -123,6 +127,7 @@ impl Reason {
             Reason::SectionLength => "an array section does not seem to have the same length as the others",
             Reason::NotAComputation => "the statement is not an assignment, a condition, a loop or a CALL",
             Reason::SeveralStatementsOnLine => "the statement shares its line with another one",
+            Reason::NameClash => "a name in the comment would also denote another array, or a macro",
             Reason::InsideMacro => "a macro or fypp may generate other reads",
             Reason::InsideInclude => {
                 "the statement is in an included file that is not an input, or whose includers read it differently"

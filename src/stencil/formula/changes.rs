@@ -123,7 +123,8 @@ fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
     let replacement = decimal_text(value)
         .filter(|_| !mantissa.is_empty() && !has_scale)
         .map(|digits| format!("{digits}{point}{suffix}"));
-    let new_text = replacement.as_ref().map_or(value.to_string(), |replacement| format!("'{replacement}'"));
+    let new_text =
+        replacement.as_ref().map_or(value.to_string().replace('/', "./"), |replacement| format!("'{replacement}'"));
     Some(TokenEdit {
         span,
         replacement,

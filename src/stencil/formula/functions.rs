@@ -79,12 +79,12 @@ impl<'t> Lowering<'_, 't> {
                 .and_then(|symbol| self.function_body(scope, symbol))
             {
                 Some(body) => self.inline(scope, whole, reference, &body),
-                None => self.call(
-                    scope,
-                    &reference_name(scope, reference),
-                    reference.arguments().filter_map(Argument::expression),
-                    whole,
-                ),
+                None => {
+                    let mut arguments = Vec::from_iter(reference.arguments());
+                    arguments.sort_by_key(|argument| argument.keyword.map(|keyword| tree.names.text(keyword.name)));
+                    let operands = arguments.into_iter().filter_map(Argument::expression);
+                    self.call(scope, &reference_name(scope, reference), operands, whole)
+                }
             };
         }
         let is_set_up = self.inlining == Inlining::WithReads && !self.is_in_root_nest(scope.reader);
@@ -98,7 +98,16 @@ impl<'t> Lowering<'_, 't> {
             distance: scope.distance.clone(),
         };
         let element = self.sites.push(site);
-        self.typed(Operation::Element(element), span, is_integer(scope, reference))
+        let node = self.typed(Operation::Element(element), span, is_integer(scope, reference))?;
+        let is_changed = |symbol: SymbolId| {
+            let version = self.values.version(scope.reader, symbol, None);
+            *self.array_versions.entry((symbol, reference_name(scope, reference))).or_insert(version) != version
+        };
+        if self.inlining == Inlining::WithReads && symbol.is_some_and(is_changed) {
+            let operation = Operation::Opaque("a formula that spans a change of the array".into(), vec![node]);
+            return self.typed(operation, span, is_integer(scope, reference));
+        }
+        Some(node)
     }
 
     fn intrinsic(

@@ -91,6 +91,8 @@ pub(super) struct Lowering<'a, 't> {
     pub assigned_values: FxHashMap<(FlowPosition, Distance), NodeId>,
     /// The value of each named constant that was used, by its symbol and its text.
     pub constants: FxHashMap<(SymbolId, String), NodeId>,
+    /// For each array, the last change of it that its first element sees.
+    pub array_versions: FxHashMap<(SymbolId, String), Option<FlowPosition>>,
     /// The assignments that are being inlined.
     pub open_assignments: Vec<FlowPosition>,
     depth: usize,
@@ -105,7 +107,8 @@ impl Formula {
         root: FlowPosition,
         inlining: Inlining,
     ) -> Option<(Formula, IndexVec<ElementId, ElementSite<'t>>)> {
-        let (nodes, facts, sites, assigned_values, constants, open_assignments, depth) = Default::default();
+        let (nodes, facts, sites, assigned_values, constants, array_versions, open_assignments, depth) =
+            Default::default();
         let mut lowering = Lowering {
             values,
             procedures,
@@ -116,6 +119,7 @@ impl Formula {
             sites,
             assigned_values,
             constants,
+            array_versions,
             open_assignments,
             depth,
         };
@@ -188,18 +192,17 @@ impl<'t> Lowering<'_, 't> {
         Some(id)
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "the other operators are not arithmetic")]
     fn chain(&mut self, scope: Scope<'_, 't>, whole: &'t Expression, chain: &'t Operations) -> Option<NodeId> {
         let span = whole.span;
-        match chain.rest[0].0 {
-            BinaryOperator::Add | BinaryOperator::Subtract => {
+        match Some(chain.rest[0].0).filter(|_| !scope.context.has_defined_operation(chain)) {
+            Some(BinaryOperator::Add | BinaryOperator::Subtract) => {
                 let mut terms = smallvec![self.term(scope, &chain.first, false)?];
                 for (operator, operand) in &chain.rest {
                     terms.push(self.term(scope, operand, *operator == BinaryOperator::Subtract)?);
                 }
                 self.push(Operation::Sum(terms), span)
             }
-            BinaryOperator::Multiply | BinaryOperator::Divide => {
+            Some(BinaryOperator::Multiply | BinaryOperator::Divide) => {
                 let mut factors: SmallVec<[(NodeId, i32); 2]> = smallvec![(self.expression(scope, &chain.first)?, 1)];
                 for (operator, operand) in &chain.rest {
                     let exponent = if *operator == BinaryOperator::Divide { -1 } else { 1 };
@@ -211,7 +214,7 @@ impl<'t> Lowering<'_, 't> {
                 }
                 self.push(Operation::Product(factors), span)
             }
-            BinaryOperator::Power => {
+            Some(BinaryOperator::Power) => {
                 let operands: Vec<NodeId> =
                     chain.operands().map(|operand| self.expression(scope, operand)).collect::<Option<_>>()?;
                 let (&last, bases) = operands.split_last()?;

@@ -162,7 +162,7 @@ impl ArrayWeights {
     /// unless the constants multiply different derivatives, as a Courant number does.
     pub fn operator(&self) -> Option<OperatorSum> {
         let mut first = None;
-        for groups in self.readings().take_while(|_| self.derivatives.has_sum) {
+        for (index, groups) in self.readings().take_while(|_| self.derivatives.has_sum).enumerate() {
             let weighted: BTreeSet<ElementId> =
                 groups.iter().flat_map(|group| &group.occurrences).map(|occurrence| occurrence.element).collect();
             let group_count = groups.len();
@@ -175,7 +175,7 @@ impl ArrayWeights {
                 && sum.terms.iter().any(|term| derivative(term) != derivative(&sum.terms[0]));
             let has_unit_factors =
                 sum.terms.iter().all(|term| term.factor == Rational::ONE || term.factor == -Rational::ONE);
-            if has_unit_factors || has_parameter && first.is_none() {
+            if has_unit_factors || has_parameter && index == 0 {
                 return Some(sum);
             }
             first.get_or_insert(sum);
@@ -190,10 +190,10 @@ impl ArrayWeights {
     ///
     /// If a number gets too large.
     pub fn mismatch(&self, operator: &OperatorSum) -> Result<Option<Mismatch>, Obstacle> {
-        let mut mismatches = Vec::new();
+        let (rank, mut mismatches) = (self.reads[0].offsets.len(), Vec::new());
+        let is_read = |point: &Point| self.reads.iter().any(|read| read.offsets == *point);
         for groups in self.readings() {
-            let Some(mismatch) =
-                operator.mismatch(self.reads[0].offsets.len(), &merged(groups)).map_err(|_| Obstacle::TooLarge)?
+            let Some(mismatch) = operator.mismatch(rank, &merged(groups), is_read).map_err(|_| Obstacle::TooLarge)?
             else {
                 return Ok(None);
             };

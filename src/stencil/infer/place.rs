@@ -10,10 +10,13 @@ use rustc_hash::FxHashMap;
 use super::Reason;
 use crate::attach::construct_end;
 use crate::computations::{Computation, parts_of};
+use crate::spec::WORDS;
 
 /// Finds the statements above which the inferred specification comments of a file are inserted.
 pub struct InsertionPoints<'t> {
     tree: &'t Tree,
+    /// Whether a word of the specification language is a macro with arguments.
+    has_clashing_macro: bool,
     /// The sorted offsets of the macros that could not be expanded.
     unexpanded_macros: Vec<u32>,
     /// The sorted offsets at which a statement begins in a macro and cannot have a comment.
@@ -38,7 +41,8 @@ impl<'t> InsertionPoints<'t> {
             }
         }
         let generated_starts = generated_starts(tree, paper_mode);
-        InsertionPoints { tree, unexpanded_macros: unexpanded_macros(tree), generated_starts, paper_mode, readers }
+        let (has_clashing_macro, unexpanded_macros) = (has_clashing_macro(tree), unexpanded_macros(tree));
+        InsertionPoints { tree, has_clashing_macro, unexpanded_macros, generated_starts, paper_mode, readers }
     }
 
     /// Returns the statement above which the comments of a computation go.
@@ -63,7 +67,9 @@ impl<'t> InsertionPoints<'t> {
     /// `None` if it can.
     pub fn obstacle(&self, computation: &Computation, spelling: &str) -> Option<Reason> {
         let neither_kind = computation.left.may_be_array.then_some(Reason::UndeclaredArray);
-        self.position_obstacle(computation.statement, spelling).or(neither_kind)
+        let namesakes = computation.arrays.iter().filter(|array| parts_of(array).1.eq_ignore_ascii_case(spelling));
+        let clash = (self.has_clashing_macro || namesakes.count() > 1).then_some(Reason::NameClash);
+        self.position_obstacle(computation.statement, spelling).or(neither_kind).or(clash)
     }
 
     fn position_obstacle(&self, computation: StatementId, spelling: &str) -> Option<Reason> {
@@ -93,6 +99,18 @@ impl<'t> InsertionPoints<'t> {
     fn logical_statement(&self, statement: StatementId) -> &LogicalStatement {
         &self.tree.source.statements[statement.index()]
     }
+}
+
+/// Returns whether a file defines a macro such as `diff(x)`. The preprocessor expands macros in Fortran comments too.
+fn has_clashing_macro(tree: &Tree) -> bool {
+    let defines_word = |line: &[u8]| {
+        let definition = line.strip_prefix(b"#")?.trim_ascii_start().strip_prefix(b"define")?.trim_ascii_start();
+        WORDS
+            .iter()
+            .find(|word| definition.strip_prefix(word.word.as_bytes()).is_some_and(|rest| rest.starts_with(b"(")))
+    };
+    let mut texts = tree.source.texts.all().iter();
+    texts.any(|text| memchr::memchr_iter(b'#', &text.bytes).any(|start| defines_word(&text.bytes[start..]).is_some()))
 }
 
 /// Returns the sorted offsets of the macros that could not be expanded.
