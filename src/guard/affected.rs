@@ -137,6 +137,8 @@ pub fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &FileWord
     let unit_names: FxHashSet<String> = units.iter().map(|unit| outermost_name(&unit.name).to_owned()).collect();
     let is_concerned = |array_use: &ArrayUse| match &array_use.role {
         UseKind::Argument(procedure, _) if changed_words.defines(procedure) => true,
+        // The bounds may depend on a changed file.
+        UseKind::Allocate => true,
         _ => {
             let is_local = array_use.array.contains("::") && unit_names.contains(outermost_name(&array_use.array));
             !is_local && changed_words.contains(unqualified_name(&array_use.array))

@@ -102,7 +102,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let Some(dummy) = new_dummy.filter(|_| had_shape) else {
             let layout = self.changes.layout(&new.array, 0);
             let passes_storage = new.subscripts.is_none() || self.may_start_sequence(units[1], new);
-            let may_pass_bounds = new_dummy.is_none() && self.changes.has_deferred_shape(&new.array);
+            let may_pass_bounds =
+                new_dummy.is_none_or(|dummy| dummy.bounds.is_empty()) && self.changes.has_deferred_shape(&new.array);
             let is_affected = new_dummy.is_some_and(|dummy| self.changes.layout(&dummy.array, 0).moves_storage())
                 || if passes_storage { layout.moves_storage() } else { shape.is_changed() }
                 || may_pass_bounds && shape.is_shifted();

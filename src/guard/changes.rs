@@ -297,7 +297,8 @@ fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
     bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE)
 }
 
-fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
+/// Returns the array, the bounds and the location of each allocation in a unit.
+pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     uses.filter(|array_use| array_use.role == UseKind::Allocate)
         .filter_map(|array_use| Some((&*array_use.array, array_use.subscripts.as_deref()?, &array_use.provenance)))

@@ -4,16 +4,17 @@ use std::cell::LazyCell;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::affine::SumText;
 use super::aligned::{AlignedVersions, StatementPairs};
 use super::calls::ProceduresByName;
-use super::changes::ChangedArrays;
+use super::changes::{ChangedArrays, allocations};
 use super::disambiguate;
 use super::edits::EditedValues;
 use super::footprint::{self, FootprintComparison};
 use super::matching;
 use super::mentions::report_mentions;
 use super::report::{ArrayReport, ComparedUse, UseClass};
-use super::snapshot::{ArrayUse, Snapshot, UnitSnapshot};
+use super::snapshot::{ArrayUse, Snapshot, UnitSnapshot, unqualified_name};
 use super::statement::{ComparedStatement, UnitLoops};
 
 /// The result of comparing two programs.
@@ -47,7 +48,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     }
     let calls = ProceduresByName::new(&versions, &changes);
     let mut arrays: FxHashMap<String, ArrayReport> = changes.reports();
-    let edits = LazyCell::new(|| EditedValues::new(&versions, &changes, &calls));
+    let edits = EditedValues::new(&versions, &changes, &calls);
     for (unit, pairs) in new.units.iter().zip(&versions.statements) {
         for (declaration, reason) in calls.stale_interfaces(unit) {
             let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
@@ -69,6 +70,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         }
     }
     report_mentions(new, &changes, &mut arrays);
+    report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
     count_removed_uses(&versions, &changes, &mut arrays);
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
@@ -87,6 +89,39 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         added_units: names(&new.units, &paired_new),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
+    }
+}
+
+/// Reports the lower bounds that have the same text as before, but depend on a variable or a constant that was edited.
+/// Each such name is reported once.
+fn report_redefined_bounds(
+    versions: &AlignedVersions<'_>,
+    changes: &ChangedArrays<'_>,
+    edits: &EditedValues<'_>,
+    arrays: &mut FxHashMap<String, ArrayReport>,
+) {
+    let mut reported_names = FxHashSet::default();
+    for unit in &versions.new.units {
+        let declarations = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
+        for (array, bounds, location) in declarations.chain(allocations(unit)) {
+            // The uses of a changed array are compared, but only a changed file has all of them recorded.
+            if changes.is_changed(array) && unit.footprints.is_some() || changes.bounds(array).is_none() {
+                continue;
+            }
+            let lower_bounds =
+                Vec::from_iter(bounds.iter().map(|bounds| SumText(&bounds.lower()).to_string())).join(",");
+            if let Some(name) = edits.redefined_name(unit, &lower_bounds)
+                && reported_names.insert(name.to_owned())
+            {
+                let message = format!(
+                    "'{name}' may have a new value, and the uses of arrays such as '{}' whose lower bounds depend on it \
+                     are not compared",
+                    unqualified_name(array)
+                );
+                let report = ComparedUse::new(UseClass::NotCompared, location, &unit.name, message);
+                ArrayReport::entry(arrays, array).uses.push(report);
+            }
+        }
     }
 }
 

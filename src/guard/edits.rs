@@ -2,16 +2,18 @@
 //!
 //! A subscript that looks stale may be right, because its index was adapted where it is computed: in an earlier
 //! statement, a named constant, an index array or a caller. A variable counts as *edited* if the text of one of its
-//! definitions changed, or if a definition reads an edited variable or the bounds of a shifted array. The analysis
+//! definitions or conditions changed, or if a definition reads an edited variable or the bounds of a changed array.
+//! Variables that may share their storage define each other. The analysis
 //! ignores the order of statements, and it identifies module variables and components by their names alone. It may
 //! therefore find too many variables, which only turns an error into a warning.
 
 use std::sync::Arc;
 
 use camfort_semantics::flow::assignment_of;
-use camfort_semantics::names::TypeCategory;
+use camfort_semantics::names::{PartClass, TypeCategory};
 use camfort_source::Span;
-use camfort_syntax::visit::{Access, walk_expressions, walk_references};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -42,6 +44,8 @@ enum Target {
     Global(Arc<str>),
     /// The dummy argument of a procedure at a position or keyword, with the actual argument if that is a variable.
     Argument(Arc<str>, Arc<str>, Option<Box<Target>>),
+    /// A variable whose values a condition restricts.
+    Tested(Arc<str>),
 }
 
 /// Returns the definitions in a statement, given its loops and the spans of its subscripts.
@@ -74,6 +78,33 @@ pub(super) fn integer_definitions(
                 recorder.add(Some(Target::Local(file.texts.intern(file.text(name.name)))), || text_of(selector, names));
             }
         }
+        StatementKind::Use { items, .. } => {
+            for UseItem { local, remote } in items {
+                if let (GenericSpec::Name(local), Some(GenericSpec::Name(remote))) = (local, remote) {
+                    recorder.define(local.name, remote.span);
+                }
+            }
+        }
+        StatementKind::Common(groups) => {
+            for NamedGroup { name, entities } in groups {
+                let block = format!("${}", name.map_or("", |name| file.text(name.name)));
+                for member in entities.iter().map(|entity| entity.name.name) {
+                    let target = recorder.variable(member);
+                    let block_target = target.as_ref().map(|_| Target::Global(file.texts.intern(&*block)));
+                    recorder.add(block_target, || file.text(member).to_owned());
+                    recorder.add(target, || block.clone());
+                }
+            }
+        }
+        StatementKind::If { condition, .. }
+        | StatementKind::IfThen(condition)
+        | StatementKind::ElseIf(condition, _) => recorder.restrict(condition, condition.span),
+        StatementKind::Case { .. } => {
+            let header = file.tree.constructs_around(id).next().and_then(|construct| construct.headers.first());
+            if let Some(StatementKind::SelectCase(selector)) = header.map(|&id| &file.tree.statements[id].kind) {
+                recorder.restrict(selector, statement.span);
+            }
+        }
         _ => {}
     }
     walk_expressions(names, &statement.kind, &mut |expression| {
@@ -104,6 +135,28 @@ impl DefinitionRecorder<'_, '_> {
         self.add_span(self.variable(name), span);
     }
 
+    /// Records that the text in a span restricts the scalars in an expression, except those in subscripts.
+    fn restrict(&mut self, expression: &Expression, span: Span) {
+        walk_subexpressions(expression, &mut |operand| {
+            let name = as_reference(operand).and_then(Reference::as_name);
+            let is_masked = || self.masked_spans.iter().any(|mask| mask.encloses(operand.span));
+            if let Some(name) = name.filter(|name| self.variable(name.name).is_some() && !is_masked()) {
+                self.add_span(Some(Target::Tested(self.file.texts.intern(self.file.text(name.name)))), span);
+            }
+        });
+    }
+
+    /// Records that a structure constructor determines the components of its type.
+    fn define_components(&mut self, constructor: &Reference) {
+        let FileRecorder { tree, resolved, .. } = *self.file;
+        let type_ = resolved.type_of(tree, self.id, constructor).and_then(|type_| type_.derived());
+        for component in type_.into_iter().flat_map(|id| resolved.ancestors(id)).flat_map(|table| &table.components) {
+            let is_integer = component.type_.is_some_and(|type_| type_.is_integer());
+            let target = is_integer.then(|| Target::Global(self.file.texts.intern(format!("%{}", component.name))));
+            self.add_span(target, reference_span(constructor));
+        }
+    }
+
     fn add_span(&mut self, target: Option<Target>, span: Span) {
         let DefinitionRecorder { file, id, masked_spans, .. } = *self;
         self.add(target, || {
@@ -112,10 +165,19 @@ impl DefinitionRecorder<'_, '_> {
         });
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the access mode shows what any other statement defines")]
     fn record_reference(&mut self, reference: &Reference, access: Access) {
         let (file, statement) = (self.file, &self.file.tree.statements[self.id]);
-        if access == Access::Initialized || access == Access::Assigned && assignment_of(&statement.kind).is_some() {
+        let is_defined = match statement.kind.executed_statement() {
+            StatementKind::PointerAssignment { .. } | StatementKind::Equivalence(_) => true,
+            StatementKind::Allocate { options, .. } => access == Access::Allocated && !options.is_empty(),
+            kind => access == Access::Initialized || access == Access::Assigned && assignment_of(kind).is_some(),
+        };
+        if is_defined {
             self.add_span(self.designator(reference), statement.span);
+        }
+        if file.resolved.classify(file.tree, self.id, reference).last() == Some(&PartClass::StructureConstructor) {
+            self.define_components(reference);
         }
         let Some(procedure) = callee_name(file, self.id, reference, access) else { return };
         let arguments = reference.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
@@ -191,7 +253,7 @@ impl<'s> Variable<'s> {
             Target::Local(name) => (unit.name.as_str(), name),
             Target::Host(name) => (host_of(&unit.name), name),
             Target::Global(name) => ("", name),
-            Target::Argument(..) => return None,
+            Target::Argument(..) | Target::Tested(_) => return None,
         };
         Some(Variable { unit, name, is_assigned: true })
     }
@@ -211,15 +273,25 @@ impl<'s> Variable<'s> {
     }
 }
 
+/// Returns whether a variable gets its value from a statement, as opposed to a caller or a COMMON block.
+fn is_computed(variable: &Variable<'_>) -> bool {
+    variable.is_assigned && !variable.name.starts_with('$')
+}
+
 fn host_of(unit: &str) -> &str {
     unit.rsplit_once("::").map_or("", |(host, _)| host)
 }
 
 /// The variables whose values may have been adapted to a new layout.
+#[derive(Default)]
 pub(super) struct EditedValues<'s> {
     variables: FxHashSet<Variable<'s>>,
-    /// The plain names of the arrays whose indices shifted.
-    shifted_arrays: FxHashSet<String>,
+    /// The variables with a definition that was replaced, and those that are computed from them.
+    redefined_variables: FxHashSet<Variable<'s>>,
+    /// The unit and the name of each variable in an edited condition.
+    tested_variables: FxHashSet<(&'s str, &'s str)>,
+    /// The plain names of the arrays that were shifted or resized, each with whether it was resized.
+    moved_arrays: FxHashMap<String, bool>,
 }
 
 impl<'s> EditedValues<'s> {
@@ -228,10 +300,12 @@ impl<'s> EditedValues<'s> {
         changes: &ChangedArrays<'_>,
         calls: &ProceduresByName<'_, 's>,
     ) -> Self {
-        let shifted_arrays = changes.changed_arrays().filter(|(_, layout)| layout.shifts_indices());
-        let shifted_arrays = shifted_arrays.map(|(array, _)| unqualified_name(array).to_owned()).collect();
-        let mut edits = EditedValues { variables: FxHashSet::default(), shifted_arrays };
-        let (mut pending, mut dependents) = (Vec::new(), FxHashMap::<_, Vec<_>>::default());
+        let moved_arrays =
+            changes.changed_arrays().filter(|(_, layout)| layout.shifts_indices() || layout.is_resized());
+        let moved_arrays =
+            moved_arrays.map(|(array, layout)| (unqualified_name(array).to_owned(), layout.is_resized()));
+        let mut edits = EditedValues { moved_arrays: moved_arrays.collect(), ..EditedValues::default() };
+        let (mut pending, mut replaced, mut dependents) = (Vec::new(), Vec::new(), FxHashMap::<_, Vec<_>>::default());
         let mut add_edge = |source, target| dependents.entry(source).or_default().push(target);
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             let target_of = |definition: &'s IntegerDefinition| {
@@ -242,7 +316,18 @@ impl<'s> EditedValues<'s> {
                 Some(Variable { unit: &callee.name, name: dummy_name(callee, position)?, is_assigned: false })
             };
             let old = pairs.iter().flat_map(|(old_unit, _)| &old_unit.definitions).collect::<FxHashSet<_>>();
-            pending.extend(old.symmetric_difference(&unit.definitions.iter().collect()).copied().filter_map(target_of));
+            let new = FxHashSet::from_iter(&unit.definitions);
+            for &definition in old.symmetric_difference(&new) {
+                pending.extend(target_of(definition));
+                if let Target::Tested(name) = &definition.target {
+                    edits.tested_variables.insert((&unit.name, name));
+                }
+            }
+            replaced.extend(old.difference(&new).filter_map(|definition| Variable::assigned(unit, &definition.target)));
+            let old_dummies = pairs.as_ref().map_or(&unit.dummies, |(old_unit, _)| &old_unit.dummies);
+            for (name, _) in unit.dummies.iter().zip(old_dummies).filter(|(new, old)| new != old) {
+                pending.push(Variable { unit: &unit.name, name, is_assigned: false });
+            }
             for definition in &unit.definitions {
                 let Some(target) = target_of(definition) else { continue };
                 pending.extend(edits.shifted_bound(&definition.text).map(|_| target));
@@ -260,25 +345,38 @@ impl<'s> EditedValues<'s> {
                 }
             }
         }
-        while let Some(variable) = pending.pop() {
-            if edits.variables.insert(variable) {
-                pending.push(Variable { is_assigned: false, ..variable });
-                pending.extend(dependents.get(&variable).into_iter().flatten());
+        let closure = |mut pending: Vec<Variable<'s>>, follows_calls: bool| {
+            let mut variables = FxHashSet::default();
+            while let Some(variable) = pending.pop() {
+                if variables.insert(variable) {
+                    pending.push(Variable { is_assigned: false, ..variable });
+                    let targets = dependents.get(&variable).into_iter().flatten();
+                    pending.extend(targets.filter(|target| follows_calls || is_computed(target)));
+                }
             }
-        }
-        edits
+            variables
+        };
+        EditedValues { variables: closure(pending, true), redefined_variables: closure(replaced, false), ..edits }
     }
 
-    /// Returns the name of a shifted array whose LBOUND or UBOUND a text may ask for.
+    /// Returns the name of an array whose changed bounds or size a text may ask for.
     fn shifted_bound<'t>(&self, text: &'t str) -> Option<&'t str> {
-        let has_inquiry = names_in(text).any(|name| matches!(name, "lbound" | "ubound"));
-        names_in(text).find(|name| has_inquiry && self.shifted_arrays.contains(unqualified_name(name)))
+        let has = |inquiry| names_in(text).any(|name| name == inquiry);
+        let is_changed = |&is_resized: &bool| has("lbound") || has("ubound") || is_resized && has("size");
+        names_in(text).find(|name| self.moved_arrays.get(unqualified_name(name)).is_some_and(is_changed))
+    }
+
+    /// Returns a variable in the text of a bound whose definition was replaced.
+    pub(super) fn redefined_name<'t>(&self, unit: &'t UnitSnapshot, text: &'t str) -> Option<&'t str> {
+        let variable = Variable::read_in(unit, text).find(|variable| self.redefined_variables.contains(variable));
+        variable.map(|variable| variable.name.trim_start_matches('%'))
     }
 
     /// Describes a value in the text of an index that may have changed. The variables in `counters` do not count.
     pub(super) fn changed_value(&self, unit: &UnitSnapshot, text: &str, counters: &[&LoopBounds]) -> Option<String> {
         let is_edited = |variable: &Variable<'_>| {
             self.variables.contains(variable) && counters.iter().all(|counter| *counter.variable != *variable.name)
+                || self.tested_variables.contains(&(variable.unit, variable.name))
         };
         let variable = Variable::read_in(unit, text).find(is_edited);
         let variable = variable.map(|variable| format!("'{}'", variable.name.trim_start_matches('%')));

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use camfort_project::workspace::FileView;
 use camfort_source::{LineRole, Span, is_name_byte, line_role};
+use camfort_syntax::{GenericSpec, StatementKind, Tree, UnitKind, UseItem};
 use rustc_hash::FxHashMap;
 
 use super::changes::ChangedArrays;
@@ -35,12 +36,16 @@ pub(super) enum MentionKind {
     Directive,
     /// A COMMON block in a COMMON statement.
     CommonBlock,
-    /// A derived type whose components are constructed or transferred together.
+    /// A derived type whose components are stored or transferred together.
     Structure,
+    /// A derived type in a structure constructor.
+    Constructor,
     /// A procedure that gets arguments which cannot be compared, for example through a generic name.
     Procedure,
     /// A function with an array result, as `function::result`.
     FunctionResult,
+    /// An allocatable array that may be allocated without bounds, so that its indices start at 1.
+    Reallocation,
 }
 
 /// Adds the words on the lines that are not part of any statement to their units. `views` are the configurations of one
@@ -60,7 +65,7 @@ pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnap
             (Span::new(root.line_start(line), root.line_start(line) + length), MentionKind::Uncompiled)
         });
         let directives = tree.source.directives.iter().map(|directive| (directive.span, MentionKind::Directive));
-        let recorder = FileRecorder::new(tree, view.names());
+        let (recorder, renamings) = (FileRecorder::new(tree, view.names()), use_renamings(tree));
         let own_statements: Vec<_> =
             tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span)).collect();
         for (span, kind) in code.chain(directives) {
@@ -68,14 +73,33 @@ pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnap
             let unit = own_statements.get(count.saturating_sub(1)).and_then(|&(id, _)| tree.unit_of[id]);
             let name = unit.map(|unit| tree.unit_path(unit));
             if let Some(unit) = units.iter_mut().find(|unit| Some(&unit.name) == name.as_ref()) {
-                unit.mentions.extend(words(&recorder, span, kind));
+                unit.mentions.extend(words(&recorder, &renamings, span, kind));
             }
         }
     }
 }
 
+/// Maps each local name that a USE statement introduces to the name in the module.
+fn use_renamings(tree: &Tree) -> FxHashMap<&str, &str> {
+    let mut renamings = FxHashMap::default();
+    for statement in &tree.statements {
+        let StatementKind::Use { items, .. } = &statement.kind else { continue };
+        for UseItem { local, remote } in items {
+            if let (GenericSpec::Name(local), Some(GenericSpec::Name(remote))) = (local, remote) {
+                renamings.insert(tree.names.text(local.name), tree.names.text(remote.name));
+            }
+        }
+    }
+    renamings
+}
+
 /// Returns a mention for each name in a span. In a directive, only the names with subscripts count.
-fn words(recorder: &FileRecorder<'_>, span: Span, kind: MentionKind) -> Vec<Mention> {
+fn words(
+    recorder: &FileRecorder<'_>,
+    renamings: &FxHashMap<&str, &str>,
+    span: Span,
+    kind: MentionKind,
+) -> Vec<Mention> {
     let text = recorder.tree.source.texts.bytes(span);
     let (mut mentions, mut end) = (Vec::new(), 0);
     for word in text.chunk_by(|&left, &right| is_name_byte(left) && is_name_byte(right)) {
@@ -85,9 +109,11 @@ fn words(recorder: &FileRecorder<'_>, span: Span, kind: MentionKind) -> Vec<Ment
             && (kind != MentionKind::Directive || text[end..].trim_ascii_start().starts_with(b"("))
         {
             let prefix = if text[..start].trim_ascii_end().ends_with(b"%") { "%" } else { "" };
-            let name = recorder.texts.intern(format!("{prefix}{}", String::from_utf8_lossy(word).to_ascii_lowercase()));
+            let name = format!("{prefix}{}", String::from_utf8_lossy(word).to_ascii_lowercase());
             let provenance = recorder.provenance(Span::new(span.start + start as u32, span.start + end as u32));
-            mentions.push(Mention { kind, name, provenance });
+            for name in [&*name].into_iter().chain(renamings.get(&*name).copied()) {
+                mentions.push(Mention { kind, name: recorder.texts.intern(name), provenance: provenance.clone() });
+            }
         }
     }
     mentions
@@ -111,7 +137,12 @@ pub(super) fn report_mentions(
             for changed_array in by_name.get(&*mention.name).into_iter().flatten() {
                 if let Some(message) = changed_array.doubt(mention, unit, changes) {
                     let report = ComparedUse::new(UseClass::NotCompared, &mention.provenance, &unit.name, message);
-                    ArrayReport::entry(arrays, changed_array.array).uses.push(report);
+                    let uses = &mut ArrayReport::entry(arrays, changed_array.array).uses;
+                    if changed_array.may_lose_shift(mention, changes) {
+                        let repairs = uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
+                        repairs.for_each(|repair| *repair = Err("the array may also be allocated with the old bounds"));
+                    }
+                    uses.push(report);
                 }
             }
         }
@@ -146,7 +177,14 @@ impl ChangedArray<'_> {
     /// Returns whether the array's name may be accessible in a unit.
     fn may_be_visible_in(&self, unit: &UnitSnapshot) -> bool {
         let is_host = |host: &UnitSnapshot| format!("{}::", unit.name).starts_with(&format!("{}::", host.name));
-        self.unit.is_none_or(|owner| owner.kind == camfort_syntax::UnitKind::Module || is_host(owner))
+        self.unit.is_none_or(|owner| owner.kind == UnitKind::Module || is_host(owner))
+    }
+
+    /// Returns whether a mention may give a shifted array bounds that are not those of its ALLOCATE statements.
+    fn may_lose_shift(&self, mention: &Mention, changes: &ChangedArrays<'_>) -> bool {
+        matches!(mention.kind, MentionKind::Reallocation | MentionKind::Constructor)
+            && self.layout.shifts_indices()
+            && changes.has_deferred_shape(self.array)
     }
 
     /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
@@ -172,7 +210,14 @@ impl ChangedArray<'_> {
             MentionKind::CommonBlock if is_owner && is_reshaped && self.array.starts_with('/') && !has_own_change() => {
                 format!("This COMMON block holds the storage of '{name}' under another name or shape")
             }
-            MentionKind::Structure if is_owner && is_reshaped && self.array.contains('%') => {
+            MentionKind::Reallocation | MentionKind::Constructor
+                if (is_named || is_owner) && self.may_lose_shift(mention, changes) =>
+            {
+                format!("This may allocate '{name}' with bounds that are not shifted")
+            }
+            MentionKind::Structure | MentionKind::Constructor
+                if is_owner && is_reshaped && self.array.contains('%') =>
+            {
                 format!("This structure includes '{name}', which now has a different number or order of elements")
             }
             MentionKind::Procedure
@@ -181,6 +226,9 @@ impl ChangedArray<'_> {
                 format!("The argument that '{owner}' gets for '{name}' in this way cannot be compared")
             }
             MentionKind::FunctionResult if is_reshaped => format!("The result of '{owner}' has a new shape"),
+            MentionKind::FunctionResult if changes.has_deferred_shape(self.array) => {
+                format!("The result of '{owner}' has new bounds")
+            }
             _ => return None,
         })
     }

@@ -100,6 +100,12 @@ impl ShapeChange {
         self.axes.iter().any(AxisChange::is_resized)
     }
 
+    /// Returns whether each remaining element has the same position in each dimension.
+    fn keeps_positions(&self) -> bool {
+        let keeps_lower_end = |axis: &AxisChange| axis.growth.as_ref().is_some_and(|[below, _]| is_zero(below));
+        self.old_positions().eq((0..self.old_rank).map(Some)) && self.axes.iter().all(keeps_lower_end)
+    }
+
     /// Returns whether the value has the same elements, in any order.
     fn has_same_elements(&self) -> bool {
         !self.is_resized()
@@ -127,24 +133,34 @@ impl ShapeChange {
     }
 
     /// Checks a use against its consumer. Returns `None` for the argument of a procedure that is not intrinsic.
-    pub(super) fn consumer_verdict(&self, old: &ArrayUse, new: &ArrayUse) -> Option<UseVerdict> {
+    /// `opens_loop` says whether the use is in the header of a loop.
+    pub(super) fn consumer_verdict(&self, old: &ArrayUse, new: &ArrayUse, opens_loop: bool) -> Option<UseVerdict> {
         let text = new.text();
         let other_elements = "a different number or order of elements";
         let message = match &new.role {
+            UseKind::Unparsed => format!("This statement mentions '{text}' but could not be parsed"),
+            UseKind::Sequence if new.operands.shares_bounds && self.is_shifted() => {
+                format!("'{text}' may pass its shifted bounds to a component")
+            }
+            UseKind::Argument(_, position) if !position.is_empty() => return None,
+            // A loop up to the size follows an array that only grows or shrinks at its upper end.
+            UseKind::Argument(name, _) | UseKind::Inquiry(name, _)
+                if opens_loop && &**name == "size" && new.role == old.role && self.keeps_positions() =>
+            {
+                return Some(UseVerdict::up_to_date());
+            }
+            _ if self.is_changed() && new.operands.has_unknown_shape && new.role != UseKind::Reshape => {
+                format!("'{text}' is combined with a value that may still have the old shape")
+            }
             UseKind::Inquiry(name, dimension) => return Some(self.dimension_verdict(old, new, name, *dimension)),
-            UseKind::Argument(name, position) if position.is_empty() => {
+            UseKind::Argument(name, _) => {
                 let is_accepted = intrinsics::procedure(name).is_some_and(|function| self.is_accepted_by(function));
                 return Some(intrinsic_verdict(is_accepted, new, name));
             }
-            UseKind::Argument(..) => return None,
-            UseKind::Unparsed => format!("This statement mentions '{text}' but could not be parsed"),
             _ if !self.is_changed() => return Some(UseVerdict::up_to_date()),
             UseKind::InputOutput => format!("I/O of '{text}' now transfers {other_elements}"),
             UseKind::Data => format!("The initialisation of '{text}' now fills {other_elements}"),
             UseKind::Sequence | UseKind::Equivalence => format!("'{text}' now supplies {other_elements}"),
-            UseKind::Read | UseKind::Write | UseKind::Allocate if new.operands.has_unknown_shape => {
-                format!("'{text}' is combined with a value that may still have the old shape")
-            }
             UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::Reshape => {
                 return Some(UseVerdict::up_to_date());
             }
@@ -156,7 +172,7 @@ impl ShapeChange {
     fn is_accepted_by(&self, function: &Intrinsic) -> bool {
         match (function.name, function.shape) {
             ("lbound" | "ubound", _) => !self.is_changed() && !self.is_shifted(),
-            ("size", _) => self.axes.iter().all(keeps_lower_end),
+            ("size", _) => self.axes.len() == self.old_rank && !self.is_resized(),
             ("allocated" | "associated" | "present", _) => true,
             (_, ResultShape::Reduction) => self.has_same_elements(),
             _ => function.class == IntrinsicClass::TypeInquiry || !self.is_changed(),
@@ -195,18 +211,11 @@ impl ShapeChange {
         let other_positions = self.old_positions().filter(|&position| position != Some(old_position));
         let is_accepted = match function.shape {
             ResultShape::Bounds => !axis.is_resized() && is_zero(&axis.shift),
-            ResultShape::Scalar => keeps_lower_end(axis),
-            // The result is an operand of the enclosing expression.
-            ResultShape::Shifted => !(axis.is_resized() || self.is_changed() && new.operands.has_unknown_shape),
+            ResultShape::Scalar | ResultShape::Shifted => !axis.is_resized(),
             _ => self.has_same_elements() && other_positions.is_sorted(),
         };
         intrinsic_verdict(is_accepted, new, name)
     }
-}
-
-/// Returns whether the positions of the elements in a dimension are unchanged, so that its size still counts them.
-fn keeps_lower_end(axis: &AxisChange) -> bool {
-    axis.growth.as_ref().is_some_and(|[below, _]| is_zero(below))
 }
 
 fn intrinsic_verdict(is_accepted: bool, array_use: &ArrayUse, name: &str) -> UseVerdict {

@@ -256,7 +256,7 @@ impl<'s> ComparedStatement<'_, 's> {
                     UseVerdict::not_compared(format!("'{}' shares its storage, whose order has changed", new.name))
                 })
             })
-            .or_else(|| shape.consumer_verdict(old, new))
+            .or_else(|| shape.consumer_verdict(old, new, !self.statement().loops.is_empty()))
             .unwrap_or_else(|| self.calls.verdict([context.old_unit, self.unit], [old, new], &shape));
         (verdict, shape)
     }

@@ -20,7 +20,7 @@ impl<'t> UseCollector<'_, 't> {
         let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
         let interface: Option<&ProcedureInterface> = kind.and_then(|kind| kind.interface()).map(AsRef::as_ref);
         let arguments = part.lists.iter().flat_map(|list| &list.items);
-        if interface.is_some_and(|interface| interface.is_elemental)
+        if interface.is_some_and(|interface| interface.is_elemental && interface.is_pure)
             || matches!(kind, Some(SymbolKind::StatementFunction { .. }))
         {
             return self.collect_operands(arguments, interface.is_some_and(|interface| interface.result.is_none()));
@@ -46,6 +46,17 @@ impl<'t> UseCollector<'_, 't> {
                 if collector.operands().has_unknown_shape && !is_scalar {
                     collector.mention(MentionKind::Procedure, procedure, argument.span);
                 }
+            });
+        }
+    }
+
+    /// Visits a structure constructor. An allocatable or pointer component takes the bounds of its value.
+    pub(super) fn collect_constructor(&mut self, part: &'t Part) {
+        self.mention(MentionKind::Constructor, self.recorder.text(part.name.name), part.name.span);
+        for argument in part.lists.iter().flat_map(|list| &list.items) {
+            self.consume(UseKind::Sequence, |collector| {
+                collector.operands().shares_bounds = true;
+                walk_argument(collector, argument, Access::Read);
             });
         }
     }

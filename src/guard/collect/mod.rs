@@ -13,14 +13,17 @@ use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind, SymbolType};
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{self, ResultShape};
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_list, walk_statement};
+use camfort_syntax::visit::{
+    Access, StatementVisitor, Visitor, walk_expression, walk_list, walk_statement, walk_type_spec,
+};
 use camfort_syntax::*;
 use thin_vec::ThinVec;
 
 use super::affine::{SumEvaluator, SymbolicSubscript, sum_of};
+use super::disambiguate::plain_name;
 use super::mentions::{Mention, MentionKind};
 use super::record::FileRecorder;
-use super::snapshot::{ArrayUse, LoopBounds, OperandSet, UseKind, collect_exact};
+use super::snapshot::{ArrayUse, LoopBounds, OperandSet, UseKind, collect_exact, unqualified_name};
 
 /// Collects the array uses of a statement, in source order.
 pub(super) struct UseCollector<'r, 't> {
@@ -192,16 +195,37 @@ impl<'r, 't> UseCollector<'r, 't> {
                 if let Some(shape) = reshape_shape(value, target, &self.recorder.tree.names) {
                     self.record_reshape(shape);
                 }
+                let context = self.recorder.context(self.id);
+                if context.declared_type(target).is_some_and(|type_| type_.derived().is_some())
+                    && !context.is_derived(value)
+                    && context.type_of(value).is_some()
+                {
+                    // This is a defined assignment.
+                    return self.consume_value(UseKind::Sequence, value);
+                }
                 self.expression(value, Access::Read);
+                if self.operands().has_unknown_shape && !context.is_scalar(value) && self.is_allocatable(target) {
+                    self.mention_reallocation(target);
+                }
+            }
+            StatementKind::Entry { name, .. } => {
+                let unit = self.recorder.tree.unit_of[self.id].map(|unit| self.recorder.tree.unit_path(unit));
+                self.mention(MentionKind::Procedure, plain_name(&unit.unwrap_or_default()), name.span);
             }
             StatementKind::PointerAssignment { target, value } => self.collect_pointer_assignment(target, value),
-            StatementKind::Allocate { objects, options, .. } => {
+            StatementKind::Allocate { type_spec, objects, options } => {
                 let is_source =
                     |(keyword, _): &&(Identifier, _)| matches!(self.recorder.text(keyword.name), "source" | "mold");
-                if options.iter().find(is_source).is_some() {
-                    self.operands().shares_bounds = objects.iter().any(|object| last_list(object).is_none());
+                if let Some((_, source)) = options.iter().find(is_source) {
+                    for object in objects.iter().filter(|object| last_list(object).is_none()) {
+                        self.operands().shares_bounds = true;
+                        if !is_whole_variable(source) {
+                            self.mention_reallocation(object);
+                        }
+                    }
                     return walk_statement(self, kind);
                 }
+                type_spec.iter().for_each(|type_spec| walk_type_spec(self, type_spec));
                 for object in objects {
                     self.consume(UseKind::Allocate, |collector| collector.reference(object, Access::Allocated));
                 }
@@ -228,6 +252,13 @@ impl<'r, 't> UseCollector<'r, 't> {
                         group.name.map_or("", |name| self.recorder.text(name.name)),
                         span,
                     );
+                    for Entity { name, .. } in &group.entities {
+                        let symbol = self.recorder.resolved.symbol_at(self.id, name.name);
+                        self.mention_structure(
+                            symbol.and_then(|id| self.recorder.resolved.symbol(id).type_),
+                            name.span,
+                        );
+                    }
                 }
             }
             StatementKind::TypeDeclaration(declaration) => {
@@ -308,6 +339,15 @@ impl<'r, 't> UseCollector<'r, 't> {
             (None, None) => return,
         };
         self.consume(role.clone(), |collector| collector.record_use(role, array, (text, name.span), None, u16::MAX));
+    }
+
+    fn mention_reallocation(&mut self, array: &Reference) {
+        let Some((last, parents)) = array.parts.split_last() else { return };
+        let name = match self.recorder.resolved.symbol_at(self.id, last.name.name) {
+            Some(symbol) if parents.is_empty() => unqualified_name(&self.array_of(symbol)).to_owned(),
+            _ => format!("%{}", self.recorder.text(last.name.name)),
+        };
+        self.mention(MentionKind::Reallocation, &name, reference_span(array));
     }
 
     fn mention_structure(&mut self, type_: Option<SymbolType>, span: Span) {
@@ -396,6 +436,8 @@ impl<'r, 't> UseCollector<'r, 't> {
                 .filter(|_| is_last && (*class == PartClass::Intrinsic || access == Access::Called))
             {
                 self.collect_intrinsic(function, reference);
+            } else if *class == PartClass::StructureConstructor {
+                self.collect_constructor(part);
             } else {
                 self.collect_indices(part);
             }
@@ -407,9 +449,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             };
             if part.lists.is_empty() && access != Access::Called && symbol.is_some_and(is_procedure) {
                 self.mention(MentionKind::Procedure, name, span);
-            } else if *class == PartClass::StructureConstructor {
-                self.mention(MentionKind::Structure, name, part.name.span);
-            } else if is_last && role == UseKind::InputOutput {
+            } else if is_last && depends_on_storage(&role) {
                 self.mention_structure(type_, span);
             }
         }
@@ -493,6 +533,12 @@ impl<'r, 't> UseCollector<'r, 't> {
             ..array_use
         });
     }
+}
+
+/// Returns whether a use of a structure depends on the order of the elements of its components.
+fn depends_on_storage(role: &UseKind) -> bool {
+    matches!(role, UseKind::InputOutput | UseKind::Equivalence)
+        || matches!(role, UseKind::Argument(name, position) if &**name == "transfer" && position.is_empty())
 }
 
 fn last_list(reference: &Reference) -> Option<&ArgumentList> {

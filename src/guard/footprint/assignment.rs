@@ -134,6 +134,8 @@ pub(super) struct EvaluatedAssignment {
     pub reads: Vec<(ElementRead, Provenance)>,
     /// The scalar assignments whose values the right side uses.
     pub scalar_sources: Vec<FlowPosition>,
+    /// Whether the right side reads neighbours through CSHIFT or EOSHIFT.
+    pub has_shift: bool,
 }
 
 impl EvaluatedAssignment {
@@ -144,7 +146,8 @@ impl EvaluatedAssignment {
             return None;
         }
         let (target, region) = (Designator::new(values, position, target)?, GuardedRegion::new(values, position));
-        let assignment = EvaluatedAssignment { target, region, reads: Vec::new(), scalar_sources: Vec::new() };
+        let (reads, scalar_sources, has_shift) = Default::default();
+        let assignment = EvaluatedAssignment { target, region, reads, scalar_sources, has_shift };
         let mut collector = ReadCollector { values, position, is_elementwise: true, assignment };
         collector.expression(value, Access::Read);
         Some(collector.assignment)
@@ -178,6 +181,7 @@ impl<'t> Visitor<'t> for ReadCollector<'_, 't> {
             let symbol = reference.parts.first().and_then(|part| values.symbol(position, part.name.name));
             let interface = symbol.and_then(|symbol| values.file.resolved.symbol(symbol).kind.interface());
             let intrinsic = values.context(position).intrinsic(reference);
+            self.assignment.has_shift |= intrinsic.is_some_and(|(function, _)| function.shape == ResultShape::Shifted);
             self.is_elementwise &= interface.is_some_and(|interface| interface.is_elemental)
                 || intrinsic.is_some_and(|(function, _)| function.shape == ResultShape::Elemental);
             walk_reference(self, reference, access);

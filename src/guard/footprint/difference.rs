@@ -6,7 +6,9 @@ use camfort_diagnostics::{Finding, Rule};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::formula::compare_formulas;
-use super::model::{ElementRead, Footprint, FootprintKind, inquiry_atom, range_ends, swept_over_origins};
+use super::model::{
+    ElementRead, Footprint, FootprintKind, inquiry_atom, is_shifted_origin, range_ends, swept_over_origins,
+};
 use super::pairing::{TargetFootprints, adjacent_union};
 use crate::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
 use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
@@ -252,7 +254,9 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
 /// Reports the assignments without a counterpart that store the same reads in another array.
 pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChange> {
     let key = |footprint: &Footprint| {
-        let reads = Vec::from_iter(footprint.reads.keys().filter(|read| read.name != footprint.target).cloned());
+        let is_shifted = |read: &ElementRead| read.indices.iter().any(is_shifted_origin);
+        let reads = footprint.reads.keys().filter(|read| read.name != footprint.target || is_shifted(read));
+        let reads = Vec::from_iter(reads.cloned());
         (!footprint.range.is_empty() && !reads.is_empty())
             .then(|| (footprint.region_hash, footprint.range.clone(), reads))
     };

@@ -87,9 +87,8 @@ impl Footprint {
 
     /// Returns whether some array is read at an offset from an origin, or at two elements.
     pub(super) fn reads_neighbour(&self) -> bool {
-        let is_shifted = |index: &SymbolicSubscript| matches!(index, SymbolicSubscript::Index(sum) if has_origin(sum) && sum.constant_term() != 0);
         let (reads, later_reads) = (self.reads.keys(), self.reads.keys().skip(1));
-        reads.clone().any(|read| read.indices.iter().any(is_shifted))
+        reads.clone().any(|read| read.indices.iter().any(is_shifted_origin))
             || reads.zip(later_reads).any(|(read, next)| read.name == next.name && read.indices != next.indices)
     }
 
@@ -137,6 +136,11 @@ pub(super) fn origin_atom(dimension: usize) -> String {
 
 pub(super) fn has_origin(sum: &TextualSum) -> bool {
     sum.atoms().any(|atom| atom.starts_with("$o"))
+}
+
+/// Returns whether an index is an origin with an offset, or a section around one.
+pub(super) fn is_shifted_origin(index: &SymbolicSubscript) -> bool {
+    range_ends(index).is_some_and(|(first, last)| has_origin(first) && (first.constant_term() != 0 || first != last))
 }
 
 /// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.

@@ -206,12 +206,14 @@ impl UnitRecorder<'_, '_> {
         let (scalars, arrays): (Vec<_>, Vec<_>) =
             assignments.iter().partition(|(_, assignment)| assignment.target.subscripts.is_empty());
         let (mut visited, mut footprints) = (FxHashSet::default(), BTreeMap::new());
-        for (&root, EvaluatedAssignment { target, region, .. }) in arrays.into_iter().chain(scalars.into_iter().rev()) {
+        for (&root, EvaluatedAssignment { target, region, has_shift, .. }) in
+            arrays.into_iter().chain(scalars.into_iter().rev())
+        {
             if !visited.contains(&root) {
                 let reads = self.reads_through_scalars(&assignments, root, &mut visited);
                 let mut footprint =
                     self.footprint(&target.name, &target.indices(), region, reads, target.location.clone());
-                if footprint.reads_neighbour() {
+                if *has_shift || footprint.reads_neighbour() {
                     footprint.formula = self.formula(formula_at(root), target, region);
                 }
                 let id = self.values.flow.statements[root];
