@@ -3,12 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::paths;
-use camfort_project::workspace::{BuildDescription, SourceRoots};
+use camfort_project::workspace::revision::Revision;
+use camfort_project::workspace::{BuildDescription, SourceRoots, files};
 
 use super::config::{MANIFEST_NAME, NO_FILE};
 
 /// Reads the `fpm.toml` and the `compile_commands.json` of each of the `directories`. If the user named a `database`,
 /// it is used instead of searching for one. Files found by searching are read only if they lie within the `roots`.
+/// Each file is read as it is in `revision`, if there is one.
 ///
 /// # Errors
 ///
@@ -17,22 +19,27 @@ pub(super) fn read_build_description(
     directories: &[PathBuf],
     database: Option<&Path>,
     roots: &SourceRoots,
+    revision: Option<&Revision>,
 ) -> anyhow::Result<BuildDescription> {
     let working_directory = std::env::current_dir().unwrap_or_default();
     let readable_path = |path: PathBuf| roots.contains(&path).then(|| paths::strip_root(&working_directory, &path));
+    let read = |path: &Path| revision.and_then(|old| old.different_contents(path)).unwrap_or_else(|| files::read(path));
     let mut description = BuildDescription::default();
     for directory in directories {
-        if let Some(manifest) = readable_path(directory.join(MANIFEST_NAME)) {
-            description.add_manifest(&manifest);
-        }
-        if database.is_none()
-            && let Some(discovered_database) = BuildDescription::find_database(directory).and_then(readable_path)
+        if let Some(manifest) = readable_path(directory.join(MANIFEST_NAME))
+            && let Ok(bytes) = read(&manifest)
         {
-            description.add_database(&discovered_database)?;
+            description.add_manifest(&manifest, &String::from_utf8_lossy(&bytes));
         }
     }
-    if let Some(named_database) = database.filter(|&path| path != Path::new(NO_FILE)) {
-        description.add_database(named_database)?;
+    let find = |directory: &PathBuf| BuildDescription::find_database(directory).and_then(readable_path);
+    let databases = match database {
+        Some(path) => Vec::from_iter((path != Path::new(NO_FILE)).then(|| path.to_path_buf())),
+        None => directories.iter().filter_map(find).collect(),
+    };
+    for path in databases {
+        // A database that git does not track describes every revision.
+        description.add_database(&path, read(&path).or_else(|_| files::read(&path)))?;
     }
     Ok(description)
 }

@@ -10,6 +10,7 @@ use camfort_inputs::split_argument;
 use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{FailureOptions, FatalProcedure};
+use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{
     BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FixedLineLength, GlobOverrides, PerFileSettings,
     SourceRoots,
@@ -283,6 +284,7 @@ impl SettingsMerge<'_> {
         flags: &Flags,
         config: &Config,
         directory: &Path,
+        revision: Option<&Revision>,
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
         let roots = self.source_roots(named_paths, flags, directory, Vec::new());
         let configured_database = config.compile_commands.as_ref();
@@ -290,7 +292,7 @@ impl SettingsMerge<'_> {
         let is_chosen = flags.compile_commands.is_some()
             || configured_database.zip(self.file).is_some_and(|(setting, file)| file.is_from_user(&setting.span));
         let directories = searched_directories(named_paths, &roots, false);
-        let build = build::read_build_description(&directories, database.as_deref(), &roots)?;
+        let build = build::read_build_description(&directories, database.as_deref(), &roots, revision)?;
         self.warnings.extend(build.warnings.iter().cloned());
         if let (None, Some(path)) = (&database, build.databases.first()) {
             self.record("compile-commands", toml_string(&paths::text(path)), "found".to_owned());

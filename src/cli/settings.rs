@@ -24,7 +24,7 @@ use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
 use super::arguments::{FormArgument, MarkerArgument};
-use super::config::{self, Config, ConfigFile, NO_FILE};
+use super::config::{self, Config, NO_FILE};
 use super::flags::Flags;
 use super::merge::{
     SettingLine, SettingsMerge, apply_rule_selection, searched_directories, setting_lines_text, toml_string,
@@ -103,7 +103,7 @@ impl Settings {
         Settings::load_from(Some(revision), named_paths, flags, config_arguments).unwrap_or_else(|_| self.clone())
     }
 
-    /// Like [`Settings::load`], but takes the configuration file from a revision, if there is one.
+    /// Like [`Settings::load`], but takes the configuration and the build description from a revision, if there is one.
     pub(super) fn load_from(
         revision: Option<&Revision>,
         named_paths: &[PathBuf],
@@ -115,12 +115,8 @@ impl Settings {
         for path in named_paths.iter().chain(&flags.include).chain(database) {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
-        Settings::new(named_paths, flags, config::find_config(named_paths, config_arguments, revision)?.as_ref())
-    }
-
-    /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
-    /// the configuration file.
-    fn new(named_paths: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
+        let file = config::find_config(named_paths, config_arguments, revision)?;
+        let file = file.as_ref();
         let default_config = Config::default();
         let config = file.map_or(&default_config, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
@@ -128,7 +124,7 @@ impl Settings {
 
         let form = merge.choice("form", flags.form, &config.form, FormArgument::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.fixed_line_length, config);
-        let (build, roots) = merge.build_and_roots(named_paths, &flags, config, &directory)?;
+        let (build, roots) = merge.build_and_roots(named_paths, &flags, config, &directory, revision)?;
         let include_directories = merge.include_directories(flags.include, config, &directory);
         let defines = merge.list("defines", flags.define, config.defines.clone(), |text| toml_string(text));
         let max_configurations = merge.max_configurations(flags.primary_only, config);

@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit};
+use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit, unit_around};
 use camfort_diagnostics::{Finding, Severity};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::FileView;
@@ -40,17 +40,20 @@ impl<A: Analysis> BaseSession<'_, A> {
             let describe = |finding: &Finding| {
                 let index = (finding.location.start.line as usize).checked_sub(1);
                 let moved_index = index.and_then(|index| maps.get(&finding.location.path)?.new_index(index));
-                VersionedFinding::new(finding, old_view.all_texts(), moved_index.map(|index| index + 1))
+                let old = VersionedFinding::new(finding, old_view.all_texts(), moved_index.map(|index| index + 1));
+                let roots = [old_view.all_texts().root(), texts.root()];
+                VersionedFinding { is_in_place: old.keeps_its_line(finding.location.start.line, roots), ..old }
             };
             analyse(&self.session, &old_view).iter().map(describe).collect()
         };
         if !new.is_empty() && self.revision.contains(view.path()) {
             let mut old = old_findings(view.path());
-            // The rule, the unit and the text decide how many findings are new. The position and the message decide
-            // which.
             pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.line, finding.message.clone()));
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.line, finding.subject()));
+            // A finding whose line is still in place was repaired, and is not the same as one on an equal line.
+            old.retain(|finding| !finding.is_in_place);
             pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.message.clone()));
-            pair_findings(&mut old, &mut new, VersionedFinding::key);
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.subject()));
             // A unit that no longer exists may have been renamed.
             old.retain(|finding| {
                 !finding.is_paired && finding.unit.as_ref().is_some_and(|unit| !has_unit(view.bytes(), unit))
@@ -110,6 +113,8 @@ struct VersionedFinding {
     message: String,
     severity: Severity,
     is_included: bool,
+    /// Whether this is an old finding whose line is certainly still in its unit.
+    is_in_place: bool,
     is_paired: bool,
 }
 
@@ -122,12 +127,26 @@ impl VersionedFinding {
             message: finding.message.clone(),
             severity: finding.severity,
             is_included: finding.location.path != texts.root().path,
+            is_in_place: false,
             is_paired: false,
         }
     }
 
+    /// Returns whether an old finding's line is unchanged in its unit. If an equal line came or went, that is unknown.
+    fn keeps_its_line(&self, old_line: u32, [old, new]: [&SourceText; 2]) -> bool {
+        let Some(line) = self.line.filter(|_| !self.is_included).map(|line| line as u32) else { return false };
+        let count =
+            |text: &SourceText| (1..=text.line_count()).filter(|&other| text.line(other) == old.line(old_line)).count();
+        new.line(line) == old.line(old_line) && count(old) == count(new) && unit_around(new, line) == self.unit
+    }
+
     fn key(&self) -> (u128, Option<String>) {
         (self.identity, self.unit.clone())
+    }
+
+    /// Returns the first quoted text of the message, which distinguishes the findings on one line.
+    fn subject(&self) -> Option<String> {
+        self.message.split('\'').nth(1).map(str::to_owned)
     }
 }
 

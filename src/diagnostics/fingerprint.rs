@@ -7,7 +7,7 @@
 use std::collections::HashMap;
 use std::path::Path;
 
-use camfort_source::SourceTexts;
+use camfort_source::{SourceText, SourceTexts};
 
 use super::{Finding, paths};
 
@@ -54,11 +54,15 @@ pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> 
 /// Returns the lower-case name of the program unit around a finding, or `None` if its file has none there, as most
 /// included files do. It is found from the lines above, so it needs no syntax tree and holds in every configuration.
 pub fn enclosing_unit(finding: &Finding, texts: &SourceTexts) -> Option<String> {
-    let text = texts.find_by_path(&finding.location.path)?;
+    unit_around(texts.find_by_path(&finding.location.path)?, finding.location.start.line)
+}
+
+/// Like [`enclosing_unit`], for a line counted from 1.
+pub fn unit_around(text: &SourceText, own_line: u32) -> Option<String> {
     let mut ended_count = 0;
-    for line in (1..=finding.location.start.line.min(text.line_count())).rev() {
+    for line in (1..=own_line.min(text.line_count())).rev() {
         match unit_boundary(text.line(line)) {
-            Some(UnitBoundary::End) if line < finding.location.start.line => ended_count += 1,
+            Some(UnitBoundary::End) if line < own_line => ended_count += 1,
             Some(UnitBoundary::Start(name)) if ended_count == 0 => return Some(name),
             Some(UnitBoundary::Start(_)) => ended_count -= 1,
             Some(UnitBoundary::End) | None => {}

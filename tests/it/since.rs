@@ -225,6 +225,20 @@ fn a_finding_belongs_to_its_procedure() {
 }
 
 #[test]
+fn a_repair_does_not_hide_a_fault_on_an_equal_line() {
+    let text = |body: &str| format!("subroutine s(a, b)\n{body}\nend\n");
+    let loops = |first, second| {
+        text(&format!(
+            "real :: a(4), b(4)\ndo i = 1, {first}\na(i) = 1\nend do\nb = a\ndo i = 1, {second}\na(i) = 1\nend do"
+        ))
+    };
+    let sizes = |first, second| text(&format!("real :: a({first}), b({second})\na(4) = b(4)"));
+    for (old, new) in [(loops(5, 4), loops(4, 5)), (sizes(3, 4), sizes(4, 3))] {
+        assert_eq!(gates(&[("a.f90", &old)], &[("a.f90", &new)])[..2], [1; 2], "{new}");
+    }
+}
+
+#[test]
 fn a_new_includer_does_not_make_a_finding_new() {
     let includer = |name| procedure(name, 3).replace("cell(4) = 1", "include 'set.h'");
     assert_eq!(
@@ -241,6 +255,10 @@ fn each_version_has_its_own_settings() {
     assert_eq!(gate(&folder), [1; 2]);
     fs::write(folder.path("camfort.toml"), "exclude = ['a.F90']").unwrap();
     assert_eq!(folder.run(&["lint", "--staged"]).status, 1);
+    let manifest = "name = 'm'\n[preprocess.cpp]\nmacros = ['LEVELS=4']";
+    let folder = committed(&[("src/a.F90", &source), ("fpm.toml", manifest)]);
+    edit(&folder, "fpm.toml", "4", "3");
+    assert_eq!(gate(&folder), [1; 2]);
 }
 
 #[test]

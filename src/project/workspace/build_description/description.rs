@@ -1,6 +1,7 @@
 //! The compiler options of each file of a project.
 
 use std::hash::{Hash, Hasher};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
@@ -12,10 +13,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::command_line::CompilerOptions;
 use super::{compile_commands, fpm};
 use crate::workspace::digest::digest;
-use crate::workspace::{discovery, files};
+use crate::workspace::discovery;
 
 /// The compiler options that the build uses for each file. The default value has no entries.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq)]
 pub struct BuildDescription {
     /// The options of each compilation of a file, by the file's real path.
     compilations: FxHashMap<PathBuf, Vec<CompilerOptions>>,
@@ -49,10 +50,10 @@ impl BuildDescription {
     /// # Errors
     ///
     /// When the file can't be read or is malformed.
-    pub fn add_database(&mut self, path: &Path) -> anyhow::Result<()> {
+    pub fn add_database(&mut self, path: &Path, contents: io::Result<Vec<u8>>) -> anyhow::Result<()> {
         let read_error = |error| anyhow!("cannot read '{}': {}", path.display(), discovery::error_text(&error));
         let mut missing_count = 0;
-        for (file, options) in compile_commands::parse(path, &files::read(path).map_err(read_error)?)? {
+        for (file, options) in compile_commands::parse(path, &contents.map_err(read_error)?)? {
             if file.is_file() {
                 self.compilations.entry(file).or_default().push(options);
             } else if discovery::is_fortran(&file) {
@@ -69,10 +70,9 @@ impl BuildDescription {
     }
 
     /// Adds the options in an `fpm.toml`. A malformed manifest is skipped, with a warning if it seems to set macros.
-    pub fn add_manifest(&mut self, path: &Path) {
-        let Ok(text) = files::read_text(path) else { return };
+    pub fn add_manifest(&mut self, path: &Path, text: &str) {
         let directory = paths::canonical(paths::normalised(path).parent().unwrap_or(path));
-        match fpm::parse(&directory, &text) {
+        match fpm::parse(&directory, text) {
             Some((options, sources)) => {
                 self.source_directories.extend(sources.iter().map(|source| paths::canonical(source)));
                 self.packages.push((directory, options));
