@@ -283,7 +283,11 @@ pub fn operators_have_the_weights_that_kernels_compute() {
     let plain: Vec<String> = kernels.iter().map(|kernel| source(kernel, "k", "")).collect();
     let mut inferred_count = 0;
     for (number, computations) in records(&plain, &["infer", "--report"], "computations").iter().enumerate() {
-        let Some(weights) = inferred_weights(computations) else { continue };
+        // After a slip, the best name may have a named constant as a symbolic factor, whose value it does not state.
+        let has_constants = kernels[number].terms.iter().any(|term| matches!(term.form, Form::NamedConstants));
+        let Some(weights) = inferred_weights(computations).filter(|_| number < count || !has_constants) else {
+            continue;
+        };
         assert!(
             are_equal(weights, measurements[number].iter().flatten().map(|(offsets, weight)| (*offsets, *weight))),
             "{}\n{computations:?}",

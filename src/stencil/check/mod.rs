@@ -311,7 +311,8 @@ impl<'s> Checker<'s, '_> {
             && let Some(computation) = locate::described_computation(self.input, attachment)
         {
             let finding = Some(self.findings.len());
-            let group = CheckedGroup { array: None, name: &variable.text, claims: vec![attachment], finding };
+            let claims = vec![attachment];
+            let group = CheckedGroup { array: None, name: &variable.text, claims, finding, has_wrong_weights: false };
             self.record_group(computation, group);
         }
     }
@@ -325,6 +326,8 @@ impl<'s> Checker<'s, '_> {
             name: &first.variable.text,
             claims: claims.iter().map(|claim| claim.attached).collect(),
             finding: if has_finding { self.findings.len().checked_sub(1) } else { None },
+            has_wrong_weights: has_finding
+                && self.findings.last().is_some_and(|last| last.finding.rule == &rules::WEIGHTS_DIFFER),
         };
         self.record_group(first.computation, group);
     }

@@ -159,9 +159,10 @@ impl ArrayWeights {
 
     /// Returns the operator that describes the weights, if each group has a name and each reference has a weight, so
     /// that a slip in any subscript changes the operator. A reading in which all factors are 1 or -1 is preferred,
-    /// unless the constants multiply different derivatives, as a Courant number does.
+    /// unless the constants multiply different derivatives, as a Courant number does. Otherwise the one with the fewest
+    /// terms is.
     pub fn operator(&self) -> Option<OperatorSum> {
-        let mut first = None;
+        let mut sums = Vec::new();
         for (index, groups) in self.readings().take_while(|_| self.derivatives.has_sum).enumerate() {
             let weighted: BTreeSet<ElementId> =
                 groups.iter().flat_map(|group| &group.occurrences).map(|occurrence| occurrence.element).collect();
@@ -178,9 +179,9 @@ impl ArrayWeights {
             if has_unit_factors || has_parameter && index == 0 {
                 return Some(sum);
             }
-            first.get_or_insert(sum);
+            sums.push(sum);
         }
-        first
+        sums.into_iter().min_by_key(|sum| sum.terms.len())
     }
 
     /// Compares the weights with an operator. Returns `None` if they agree in some reading, and otherwise the

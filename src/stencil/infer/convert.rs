@@ -1,6 +1,6 @@
 //! Converts computations to specifications (paper, section 6.3).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_math::region::{
@@ -115,6 +115,7 @@ impl ReadPattern {
                 read_once,
                 approximation,
                 region,
+                other_regions: BTreeMap::new(),
                 constant_names,
                 operator: None,
             })
@@ -169,14 +170,17 @@ fn array_lines(
 
 /// Merges the specifications that differ only in their arrays, and sorts the result.
 pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<InferredSpecification> {
-    // For arrays of different rank, the region of the highest rank holds for all.
     lines.sort_by(|left, right| left.head().cmp(right.head()).then(right.region.rank().cmp(&left.region.rank())));
     lines.dedup_by(|next, first| {
         let is_same = next.head() == first.head();
         if let (true, Some(operator), Some(next_operator)) = (is_same, &mut first.operator, &mut next.operator) {
             operator.regions.append(&mut next_operator.regions);
         }
-        first.variables.extend(next.variables.extract_if(.., |_| is_same));
+        for name in next.variables.extract_if(.., |_| is_same) {
+            let region = next.other_regions.get(&name).unwrap_or(&next.region);
+            first.other_regions.extend((*region != first.region).then(|| (name.clone(), region.clone())));
+            first.variables.push(name);
+        }
         is_same
     });
     for line in &mut lines {

@@ -29,6 +29,8 @@ pub use place::{InsertionPoints, is_included_or_expanded};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
 
 pub use super::computations::Reason;
+use std::collections::BTreeMap;
+
 use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
 use super::spec::is_plain_pointed;
@@ -98,6 +100,7 @@ impl InferredComputation {
                 line.variables.contains(&region.variables[0]) && is_selected(&region.variables[0])
             }));
             line.variables.retain(|name| !is_selected(name));
+            line.other_regions.retain(|name, _| !is_selected(name));
         }
         lines.retain(|line| !line.variables.is_empty());
         lines.append(&mut regions);
@@ -115,6 +118,7 @@ impl InferredComputation {
         let mut names = Vec::new();
         self.specifications.retain_mut(|specification| {
             names.extend(specification.variables.extract_if(.., |name| is_removed(name)));
+            specification.other_regions.retain(|name, _| !is_removed(name));
             if let Some(operator) = &mut specification.operator {
                 operator.regions.retain(|region| !is_removed(&region.variables[0]));
             }
@@ -156,9 +160,11 @@ pub struct InferredSpecification {
     pub read_once: bool,
     /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
-    /// The region that is read, in union normal form. If the specified arrays differ in rank, it is the region of an
-    /// array with the highest rank.
+    /// The region that is read, in union normal form. If the specified arrays have different regions, it is the region
+    /// of an array with the highest rank.
     pub region: UnionNormalForm<Interval>,
+    /// The arrays for which the same text means another region, each with that region.
+    pub other_regions: BTreeMap<String, UnionNormalForm<Interval>>,
     /// The names of the constants that the region uses as fixed indices.
     pub constant_names: ConstantNames,
     /// The operator that the text states in place of the region.

@@ -1,17 +1,18 @@
 //! The listing of a file's computations. Human-readable formats show a selection, and JSON shows everything.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::render::json::{SpanRecord, path_text};
 use camfort_diagnostics::render::quotation::{position_text, quoted};
 use camfort_diagnostics::{Entry, Location, Palette};
 use camfort_math::operator::{OperatorSum, Term};
+use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_source::{SourceTexts, Span};
 use serde::Serialize;
 
 use super::{
-    Approximation, BoundarySubscript, ComputationKind, InferredComputation, ListedRead, UnspecifiedArray,
-    without_covered,
+    Approximation, BoundarySubscript, ComputationKind, InferredComputation, InferredSpecification, ListedRead,
+    UnspecifiedArray, without_covered,
 };
 use crate::check::weight_grid;
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
@@ -194,6 +195,9 @@ struct BorderRecord<'i> {
 impl<'i> ComputationRecord<'i> {
     fn new(texts: &SourceTexts, computation: &'i InferredComputation) -> Self {
         let InferredComputation { span, unit, kind, specifications, unspecified, reads, .. } = computation;
+        let boxes = |region: &UnionNormalForm<Interval>, line: &InferredSpecification| {
+            region.schemes().iter().map(|scheme| range_records(scheme, &line.constant_names)).collect()
+        };
         let specifications = specifications.iter().map(|line| SpecificationRecord {
             text: &line.text,
             kind: kind_name(line.kind),
@@ -204,7 +208,12 @@ impl<'i> ComputationRecord<'i> {
                 Approximation::AtLeast => "atLeast",
                 Approximation::AtMost => "atMost",
             },
-            region: line.region.schemes().iter().map(|scheme| range_records(scheme, &line.constant_names)).collect(),
+            region: boxes(&line.region, line),
+            other_regions: line
+                .other_regions
+                .iter()
+                .map(|(name, region)| (name.as_str(), boxes(region, line)))
+                .collect(),
             operator: line.operator.as_ref().map(|operator| {
                 operator.sum.terms.iter().map(|term| TermRecord::new(term, line.region.rank())).collect()
             }),
@@ -261,6 +270,8 @@ struct SpecificationRecord<'i> {
     approximation: &'static str,
     #[cfg_attr(feature = "schema", schemars(length(min = 1)))]
     region: Vec<Vec<RangeRecord>>,
+    /// The arrays for which the same text means another region, each with that region.
+    other_regions: BTreeMap<&'i str, Vec<Vec<RangeRecord>>>,
     /// The terms of the operator that the text states in place of the region, or null.
     operator: Option<Vec<TermRecord>>,
 }

@@ -120,8 +120,13 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
             decoded_reads.iter().any(|read| read.iter().zip(point).all(matches_index))
         };
         let specifications = specifications_by_array.remove(array).unwrap_or_default();
+        let region_of = |specification: &InferredSpecification| {
+            let other_region = specification.other_regions.iter().find(|(name, _)| name.eq_ignore_ascii_case(array));
+            other_region.map_or(&specification.region, |(_, region)| region).clone()
+        };
         if kernel.silent.contains(array) {
-            for InferredSpecification { region, text, .. } in specifications {
+            for specification @ InferredSpecification { text, .. } in specifications {
+                let region = region_of(specification);
                 let is_open =
                     region.schemes().iter().any(|scheme| scheme.components.contains(&Component::Unconstrained));
                 assert!(is_open || text.contains("free"), "a dimension of {array} is unknown:\n{source}\n{text}");
@@ -139,7 +144,7 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
             assert_eq!(specification.kind, kernel.kind, "{}", context());
             assert_eq!(specification.read_once, is_read_once, "{}", context());
             assert_eq!(specification.approximation, Approximation::Exact, "{}", context());
-            let region = specification.region.to_index();
+            let region = region_of(specification).to_index();
             let counterexample = points.iter().find(|point| region.contains(point) != is_read(point));
             assert_eq!(counterexample, None, "{}", context());
         }

@@ -43,6 +43,8 @@ pub(crate) struct CheckedGroup<'s> {
     pub claims: Vec<&'s AttachedSpecification>,
     /// The index of the finding for these claims, which a repair should remove, or `None` if the claims hold.
     pub finding: Option<usize>,
+    /// Whether that finding concerns only the weights.
+    pub has_wrong_weights: bool,
 }
 
 /// An array computation with all the claims that its specifications make.
@@ -104,9 +106,17 @@ impl<'s> CheckedStatement<'s> {
         }
     }
 
-    /// Returns the arrays whose specifications have a finding.
+    /// Returns whether a group has a finding of its own. Wrong weights may only follow from a wrong subscript in
+    /// another array, which is their coefficient.
+    fn needs_repair(&self, group: &CheckedGroup<'_>) -> bool {
+        let has_wrong_reads =
+            |other: &CheckedGroup<'_>| other.array.is_some() && other.finding.is_some() && !other.has_wrong_weights;
+        group.finding.is_some() && !(group.has_wrong_weights && self.groups.iter().any(has_wrong_reads))
+    }
+
+    /// Returns the arrays whose specifications need a repair.
     pub(crate) fn failing_arrays(&self) -> Vec<ArrayId> {
-        let groups = (0..self.groups.len()).filter(|&group| self.groups[group].finding.is_some());
+        let groups = (0..self.groups.len()).filter(|&group| self.needs_repair(&self.groups[group]));
         groups.map(|group| self.array_of(group)).collect()
     }
 }
@@ -133,7 +143,7 @@ pub(super) fn conforms(
         let reads = match changed_computation.reads.get(&array) {
             Some(reads) => reads,
             None if changed_computation.left.is_some() => statement.reads(array),
-            None => return group.finding.is_none(),
+            None => return !statement.needs_repair(group),
         };
         statement.is_changeable(array) && specifications_hold(input, statement.computation, left, &group.claims, reads)
     })
