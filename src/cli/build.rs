@@ -23,13 +23,17 @@ pub(super) fn read_build_description(
 ) -> anyhow::Result<BuildDescription> {
     let working_directory = std::env::current_dir().unwrap_or_default();
     let readable_path = |path: PathBuf| roots.contains(&path).then(|| paths::strip_root(&working_directory, &path));
-    let read = |path: &Path| revision.and_then(|old| old.different_contents(path)).unwrap_or_else(|| files::read(path));
+    let old_contents = |path: &Path| revision?.different_contents(path);
+    let read_manifest = |path: &Path| match old_contents(path) {
+        Some(contents) => String::from_utf8(contents.ok()?).ok(),
+        None => files::read_text(path).ok(),
+    };
     let mut description = BuildDescription::default();
     for directory in directories {
         if let Some(manifest) = readable_path(directory.join(MANIFEST_NAME))
-            && let Ok(bytes) = read(&manifest)
+            && let Some(text) = read_manifest(&manifest)
         {
-            description.add_manifest(&manifest, &String::from_utf8_lossy(&bytes));
+            description.add_manifest(&manifest, &text);
         }
     }
     let find = |directory: &PathBuf| BuildDescription::find_database(directory).and_then(readable_path);
@@ -39,7 +43,8 @@ pub(super) fn read_build_description(
     };
     for path in databases {
         // A database that git does not track describes every revision.
-        description.add_database(&path, read(&path).or_else(|_| files::read(&path)))?;
+        let contents = old_contents(&path).filter(Result::is_ok).unwrap_or_else(|| files::read(&path));
+        description.add_database(&path, contents)?;
     }
     Ok(description)
 }
