@@ -75,7 +75,15 @@ fn phases(criterion: &mut Criterion) {
         });
         group.bench_function("flow and access", |bencher| {
             let count_computations = |(tree, resolved)| {
-                computations::computations(tree, resolved, false, &BTreeSet::new(), &computations::NoLibrary).len()
+                computations::computations(
+                    tree,
+                    resolved,
+                    false,
+                    &BTreeSet::new(),
+                    &computations::NoLibrary,
+                    computations::Selection::All,
+                )
+                .len()
             };
             bencher.iter(|| trees.iter().zip(&resolved).map(count_computations).sum::<usize>());
         });

@@ -62,7 +62,17 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
         }
         Phase::Computations => {
             let (paper_mode, library) = (settings.stencils.paper, &computations::NoLibrary);
-            computations::dump(tree, &computations::computations(tree, resolved, paper_mode, &BTreeSet::new(), library))
+            computations::dump(
+                tree,
+                &computations::computations(
+                    tree,
+                    resolved,
+                    paper_mode,
+                    &BTreeSet::new(),
+                    library,
+                    computations::Selection::All,
+                ),
+            )
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());

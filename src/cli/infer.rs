@@ -199,6 +199,9 @@ impl InferTask {
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
         infer_options.neighbours_only &= !arguments.all;
+        infer_options.omits_pointwise = mode != InferMode::Report
+            && arguments.array.is_none()
+            && !(arguments.why || options.statistics || settings.format.includes_all_findings());
         Ok(InferTask {
             mode,
             options: infer_options,

@@ -120,12 +120,22 @@ fn comparison_says_which_side_has_more() {
 
 #[test]
 fn queries_are_remembered_whatever_the_order() {
-    let memo = AnswerCache::default();
+    struct Counting<'c>(&'c mut usize);
+    impl Solver for Counting<'_> {
+        fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
+            *self.0 += 1;
+            Native::default().difference(left, right)
+        }
+    }
+    let (memo, mut query_count) = (AnswerCache::default(), 0);
     for offsets in [[-1, 0, 1], [1, 0, -1], [0, 1, -1]] {
-        assert_eq!(compare(&mut memo.wrap(Native::default()), &reads(&offsets), &centered(1)), Comparison::Same);
+        assert_eq!(
+            compare(&mut memo.wrap(Counting(&mut query_count)), &reads(&offsets), &centered(1)),
+            Comparison::Same
+        );
     }
     // Both sides coalesce to the same form, so both directions share one query.
-    assert_eq!(memo.query_count(), 1);
+    assert_eq!(query_count, 1);
 }
 
 /// Returns the largest absolute offset in generated ranges. It is smaller for higher ranks, so that all points can be

@@ -6,6 +6,8 @@
 //!
 //! The bindings have one context per thread, which suits us because contexts cannot be shared between threads.
 
+use std::cell::Cell;
+
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
 use camfort_math::region::{Component, IndexScheme, IntegerSet, UnionNormalForm};
@@ -55,8 +57,13 @@ impl Solver for Z3 {
         }
         require_headroom();
         SOLVER.with(|solver| {
+            if RESOURCE_LIMIT.replace(Some(self.resource_limit)) != Some(self.resource_limit) {
+                let mut limit = Params::new();
+                limit.set_u32("rlimit", self.resource_limit);
+                solver.set_params(&limit);
+            }
             solver.push();
-            let answer = self.find_difference(solver, left, right);
+            let answer = find_difference(solver, left, right);
             solver.pop(1);
             answer
         })
@@ -66,38 +73,33 @@ impl Solver for Z3 {
 thread_local! {
     /// Starting a solver takes far longer than a typical query, and ten times longer still if the logic is not named.
     static SOLVER: ::z3::Solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
+    /// The limit for each query of that solver. Setting it takes longer than a typical query too.
+    static RESOURCE_LIMIT: Cell<Option<u32>> = const { Cell::new(None) };
 }
 
-impl Z3 {
-    fn find_difference(
-        &self,
-        solver: &::z3::Solver,
-        left: &UnionNormalForm<IntegerSet>,
-        right: &UnionNormalForm<IntegerSet>,
-    ) -> Answer {
-        let offsets: Vec<Int> = (0..left.rank()).map(|dimension| Int::new_const(dimension as u32)).collect();
-        let mut limit = Params::new();
-        limit.set_u32("rlimit", self.resource_limit);
-        solver.set_params(&limit);
-        solver.assert(membership_formula(left, &offsets));
-        solver.assert(membership_formula(right, &offsets).not());
-        match solver.check() {
-            SatResult::Unsat => Answer::Empty,
-            SatResult::Sat => {
-                let model = solver.get_model();
-                let value = |offset: &Int| model.as_ref()?.eval(offset, true)?.as_i64();
-                match offsets.iter().map(value).collect::<Option<Vec<i64>>>() {
-                    // Verify the model before trusting it.
-                    Some(witness) if left.contains(&witness) && !right.contains(&witness) => {
-                        Answer::Witness(canonical_witness(witness, left, right))
-                    }
-                    _ => Answer::Unknown("Z3 returned an invalid model".to_owned()),
+fn find_difference(
+    solver: &::z3::Solver,
+    left: &UnionNormalForm<IntegerSet>,
+    right: &UnionNormalForm<IntegerSet>,
+) -> Answer {
+    let offsets: Vec<Int> = (0..left.rank()).map(|dimension| Int::new_const(dimension as u32)).collect();
+    solver.assert(membership_formula(left, &offsets));
+    solver.assert(membership_formula(right, &offsets).not());
+    match solver.check() {
+        SatResult::Unsat => Answer::Empty,
+        SatResult::Sat => {
+            let model = solver.get_model();
+            let value = |offset: &Int| model.as_ref()?.eval(offset, true)?.as_i64();
+            match offsets.iter().map(value).collect::<Option<Vec<i64>>>() {
+                // Verify the model before trusting it.
+                Some(witness) if left.contains(&witness) && !right.contains(&witness) => {
+                    Answer::Witness(canonical_witness(witness, left, right))
                 }
+                _ => Answer::Unknown("Z3 returned an invalid model".to_owned()),
             }
-            SatResult::Unknown => Answer::Unknown(format!(
-                "Z3: {}",
-                solver.get_reason_unknown().unwrap_or_else(|| "no reason".to_owned())
-            )),
+        }
+        SatResult::Unknown => {
+            Answer::Unknown(format!("Z3: {}", solver.get_reason_unknown().unwrap_or_else(|| "no reason".to_owned())))
         }
     }
 }

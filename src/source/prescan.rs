@@ -444,6 +444,7 @@ impl<'o> Prescanner<'o> {
             conditionals: preprocessor.closed_conditionals,
             missing_includes: preprocessor.missing_includes,
             defaulted_macros: preprocessor.defaulted_macros,
+            defined_macros: preprocessor.defined_macros,
             notes: notes.finish(),
         }
     }

@@ -216,6 +216,8 @@ pub struct Prescanned {
     /// The macros that have a default value from the source (`#ifndef NX`, `#define NX 36`), because the user has not
     /// defined them.
     pub defaulted_macros: Vec<Vec<u8>>,
+    /// The names of all macros that an active `#define` defines.
+    pub defined_macros: Vec<Vec<u8>>,
     /// The problems that the prescanner and the preprocessor found, each with its span.
     pub notes: Vec<(Span, SourceNote)>,
 }

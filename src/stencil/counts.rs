@@ -65,6 +65,8 @@ pub struct InferenceCounts {
     linear_computations: usize,
     /// The number of computations that are not annotated because they read no neighbour.
     skipped_computations: usize,
+    /// The number of arrays without a specification in the other computations.
+    omitted_arrays: usize,
     /// The number of inferred specification lines.
     specifications: usize,
     /// The number of arrays without a specification, for each reason.
@@ -83,6 +85,7 @@ impl Additive for InferenceCounts {
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
         self.skipped_computations += other.skipped_computations;
+        self.omitted_arrays += other.omitted_arrays;
         self.insertions += other.insertions;
         self.changed_claims += other.changed_claims;
         for (&reason, count) in &other.unspecified {
@@ -109,7 +112,12 @@ impl InferenceCounts {
             linear_computations: count(|computation| !computation.unspecified.iter().any(is_not_linear)),
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
-            skipped_computations: count(|computation| computation.is_skipped),
+            skipped_computations: count(is_left_alone),
+            omitted_arrays: computations
+                .iter()
+                .filter(|computation| !is_left_alone(computation))
+                .map(|computation| computation.unspecified.len())
+                .sum(),
             ..InferenceCounts::default()
         }
     }
@@ -124,10 +132,11 @@ impl InferenceCounts {
     pub fn omissions_text(&self, shows_reasons: bool) -> String {
         let remaining_count = self.computations - self.specified_computations - self.skipped_computations;
         let hint = if shows_reasons { "" } else { " (--report --why gives the reasons)" };
+        let scope = if self.skipped_computations > 0 { "remaining " } else { "" };
         let lines = [
-            (self.skipped_computations, "pointwise computation", "left alone", " (--all annotates these too)"),
+            (self.skipped_computations, "pointwise computation", "left alone", " (--all covers these too)"),
             (remaining_count, "other computation", "without any specification", ""),
-            (self.unspecified.values().sum(), "array", "without a specification, over all computations", hint),
+            (self.omitted_arrays, "array", &format!("without a specification, over all {scope}computations"), hint),
         ];
         let lines = lines.into_iter().filter(|&(count, ..)| count > 0);
         lines.map(|(count, noun, state, hint)| format!("{} {state}{hint}\n", counted(count, noun))).collect()
@@ -154,6 +163,10 @@ impl InferenceCounts {
         let reasons = self.unspecified.iter().map(|(reason, &count)| (count, reason.name(), reason.explanation()));
         count_table("array", " without a specification", reasons.collect())
     }
+}
+
+fn is_left_alone(computation: &InferredComputation) -> bool {
+    computation.is_skipped || computation.is_pointwise && computation.specifications.is_empty()
 }
 
 /// Returns whether an array lacks a specification because it is read only at fixed indices, and so is not a stencil.

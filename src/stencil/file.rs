@@ -14,7 +14,7 @@ use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{
     self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch, describe_as_specified,
 };
-use super::computations::{self, Computation, FileReadSummaries, SummaryLibrary};
+use super::computations::{self, Computation, FileReadSummaries, Selection, SummaryLibrary};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
 use super::spec::CommentLayout;
@@ -86,6 +86,8 @@ pub enum AnalysisDepth {
     Specified,
     /// All computations.
     Computations,
+    /// Like `Inference`, but a computation that is evidently pointwise and has no specification lists no arrays.
+    StencilInference,
     /// All computations, with their inferred specifications.
     Inference,
 }
@@ -140,31 +142,27 @@ impl Stencils {
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
     ) -> StencilFile<'v> {
-        let mut file = self.read_comments(view, context);
-        let Specifications { attached, invalid_count, .. } = &file.specifications;
-        if depth <= AnalysisDepth::Specified && attached.is_empty() && *invalid_count == 0 {
+        let (paper_mode, needs_all_units) = (self.options.paper, depth > AnalysisDepth::Specified);
+        let is_analysed = needs_all_units || !attach::specified_spans(view.tree()).is_empty();
+        let analysed_view = if is_analysed && !paper_mode { view.in_any_build() } else { view.clone() };
+        let mut file = self.read_comments_as(view, analysed_view.clone(), context);
+        if !is_analysed {
             return file;
-        }
-        let paper_mode = self.options.paper;
-        if !paper_mode {
-            file.view = view.in_any_build();
-            if !std::ptr::eq(file.view.tree(), view.tree()) {
-                file.specifications = attach::find_specifications(file.view.tree(), file.view.names(), file.modules);
-            }
         }
         let specified_statements: BTreeSet<_> =
             file.specifications.attached.iter().map(|attachment| attachment.statement).collect();
         let any_build = context.summaries.in_any_build();
         let library = if paper_mode { &context.summaries } else { &any_build };
-        let find = match depth {
-            AnalysisDepth::Lines => computations::line_computations,
-            AnalysisDepth::Specified => computations::specified_computations,
-            AnalysisDepth::Computations | AnalysisDepth::Inference => computations::computations,
+        let has_construct = || file.specifications.attached.iter().any(|attachment| attachment.construct_end.is_some());
+        let selection = match depth {
+            AnalysisDepth::Lines => Selection::SpecifiedLines,
+            AnalysisDepth::Specified => Selection::SpecifiedUnits,
+            AnalysisDepth::StencilInference if !has_construct() => Selection::Stencils,
+            AnalysisDepth::Computations | AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
         };
         let analyse = |view: &FileView<'_>, specified_statements: &BTreeSet<_>| {
-            find(view.tree(), view.names(), paper_mode, specified_statements, library)
+            computations::computations(view.tree(), view.names(), paper_mode, specified_statements, library, selection)
         };
-        let analysed_view = file.view.clone();
         file.computations = analyse(&analysed_view, &specified_statements);
         let builds = (!paper_mode && !file.computations.is_empty())
             .then(|| (Variations::new(&analysed_view), OpenMpBuild::new(view, &specified_statements, analyse)));
@@ -174,7 +172,7 @@ impl Stencils {
             openmp_build.iter().for_each(|build| build.withdraw_changed(computation));
         };
         file.computations.iter_mut().for_each(withdraw_build_dependent);
-        if depth == AnalysisDepth::Inference {
+        if depth >= AnalysisDepth::StencilInference {
             let options = self.options.inference_options();
             file.inference = infer::infer(file.view.tree(), &file.computations, options, &self.drafts);
         }
@@ -195,19 +193,21 @@ impl Stencils {
         view: &'v FileView<'v>,
         context: &'v Context<'_, FileReadSummaries>,
     ) -> StencilFile<'v> {
+        self.read_comments_as(view, view.clone(), context)
+    }
+
+    /// Finds the specification comments in `view`, which is a reading of `configured_view`.
+    fn read_comments_as<'v>(
+        &'v self,
+        configured_view: &'v FileView<'v>,
+        view: FileView<'v>,
+        context: &'v Context<'_, FileReadSummaries>,
+    ) -> StencilFile<'v> {
         let modules = ModuleRegions::new(context.project, &self.regions);
         let specifications = attach::find_specifications(view.tree(), view.names(), modules);
         let (computations, inference) = (Vec::new(), Inference::default());
         let paper = self.options.paper;
-        StencilFile {
-            configured_view: view,
-            view: view.clone(),
-            modules,
-            specifications,
-            computations,
-            inference,
-            paper,
-        }
+        StencilFile { configured_view, view, modules, specifications, computations, inference, paper }
     }
 
     /// Returns whether a file that includes `path` compiles the comment in a line of it, in any configuration.
@@ -240,7 +240,7 @@ impl Stencils {
             file.check_input(&file.scopes()),
             &mut self.solver(),
             request,
-            file.configured_view.front_end_findings(),
+            file.configured_view.front_end_findings_with(file.view.names()),
         )
     }
 }

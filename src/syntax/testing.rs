@@ -37,6 +37,7 @@ pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
         conditionals: Vec::new(),
         missing_includes: Vec::new(),
         defaulted_macros: Vec::new(),
+        defined_macros: Vec::new(),
         notes: Vec::new(),
     }
 }

@@ -61,7 +61,9 @@ impl<'p> FileView<'p> {
     /// Returns the tree in which the macros `arrays` are not expanded, and fypp's `${…}$` in assignments are
     /// ordinary names. Returns `None` if this view's tree must be used.
     fn tree_as_written(&self, arrays: &[(&str, usize)]) -> Option<Tree> {
-        if arrays.is_empty() && !self.tree().source.is_fypp {
+        let source = &self.tree().source;
+        let is_array = |name: &Vec<u8>| arrays.iter().any(|(array, _)| array.as_bytes() == name);
+        if !source.defined_macros.iter().any(is_array) && !source.is_fypp {
             return None;
         }
         let unexpanded = arrays.iter().map(|&(name, _)| name.to_owned()).collect();

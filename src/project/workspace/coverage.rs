@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::counts::{Additive, with_thousands_separators};
-use camfort_semantics::names::NameNote;
 use camfort_semantics::names::external::is_library_header;
+use camfort_semantics::names::missing_modules;
 use camfort_source::{LineRole, SourceNote, line_role};
 use serde::{Deserialize, Serialize};
 
@@ -63,9 +63,9 @@ impl Coverage {
                 .iter_mut()
                 .zip(line_coverage(&view))
                 .for_each(|(best_coverage, line)| *best_coverage = line.max(*best_coverage));
-            coverage.missing_modules.extend(view.names().notes.iter().filter_map(|(_, note)| {
-                if let NameNote::ModuleNotFound(module) = note { Some(module.to_ascii_lowercase()) } else { None }
-            }));
+            coverage
+                .missing_modules
+                .extend(missing_modules(view.tree(), view.project().index_in(view.configuration())));
             coverage.missing_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
                 let SourceNote::NotIncluded { file, .. } = note else { return None };
                 (!is_library_header(file)).then(|| file.clone())

@@ -64,6 +64,7 @@ pub use generic::{SpecificName, SpecificProcedure, Specifics};
 pub use index::ModuleIndex;
 pub use namesakes::{BuildTarget, BuildTargets, nearest_files};
 pub use operators::OperatorName;
+pub use resolve::missing_modules;
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
 pub use summary::fingerprint;

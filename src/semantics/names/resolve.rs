@@ -76,6 +76,19 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     resolution.resolved
 }
 
+/// Returns the names in the [`NameNote::ModuleNotFound`] notes of a file, without resolving it. A name may be repeated.
+pub fn missing_modules(tree: &Tree, index: &ModuleIndex) -> Vec<String> {
+    let (own_modules, hosts): (Vec<_>, Vec<_>) =
+        tree.units.iter().filter_map(|unit| summary_name(tree, unit.opening)).unzip();
+    let used_modules = tree.statements.iter().filter_map(|statement| {
+        let StatementKind::Use { module, .. } = &statement.kind else { return None };
+        Some(tree.names.text(module.name).to_owned())
+    });
+    let index = index.for_file(&tree.source.texts.root().path, Vec::new());
+    let is_missing = |name: &String| !own_modules.contains(name) && index.use_target(name) == UseTarget::Missing;
+    used_modules.chain(hosts.into_iter().flatten()).filter(is_missing).collect()
+}
+
 impl Resolution<'_> {
     fn run(&mut self, declarations: Declarations) {
         let scopes_of_types = declarations.types.iter().map(|&(scope, ..)| scope);

@@ -118,7 +118,7 @@ impl FileProcedures<'_> {
     /// Returns the non-local scalars that the statements of a unit name.
     fn own_nonlocal_scalars(&self, unit: UnitId) -> &NonlocalScalars {
         self.nonlocal_scalars[unit].get_or_init(|| {
-            let effects = self.effects(unit);
+            let effects = self.explicit_effects(unit);
             let is_nonlocal = |symbol: &SymbolId| self.is_nonlocal(unit, *symbol);
             // Possible changes to function arguments are ignored: they are rare, and no value flows through them.
             let is_evident = |definition: &&Definition| {

@@ -27,7 +27,7 @@ impl FileProcedures<'_> {
     /// Returns the functions of this file on which a function's purity depends, or `None` if the function is impure
     /// whatever its callees do.
     fn purity_dependencies(&self, unit: UnitId) -> Option<Vec<UnitId>> {
-        let subprogram = self.function(unit)?;
+        let subprogram = self.function(unit).filter(|function| self.may_be_without_side_effects(function, unit))?;
         let callees = RefCell::new(Vec::new());
         let record_callee = |symbol: SymbolId| {
             let Some(ProcedureLocation::ThisFile(unit)) = self.location(symbol) else { return false };
@@ -81,9 +81,14 @@ impl FileProcedures<'_> {
 
     /// Returns the effects of a unit's own statements, and its implicit effects.
     pub fn effects(&self, unit: UnitId) -> Effects {
+        self.with_implicit_effects(unit, self.explicit_effects(unit))
+    }
+
+    /// Returns the effects of a unit's own statements.
+    pub(super) fn explicit_effects(&self, unit: UnitId) -> Effects {
         let known_procedures =
             KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), argument_effects: &|_| None };
-        self.with_implicit_effects(unit, self.effects_with_known_callees(unit, &known_procedures))
+        self.effects_with_known_callees(unit, &known_procedures)
     }
 
     /// Returns the host variables that internal procedures may change, given the effects of each internal procedure.

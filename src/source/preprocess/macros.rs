@@ -1,8 +1,9 @@
 //! Macro definitions and the macro table.
 
-use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
 
 use super::identifier::is_word_byte;
 use crate::classes::{first_nonblank, trim_end};
@@ -137,9 +138,9 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
 
 /// The macros that are defined.
 pub(super) struct MacroTable {
-    macros: HashMap<Vec<u8>, Rc<Macro>>,
+    macros: FxHashMap<Vec<u8>, Rc<Macro>>,
     /// The macros that have a value in `#if` conditions only, and are not expanded in Fortran text.
-    examples: HashMap<Vec<u8>, i64>,
+    examples: FxHashMap<Vec<u8>, i64>,
     /// For each byte, whether a macro name starts with it. Together with the set of name lengths, this filter avoids
     /// most lookups.
     first_bytes: [bool; 256],
@@ -154,8 +155,8 @@ pub(super) struct MacroTable {
 impl Default for MacroTable {
     fn default() -> Self {
         MacroTable {
-            macros: HashMap::new(),
-            examples: HashMap::new(),
+            macros: FxHashMap::default(),
+            examples: FxHashMap::default(),
             first_bytes: [false; 256],
             distinct_first_bytes: Vec::new(),
             name_lengths: 0,

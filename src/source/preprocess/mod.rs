@@ -65,6 +65,8 @@ pub(super) struct Preprocessor {
     pub missing_includes: Vec<(Span, String)>,
     /// The macros that get a value only if the build has not defined them.
     pub defaulted_macros: Vec<Vec<u8>>,
+    /// The names of all macros that a directive has defined.
+    pub defined_macros: Vec<Vec<u8>>,
     /// The start of the current run of inactive lines.
     inactive_from: Option<u32>,
     /// The text of a macro call whose arguments continue on the next line.
@@ -190,6 +192,7 @@ impl Prescanner<'_> {
                     if self.is_default_definition(&definition) {
                         self.preprocessor.defaulted_macros.push(definition.name.clone());
                     }
+                    self.preprocessor.defined_macros.push(definition.name.clone());
                     self.preprocessor.macros.define(definition);
                 }
                 Err(reason) => self.report_preprocessor_problem(span, reason.to_owned()),

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
-use camfort_source::{LineRole, LogicalStatement, MacroForm, SourceForm, Span, VaryingMacros, limits, line_role};
+use camfort_source::{LineRole, LogicalStatement, MacroForm, SourceForm, Span, VaryingMacros, line_role};
 use camfort_syntax::{DoControl, Name, StatementId, StatementKind, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -58,9 +58,6 @@ impl NameVariation {
     }
 }
 
-/// The maximum number of passes over a file. Each pass follows the definitions that come after their uses one step.
-const MAX_PASSES: usize = 32;
-
 /// The dependence of a file's statements on the build.
 pub(crate) struct Variations<'v> {
     tree: &'v Tree,
@@ -71,8 +68,6 @@ pub(crate) struct Variations<'v> {
     statements: FxHashMap<StatementId, StatementVariation>,
     /// The sorted spans of the macros and fypp expressions that stand for values.
     value_texts: Vec<Span>,
-    /// Whether the limit on passes was reached, so that any statement may vary.
-    is_unfinished: bool,
 }
 
 impl<'v> Variations<'v> {
@@ -84,22 +79,15 @@ impl<'v> Variations<'v> {
             .chain(scalars_set_by_build(tree, resolved, &macros))
             .map(varying)
             .collect();
-        let mut has_changed = !macros.is_empty()
-            || !symbols.is_empty()
-            || tree.source.is_fypp
-            || tree.statements.indices().any(|id| has_missing_part(tree, id));
         let (procedures, statements, value_texts) = Default::default();
-        let mut variations =
-            Variations { tree, resolved, macros, symbols, procedures, statements, value_texts, is_unfinished: false };
-        let mut pass_count = 0;
-        while has_changed && !limits::reached!(MAX_PASSES, pass_count == MAX_PASSES) {
-            (pass_count, has_changed) = (pass_count + 1, false);
-            for id in tree.statements.indices() {
-                let variation = variations.scan(id);
-                if !variation.inner_names.is_empty() || !variation.texts.is_empty() {
-                    has_changed |= variations.record_definitions(id, &variation);
-                    variations.statements.insert(id, variation);
-                }
+        let mut variations = Variations { tree, resolved, macros, symbols, procedures, statements, value_texts };
+        let (mut pending, mentions) = variations.first_statements();
+        while let Some(id) = pending.pop_first() {
+            let variation = variations.scan(id);
+            if !variation.inner_names.is_empty() || !variation.texts.is_empty() {
+                let changed_names = variations.record_definitions(id, &variation);
+                pending.extend(changed_names.iter().filter_map(|name| mentions.get(name)).flatten());
+                variations.statements.insert(id, variation);
             }
         }
         let texts = variations.statements.values().flat_map(|variation| &variation.texts);
@@ -107,7 +95,36 @@ impl<'v> Variations<'v> {
             texts.filter(|(_, kind)| *kind != VaryingText::Alias).map(|&(span, _)| span).collect();
         value_texts.sort_unstable();
         value_texts.dedup_by(|inner, outer| outer.encloses(*inner));
-        Variations { is_unfinished: has_changed, value_texts, ..variations }
+        Variations { value_texts, ..variations }
+    }
+
+    /// Returns the statements that may vary by themselves, and the statements that mention each name.
+    fn first_statements(&self) -> (BTreeSet<StatementId>, FxHashMap<Name, Vec<StatementId>>) {
+        let (tree, mut mentions, mut name) = (self.tree, FxHashMap::<Name, Vec<_>>::default(), String::new());
+        let may_vary = |&id: &StatementId| tree.source.is_fypp || has_missing_part(tree, id);
+        let mut statements: BTreeSet<StatementId> = tree.statements.indices().filter(may_vary).collect();
+        if statements.is_empty() && self.macros.is_empty() && self.symbols.is_empty() {
+            return (statements, mentions);
+        }
+        let macros: FxHashSet<&str> = self.macros.keys().map(String::as_str).collect();
+        for id in tree.statements.indices() {
+            let text = tree.source.texts.bytes(written_span(tree, id));
+            // A declaration matters only if it defines a value.
+            if matches!(tree.statements[id].kind, StatementKind::TypeDeclaration(_)) && !text.contains(&b'=') {
+                continue;
+            }
+            for word in word_ranges(text).filter_map(|word| str::from_utf8(&text[word]).ok()) {
+                statements.extend(macros.contains(word).then_some(id));
+                word.clone_into(&mut name);
+                name.make_ascii_lowercase();
+                if let Some(name) = tree.names.get(&name) {
+                    mentions.entry(name).or_default().push(id);
+                }
+            }
+        }
+        let names = self.symbols.keys().map(|&symbol| self.resolved.symbol(symbol).name);
+        statements.extend(names.filter_map(|name| mentions.get(&name)).flatten());
+        (statements, mentions)
     }
 
     /// Returns whether the reads of a procedure may depend on the build.
@@ -120,7 +137,6 @@ impl<'v> Variations<'v> {
         let id = computation.statement;
         let last = if computation.shared_arrays.is_empty() { id + 1 } else { statements_on_line(self.tree, id).end };
         let on_left = (id.raw()..last.raw()).find_map(|id| self.obstacle_on_left(StatementId::from_raw(id)));
-        let unfinished = self.is_unfinished.then(|| (Reason::SearchLimit, self.tree.statements[id].span));
         let inner_names = self.statements.get(&id).map(|variation| &variation.inner_names);
         let in_macro = |access: &ArrayAccess| {
             let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
@@ -131,7 +147,6 @@ impl<'v> Variations<'v> {
         }
         computation.withdraw(|access| {
             on_left
-                .or(unfinished)
                 .or_else(|| access.reads.iter().find_map(|read| self.obstacle(read)))
                 .or_else(|| in_macro(access))
                 .or_else(|| self.obstacle_in_header(id, access))
@@ -248,9 +263,6 @@ impl<'v> Variations<'v> {
     }
 
     fn name_variation(&self, id: StatementId, spelling: &[u8]) -> Option<&NameVariation> {
-        if self.symbols.is_empty() && self.procedures.is_empty() {
-            return None;
-        }
         let name = self.tree.names.get(&lower_case(spelling))?;
         let variation = self.procedures.get(&name).or_else(|| self.symbols.get(&self.resolved.symbol_at(id, name)?))?;
         // The value that a variable had before does not matter in its own loop.
@@ -263,15 +275,17 @@ impl<'v> Variations<'v> {
         (!is_counter).then_some(variation)
     }
 
-    /// Passes the dependence of a statement on to the names that it defines. Returns whether anything was new.
-    fn record_definitions(&mut self, id: StatementId, variation: &StatementVariation) -> bool {
+    /// Passes the dependence of a statement on to the names that it defines. Returns those for which something was new.
+    fn record_definitions(&mut self, id: StatementId, variation: &StatementVariation) -> Vec<Name> {
         let (tree, resolved) = (self.tree, self.resolved);
         // Aliases are common in real constants (`1. _d 0`), where they cannot change a read.
         let may_change_reads = variation.texts.iter().any(|&(_, kind)| kind != VaryingText::Alias);
-        let mut has_changed = false;
+        let mut changed_names = Vec::new();
         let assignment = assignment_of(&tree.statements[id].kind);
         if let Some(procedure) = assignment.and(tree.unit_of[id]).and_then(|unit| tree.subprogram(unit)) {
-            has_changed |= self.procedures.entry(procedure.name.name).or_default().add(variation, may_change_reads);
+            let name = procedure.name.name;
+            changed_names
+                .extend(self.procedures.entry(name).or_default().add(variation, may_change_reads).then_some(name));
         }
         let defined_symbols: Vec<SymbolId> = match assignment {
             Some((target, ..)) => {
@@ -299,9 +313,10 @@ impl<'v> Variations<'v> {
             } else {
                 !variation.texts.is_empty() && symbol.type_.is_none_or(|type_| type_.is_integer())
             };
-            has_changed |= self.symbols.entry(symbol_id).or_default().add(variation, has_varying_value);
+            let has_changed = self.symbols.entry(symbol_id).or_default().add(variation, has_varying_value);
+            changed_names.extend(has_changed.then_some(symbol.name));
         }
-        has_changed
+        changed_names
     }
 }
 

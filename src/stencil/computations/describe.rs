@@ -21,7 +21,7 @@ use super::{
     UndescribedArray,
 };
 use crate::formula::{ElementId, Obstacle};
-use crate::indices::Index;
+use crate::indices::{Index, IndexAtom, IndexSum};
 
 /// The reads of one array that flow to a root. There is at least one.
 type ArrayReads<'r> = Vec<&'r Contribution>;
@@ -83,6 +83,34 @@ pub(super) fn may_have_operator(by_array: &[ArrayReads<'_>]) -> bool {
     by_array.iter().filter(|reads| reads.len() > 1).any(|reads| {
         reads.iter().any(|read| !read.distance.is_empty()) || has_two_elements(reads.iter().map(|read| &*read.read))
     })
+}
+
+/// Returns whether the subscripts alone show that a root reads no neighbour and is no boundary rule: each array is read
+/// at one element in this iteration, no subscript has an offset, and the fixed ones all equal those on the left side.
+pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
+    let has_no_offset = |subscript: &Subscript| match (&subscript.kind, subscript.values()) {
+        (SubscriptKind::Aligned { offset, .. }, _) => *offset == Ok(0),
+        (_, [index]) => {
+            subscript.name_with_offset.is_none_or(|(_, offset)| offset == 0)
+                && (index.form.as_constant().is_some() || index.form.constant_term() == 0 && index.offset() == 0)
+        }
+        _ => false,
+    };
+    let is_fixed = |position, index: &Index| {
+        let mut counters = unit.values.flow.induction_variables(unit.values.common_loop(root.position, position));
+        !counters.any(|(_, counter)| index.form == IndexSum::atom(IndexAtom::Variable(counter.symbol)))
+    };
+    let on_left = root.written.iter().flat_map(|target| values_of(target));
+    let fixed_on_left: Vec<&Index> = on_left.filter(|index| is_fixed(root.position, index)).collect();
+    let is_in_place = |Contribution { read, position, distance, .. }: &Contribution| {
+        let is_on_left = |index: &Index| fixed_on_left.iter().all(|left| left.form == index.form);
+        distance.is_empty()
+            && read.subscripts.iter().all(has_no_offset)
+            && values_of(read).all(|index| is_on_left(index) || !is_fixed(*position, index))
+    };
+    root.written.iter().flat_map(|target| &target.subscripts).all(has_no_offset)
+        && root.contributions.iter().all(is_in_place)
+        && !has_two_elements(root.contributions.iter().map(|contribution| &*contribution.read))
 }
 
 /// Describes the reads of each array relative to the left side of the root. `grids` is needed if the unit uses origins.
@@ -161,6 +189,7 @@ pub(super) fn describe(
         left,
         is_root: root.is_root,
         is_origin_root: false,
+        is_pointwise: false,
         reads_neighbour,
         loops: Vec::new(),
         implied_arrays: implied_arrays.collect(),

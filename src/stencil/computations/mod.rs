@@ -81,18 +81,6 @@ use roots::may_read_neighbour;
 use search::FlowSearch;
 use unit::UnitContext;
 
-/// Returns all computations of a file in source order: the roots, their distant parts, and the assignments in
-/// `specified_statements`, which have a specification. `library` supplies the summaries of functions in other files.
-pub fn computations(
-    tree: &Tree,
-    resolved: &Resolved,
-    paper_mode: bool,
-    specified_statements: &BTreeSet<StatementId>,
-    library: &dyn SummaryLibrary,
-) -> Vec<Computation> {
-    computations_of_units(tree, resolved, paper_mode, specified_statements, library, Selection::All)
-}
-
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
 pub fn loop_computations(
     tree: &Tree,
@@ -111,38 +99,22 @@ pub fn loop_computations(
     computations
 }
 
-/// Returns the [`computations`] of the program units that hold one of `specified_statements`, without distant parts. No
-/// other unit is analysed.
-pub fn specified_computations(
-    tree: &Tree,
-    resolved: &Resolved,
-    paper_mode: bool,
-    specified_statements: &BTreeSet<StatementId>,
-    library: &dyn SummaryLibrary,
-) -> Vec<Computation> {
-    computations_of_units(tree, resolved, paper_mode, specified_statements, library, Selection::SpecifiedUnits)
-}
-
-/// Returns only the computations on the lines of `specified_statements`, without deciding whether they are roots.
-pub fn line_computations(
-    tree: &Tree,
-    resolved: &Resolved,
-    paper_mode: bool,
-    specified_statements: &BTreeSet<StatementId>,
-    library: &dyn SummaryLibrary,
-) -> Vec<Computation> {
-    computations_of_units(tree, resolved, paper_mode, specified_statements, library, Selection::SpecifiedLines)
-}
-
-/// The computations that are wanted.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Selection {
-    All,
-    SpecifiedUnits,
+/// The computations that are wanted, besides those on the lines that have a specification.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Selection {
+    /// No others. It is not decided which computations are roots.
     SpecifiedLines,
+    /// The roots of the program units that hold a specification.
+    SpecifiedUnits,
+    /// Like `All`, but the arrays of a root are omitted if it [is pointwise](Computation::is_pointwise).
+    Stencils,
+    /// All roots, and their distant parts.
+    All,
 }
 
-fn computations_of_units(
+/// Returns the selected computations of a file in source order. `specified_statements` have a specification, and
+/// `library` supplies the summaries of functions in other files.
+pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
     paper_mode: bool,
@@ -155,7 +127,7 @@ fn computations_of_units(
     let is_needed = |statements: &[StatementId]| {
         statements
             .iter()
-            .any(|&id| specified_statements.contains(&id) || selection == Selection::All && may_be_root(id))
+            .any(|&id| specified_statements.contains(&id) || selection >= Selection::Stencils && may_be_root(id))
     };
     let mut computations = Vec::new();
     let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
@@ -191,10 +163,24 @@ fn unit_computations(
         let needs_formula = !paper_mode && (is_specified || describe::may_have_operator(&by_array));
         Computation { loops: loops.collect(), ..describe::describe(unit, grids, root, &by_array, needs_formula) }
     };
+    let is_alone_on_line = |statement| statements_on_line(tree, statement) == (statement..statement + 1);
     let mut search = FlowSearch::new(unit);
     let mut computations = Vec::new();
     if selection != Selection::SpecifiedLines {
-        let (roots, covered_positions) = unit.describe_roots(&mut search, false, describe);
+        let describe_root = |root: &Root| {
+            let statement = flow.statements[root.position];
+            let is_pointwise = !paper_mode
+                && !specified_statements.contains(&statement)
+                && is_alone_on_line(statement)
+                && describe::is_pointwise(unit, root);
+            let computation = match is_pointwise && selection == Selection::Stencils {
+                true => describe::describe(unit, None, root, &[], false),
+                false => describe(root),
+            };
+            debug_assert!(!(is_pointwise && computation.reads_neighbour));
+            Computation { is_pointwise, ..computation }
+        };
+        let (roots, covered_positions) = unit.describe_roots(&mut search, false, describe_root);
         computations = roots;
         if !paper_mode {
             computations.extend(unit.origin_roots(&mut search, covered_positions, describe));
@@ -205,12 +191,11 @@ fn unit_computations(
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
     if !paper_mode {
-        statements
-            .extend(computations.iter().filter(|_| selection == Selection::All).flat_map(Computation::distant_parts));
-        let is_alone = |computation: &&Computation| {
-            computation.is_assignment
-                && statements_on_line(tree, computation.statement) == (computation.statement..computation.statement + 1)
-        };
+        statements.extend(
+            computations.iter().filter(|_| selection >= Selection::Stencils).flat_map(Computation::distant_parts),
+        );
+        let is_alone =
+            |computation: &&Computation| computation.is_assignment && is_alone_on_line(computation.statement);
         statements.extend(
             computations.iter().filter(|computation| !is_alone(computation)).map(|computation| computation.statement),
         );

@@ -13,7 +13,7 @@ use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusi
 use super::outcome::InferOutcome;
 use super::{CommentStyle, Inference, InferenceFilter, branches};
 use crate::builds::Combinations;
-use crate::check::{CheckedFile, Require, SlipSearch};
+use crate::check::{CheckedFile, Require, SlipSearch, Verdict};
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
 
@@ -25,6 +25,9 @@ pub struct InferOptions {
     pub filter: InferenceFilter,
     /// Whether to annotate only the statements that read a neighbour, as the command does without `--all`.
     pub neighbours_only: bool,
+    /// Whether the arrays of evidently pointwise statements may be missing from the result, unless they are annotated.
+    /// This saves time if the result is not listed.
+    pub omits_pointwise: bool,
     /// The arrays to annotate in spite of `neighbours_only`.
     pub requested_arrays: RequestedArrays,
 }
@@ -38,6 +41,7 @@ pub struct Infer {
     stencils: Stencils,
     filter: InferenceFilter,
     neighbours_only: bool,
+    omits_pointwise: bool,
     requested_arrays: RequestedArrays,
     inclusions: PerFile<Vec<Inclusion>>,
 }
@@ -51,9 +55,17 @@ impl Analysis for Infer {
     type Outcome = InferOutcome;
 
     fn new(options: InferOptions) -> Self {
-        let InferOptions { stencils, filter, neighbours_only, requested_arrays } = options;
+        let InferOptions { stencils, filter, neighbours_only, omits_pointwise, requested_arrays } = options;
+        let omits_pointwise = omits_pointwise && neighbours_only && requested_arrays.is_empty();
         let inclusions = PerFile::default();
-        Infer { stencils: Stencils::new(stencils), filter, neighbours_only, requested_arrays, inclusions }
+        Infer {
+            stencils: Stencils::new(stencils),
+            filter,
+            neighbours_only,
+            omits_pointwise,
+            requested_arrays,
+            inclusions,
+        }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -98,8 +110,14 @@ impl Infer {
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,
     ) -> (Inference, CheckedFile) {
-        let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let mut checked_file = self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None);
+        let analyse = |depth| {
+            let file = self.stencils.analyse_file(view, context, depth);
+            (self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None), file)
+        };
+        // The explanation of a failure draws on all computations.
+        let quick_result = self.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
+        let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
+        let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
         if !self.neighbours_only {
             return (file.inference.roots(), checked_file);
@@ -118,17 +136,26 @@ impl Infer {
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor
-    /// configurations. Returns `None` if errors in the file prevent insertions.
-    fn all_inclusions(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Option<Vec<Inclusion>> {
-        let (mut inclusions, mut statements) = (Vec::new(), BTreeSet::new());
+    /// configurations. `primary` is the result for the primary one. Returns `None` if errors in the file prevent
+    /// insertions.
+    fn all_inclusions(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+        primary: (&Inference, &CheckedFile),
+    ) -> Option<Vec<Inclusion>> {
+        let mut inclusions = self.configuration_inclusions(view, primary.0, primary.1)?;
+        if view.tree().source.conditionals.is_empty() {
+            return Some(inclusions);
+        }
+        let mut statements = BTreeSet::from_iter(branches::annotated_spans(view, view, primary.0));
         let mut add = |configured_view: &FileView<'_>| {
-            let summaries = context.summaries.in_configuration(configured_view.configuration());
-            let (inference, checked_file) = self.infer_and_check(configured_view, &Context { summaries, ..*context });
+            let (inference, checked_file) = self.infer_in_own_configuration(configured_view, context);
             inclusions.extend(self.configuration_inclusions(configured_view, &inference, &checked_file)?);
             Some(inference)
         };
-        for configured_view in view.configurations() {
-            statements.extend(branches::annotated_spans(view, &configured_view, &add(&configured_view)?));
+        for configured_view in &view.configurations()[1..] {
+            statements.extend(branches::annotated_spans(view, configured_view, &add(configured_view)?));
         }
         if !self.stencils.options.paper {
             let Combinations { views, untested } = Combinations::new(view, &statements);
@@ -136,6 +163,16 @@ impl Infer {
             inclusions.extend(untested.into_iter().filter_map(|span| Inclusion::objection(view.all_texts(), span)));
         }
         Some(inclusions)
+    }
+
+    /// Like [`Infer::infer_and_check`], but `context` may belong to another file or configuration.
+    fn infer_in_own_configuration(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+    ) -> (Inference, CheckedFile) {
+        let summaries = context.summaries.in_configuration(view.configuration());
+        self.infer_and_check(view, &Context { summaries, ..*context })
     }
 
     fn configuration_inclusions(
@@ -159,7 +196,11 @@ impl Infer {
     ) -> Vec<IncludedInsertions> {
         let tree = view.tree();
         let inclusions_for = |path: &Path| {
-            self.inclusions.get_or_compute(path, |path| self.all_inclusions(&context.project.read(path).ok()?, context))
+            self.inclusions.get_or_compute(path, |path| {
+                let view = context.project.read(path).ok()?;
+                let (inference, checked_file) = self.infer_in_own_configuration(&view, context);
+                self.all_inclusions(&view, context, (&inference, &checked_file))
+            })
         };
         let agreement = InclusionAgreement {
             project: context.project,
@@ -169,13 +210,11 @@ impl Infer {
         if agreement.included_computations(tree, inference).is_empty() {
             return Vec::new();
         }
-        let own_inclusions = if !view.configuration().is_primary() {
-            inclusions_for(view.path())
-        } else if !tree.source.conditionals.is_empty() {
-            self.inclusions.get_or_compute(view.path(), |_| self.all_inclusions(view, context))
-        } else {
+        let own_inclusions = if view.configuration().is_primary() {
             self.inclusions
-                .get_or_compute(view.path(), |_| self.configuration_inclusions(view, inference, checked_file))
+                .get_or_compute(view.path(), |_| self.all_inclusions(view, context, (inference, checked_file)))
+        } else {
+            inclusions_for(view.path())
         };
         agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
         let mut included_files =

@@ -214,6 +214,7 @@ fn infer_computation(
         kind: computation.left.kind,
         reads_neighbour: computation.reads_neighbour,
         is_skipped: false,
+        is_pointwise: computation.is_pointwise,
         specifications: Vec::new(),
         unspecified: Vec::new(),
         boundary_subscripts: Vec::new(),

@@ -70,6 +70,8 @@ pub struct InferredComputation {
     /// Whether the specifications were omitted because the computation reads no neighbour, apart from those that
     /// are specified at its parts.
     pub is_skipped: bool,
+    /// Whether the computation is left alone because it evidently reads no neighbour, whatever `--all` would infer.
+    pub is_pointwise: bool,
     /// The specifications, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
     /// The arrays without a specification, each with its reason.

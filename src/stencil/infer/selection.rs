@@ -39,6 +39,7 @@ impl Inference {
     /// Returns the computations that `infer --all` annotates.
     pub(crate) fn roots(mut self) -> Self {
         self.computations.retain(|computation| computation.is_root);
+        self.computations.iter_mut().for_each(|computation| computation.is_pointwise = false);
         self
     }
 

@@ -16,7 +16,9 @@ use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{walk_indices, walk_references};
 use camfort_syntax::{ConstructKind, Name, Reference, StatementId, Tree};
 
-use crate::computations::{ArrayAccess, BasedIndex, ClassifiedRead, Computation, GridFormula, NoLibrary, computations};
+use crate::computations::{
+    ArrayAccess, BasedIndex, ClassifiedRead, Computation, GridFormula, NoLibrary, Selection, computations,
+};
 use crate::formula::{ElementId, WrittenGroup};
 use crate::rules;
 use crate::spec::ComputationKind;
@@ -45,7 +47,7 @@ enum IndexTest {
 /// Returns the findings for one configuration of a file, each with the text of its statement.
 pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
     let (tree, resolved, mut slips) = (view.tree(), view.names(), Vec::new());
-    for computation in computations(tree, resolved, false, &BTreeSet::new(), &NoLibrary) {
+    for computation in computations(tree, resolved, false, &BTreeSet::new(), &NoLibrary, Selection::Stencils) {
         let statement = computation.statement;
         let text = || ExpressionContext { tree, resolved, statement }.text(tree.statements[statement].span);
         let findings = (0..computation.arrays.len()).filter_map(|index| slip_finding(tree, &computation, index));
