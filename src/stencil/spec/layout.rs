@@ -31,8 +31,10 @@ impl CommentLayout {
     }
 
     /// Returns the comment lines for some specifications, each of which starts with its keyword. Each line starts with
-    /// `prefix`: the indentation, the comment sign, the marker and a blank.
+    /// `prefix`: the indentation, the comment sign, the marker and a blank. The indentation is cut to half the width.
     pub fn lines(self, prefix: &[u8], specifications: &[String]) -> Vec<Vec<u8>> {
+        let indentation = prefix.len() - prefix.trim_ascii_start().len();
+        let prefix = &prefix[indentation.saturating_sub(self.width / 2)..];
         let width = self.width.saturating_sub(prefix.len());
         let mut comments: Vec<String> = Vec::new();
         for specification in specifications {
@@ -134,8 +136,16 @@ mod tests {
         assert_eq!(lines(&[text], 80), [format!("  != {text}")]);
         let expected = ["  != stencil readOnce, pointed(dim=1)* &", "  != & centered(depth=1, dim=2) :: a"];
         assert_eq!(lines(&[text], 60), expected);
-        assert_eq!(lines(&["access readOnce"], 3), ["  != access &", "  != & readOnce"]);
+        assert_eq!(lines(&["access readOnce"], 4), ["  != access &", "  != & readOnce"]);
         assert!(lines(&[text], 26).iter().all(|line| line.len() <= 26));
+    }
+
+    #[test]
+    fn a_deep_indentation_leaves_room_for_the_comment() {
+        let prefix = format!("{:70}!= ", "");
+        let lines =
+            CommentLayout { width: 80, joins: true }.lines(prefix.as_bytes(), &["stencil diff(dim=1) :: a".into()]);
+        assert_eq!(lines, [format!("{:40}!= stencil diff(dim=1) :: a", "").into_bytes()]);
     }
 
     #[test]
