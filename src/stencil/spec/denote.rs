@@ -1,6 +1,6 @@
 //! The meaning of a region expression: a union of interval schemes (paper, section 4.2).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::operator::{OperatorSum, Term};
 use camfort_math::region::{
@@ -148,13 +148,15 @@ pub fn denote_declaration(
         }
         Region::Sum(operands) => {
             let (mut sum, mut schemes) = (Denotation::new(UnionNormalForm::empty(rank), 0), Vec::new());
+            let mut seen = BTreeSet::new();
             for operand in operands {
                 let denotation = denote_declaration(operand, rank, environment)?;
                 sum.product_count = sum.product_count.saturating_add(denotation.product_count);
                 sum.names.extend(denotation.names);
                 sum.open_products = distinct_products([sum.open_products, denotation.open_products].concat())?;
                 sum.is_reduced |= denotation.is_reduced;
-                schemes.extend(denotation.union.schemes().iter().cloned());
+                schemes
+                    .extend(denotation.union.schemes().iter().filter(|&scheme| seen.insert(scheme.clone())).cloned());
                 schemes = limit_products(rank, schemes, &mut sum.is_reduced)?;
             }
             Ok(Denotation { union: UnionNormalForm::new(rank, schemes), ..sum })
