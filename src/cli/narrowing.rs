@@ -139,9 +139,9 @@ impl<A: Analysis> FindingFilter<'_, A> {
                 self.levels.apply(&mut old);
                 // Otherwise a known finding could also stand for a new one on an equal line.
                 let read = |path: &Path| old_view.project().options().files.read(path).ok();
-                self.baseline
-                    .iter()
-                    .for_each(|baseline| baseline.known.remove_known(old_view.all_texts(), &mut old, &read));
+                if let Some(baseline) = self.baseline {
+                    baseline.known.remove_known(old_view.all_texts(), &mut old, &read);
+                }
                 old
             });
             findings.iter_mut().for_each(Harmless::restore);
@@ -164,8 +164,7 @@ impl KnownFindings {
         levels: &'f Levels,
         base: Option<Session<'f, A>>,
     ) -> FindingFilter<'f, A> {
-        let base =
-            self.base.as_ref().zip(base).map(|(base, session)| BaseSession { revision: &base.revision, session });
+        let base = self.base.as_ref().zip(base).map(|(base, session)| BaseSession::new(&base.revision, session));
         FindingFilter { levels, baseline: self.baseline.as_ref(), base }
     }
 
@@ -211,15 +210,11 @@ impl BaselineUse {
         let (texts, read) = (view.all_texts(), |path: &Path| view.project().options().files.read(path).ok());
         let mut current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         current_run.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
-        let entries = self.known.entries_for(texts, findings);
         if self.is_to_be_written {
-            current_run.findings.extend(entries);
+            current_run.findings.extend(self.known.entries_for(texts, findings));
             findings.clear();
         } else {
-            current_run
-                .findings
-                .extend(entries.iter().filter_map(|entry| self.known.entry_hiding(entry, &read)).cloned());
-            self.known.remove_known(texts, findings, &read);
+            current_run.findings.extend(self.known.remove_known(texts, findings, &read).into_iter().cloned());
         }
     }
 

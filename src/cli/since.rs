@@ -7,6 +7,7 @@
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit, unit_around};
 use camfort_diagnostics::{Finding, Severity};
@@ -18,12 +19,18 @@ use camfort_source::{SourceText, SourceTexts};
 
 /// An analysis of the project as it was in a revision.
 pub(super) struct BaseSession<'b, A: Analysis> {
-    pub revision: &'b Revision,
+    revision: &'b Revision,
     /// The analysis of the revision's files, with the rules of the current run.
-    pub session: Session<'b, A>,
+    session: Session<'b, A>,
+    /// The files of the revision that were edited or deleted since, found on first use.
+    changed_paths: OnceLock<Vec<PathBuf>>,
 }
 
-impl<A: Analysis> BaseSession<'_, A> {
+impl<'b, A: Analysis> BaseSession<'b, A> {
+    pub(super) fn new(revision: &'b Revision, session: Session<'b, A>) -> Self {
+        BaseSession { revision, session, changed_paths: OnceLock::new() }
+    }
+
     /// Removes each finding of a file that the base revision also has, at the same or a higher severity.
     pub(super) fn retain_new(
         &self,
@@ -85,14 +92,20 @@ impl<A: Analysis> BaseSession<'_, A> {
             findings.iter().filter(|finding| !finding.is_paired).filter_map(|finding| finding.unit.clone()),
         );
         units.dedup();
-        let origin = |path: &Path| {
-            let old = self.session.project().options().files.read(path).ok()?;
-            let new = view.project().options().files.read(path).unwrap_or_default();
-            let lost_units = units.iter().filter(|unit| old != new && has_unit(&old, unit) && !has_unit(&new, unit));
-            Some((path.to_path_buf(), Vec::from_iter(lost_units.cloned()))).filter(|(_, units)| !units.is_empty())
+        if units.is_empty() {
+            return Vec::new();
+        }
+        let (old_files, new_files) = (&self.session.project().options().files, &view.project().options().files);
+        let changed_paths = self.changed_paths.get_or_init(|| {
+            let is_changed = |path: &&Path| old_files.read(path).ok() != new_files.read(path).ok();
+            self.session.project().all_paths().filter(is_changed).map(Path::to_path_buf).collect()
+        });
+        let origin = |path: &PathBuf| {
+            let (old, new) = (old_files.read(path).ok()?, new_files.read(path).unwrap_or_default());
+            let lost_units = units.iter().filter(|unit| has_unit(&old, unit) && !has_unit(&new, unit));
+            Some((path.clone(), Vec::from_iter(lost_units.cloned()))).filter(|(_, units)| !units.is_empty())
         };
-        let paths = self.session.project().all_paths().filter(|&path| !units.is_empty() && path != view.path());
-        paths.filter_map(origin).collect()
+        changed_paths.iter().filter(|path| *path != view.path()).filter_map(origin).collect()
     }
 
     /// Returns whether a file of the revision names one of the included files in `texts`.

@@ -109,8 +109,7 @@ impl Baseline {
     }
 
     /// Returns the entry that hides a finding. It may be in another file, if the finding's unit has left that file.
-    /// `read` returns the current text of a file.
-    pub fn entry_hiding(&self, finding: &KnownFinding, read: ReadSource<'_>) -> Option<&KnownFinding> {
+    fn entry_hiding(&self, finding: &KnownFinding, read: ReadSource<'_>) -> Option<&KnownFinding> {
         let has_moved = |entry: &&KnownFinding| {
             read(&self.directory.join(&entry.path)).is_none_or(|source| !has_unit(&source, &entry.unit))
         };
@@ -119,10 +118,19 @@ impl Baseline {
         (entry.severity >= finding.severity).then_some(entry)
     }
 
-    /// Removes the known findings from the findings of one file.
-    pub fn remove_known(&self, texts: &SourceTexts, findings: &mut Vec<Finding>, read: ReadSource<'_>) {
-        let mut entries = self.entries_for(texts, findings).into_iter();
-        findings.retain(|_| entries.next().is_some_and(|finding| self.entry_hiding(&finding, read).is_none()));
+    /// Removes the known findings from the findings of one file, and returns the entries that hide them. `read` returns
+    /// the current text of a file.
+    pub fn remove_known(
+        &self,
+        texts: &SourceTexts,
+        findings: &mut Vec<Finding>,
+        read: ReadSource<'_>,
+    ) -> Vec<&KnownFinding> {
+        let entries =
+            Vec::from_iter(self.entries_for(texts, findings).iter().map(|finding| self.entry_hiding(finding, read)));
+        let mut is_new = entries.iter().map(Option::is_none);
+        findings.retain(|_| is_new.next() == Some(true));
+        entries.into_iter().flatten().collect()
     }
 
     /// Returns a baseline for the same directory with different findings.

@@ -79,11 +79,10 @@ pub(super) fn integer_definitions(
             }
         }
         StatementKind::Use { items, .. } => {
-            for UseItem { local, remote } in items {
-                if let (GenericSpec::Name(local), Some(GenericSpec::Name(remote))) = (local, remote) {
-                    recorder.define(local.name, remote.span);
-                }
-            }
+            items
+                .iter()
+                .filter_map(UseItem::renaming)
+                .for_each(|(local, remote)| recorder.define(local.name, remote.span));
         }
         StatementKind::Common(groups) => {
             for NamedGroup { name, entities } in groups {
@@ -330,7 +329,7 @@ impl<'s> EditedValues<'s> {
             }
             for definition in &unit.definitions {
                 let Some(target) = target_of(definition) else { continue };
-                pending.extend(edits.shifted_bound(&definition.text).map(|_| target));
+                pending.extend(edits.inquired_array(&definition.text).map(|_| target));
                 Variable::read_in(unit, &definition.text).for_each(|source| add_edge(source, target));
                 if let Target::Argument(_, _, Some(actual)) = &definition.target {
                     Variable::assigned(unit, actual)
@@ -360,7 +359,7 @@ impl<'s> EditedValues<'s> {
     }
 
     /// Returns the name of an array whose changed bounds or size a text may ask for.
-    fn shifted_bound<'t>(&self, text: &'t str) -> Option<&'t str> {
+    fn inquired_array<'t>(&self, text: &'t str) -> Option<&'t str> {
         let has = |inquiry| names_in(text).any(|name| name == inquiry);
         let is_changed = |&is_resized: &bool| has("lbound") || has("ubound") || is_resized && has("size");
         names_in(text).find(|name| self.moved_arrays.get(unqualified_name(name)).is_some_and(is_changed))
@@ -380,6 +379,6 @@ impl<'s> EditedValues<'s> {
         };
         let variable = Variable::read_in(unit, text).find(is_edited);
         let variable = variable.map(|variable| format!("'{}'", variable.name.trim_start_matches('%')));
-        self.shifted_bound(text).map(|array| format!("a bound of '{array}'")).or(variable)
+        self.inquired_array(text).map(|array| format!("a bound of '{array}'")).or(variable)
     }
 }

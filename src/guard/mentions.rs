@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use camfort_project::workspace::FileView;
 use camfort_source::{LineRole, Span, is_name_byte, line_role};
-use camfort_syntax::{GenericSpec, StatementKind, Tree, UnitKind, UseItem};
+use camfort_syntax::{StatementKind, Tree, UnitKind, UseItem};
 use rustc_hash::FxHashMap;
 
 use super::changes::ChangedArrays;
@@ -84,10 +84,8 @@ fn use_renamings(tree: &Tree) -> FxHashMap<&str, &str> {
     let mut renamings = FxHashMap::default();
     for statement in &tree.statements {
         let StatementKind::Use { items, .. } = &statement.kind else { continue };
-        for UseItem { local, remote } in items {
-            if let (GenericSpec::Name(local), Some(GenericSpec::Name(remote))) = (local, remote) {
-                renamings.insert(tree.names.text(local.name), tree.names.text(remote.name));
-            }
+        for (local, remote) in items.iter().filter_map(UseItem::renaming) {
+            renamings.insert(tree.names.text(local.name), tree.names.text(remote.name));
         }
     }
     renamings

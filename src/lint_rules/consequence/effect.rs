@@ -48,12 +48,21 @@ pub(super) struct ValueTrace<'a, 't> {
     /// The assignments that have been followed.
     traced_assignments: Vec<StatementId>,
     directives: OnceCell<Directives>,
+    logs: OnceCell<Vec<Destination>>,
 }
 
 impl<'a, 't> ValueTrace<'a, 't> {
     pub(super) fn new(file: &'a FileAccesses<'t>, id: UnitId, is_infeasible: &'a dyn Fn(&FaultSite) -> bool) -> Self {
-        let (traced_assignments, directives) = Default::default();
-        ValueTrace { file, tree: file.procedures.tree, unit_id: id, is_infeasible, traced_assignments, directives }
+        let (traced_assignments, directives, logs) = Default::default();
+        ValueTrace {
+            file,
+            tree: file.procedures.tree,
+            unit_id: id,
+            is_infeasible,
+            traced_assignments,
+            directives,
+            logs,
+        }
     }
 
     /// Traces the values of some wrong expressions.
@@ -259,11 +268,14 @@ impl<'a, 't> ValueTrace<'a, 't> {
 
     /// Tests whether a unit is the log, which shows in the file writing to it just before a failure.
     fn is_log(&self, destination: Destination) -> bool {
-        self.tree.statements.iter_enumerated().any(|(id, statement)| {
-            let StatementKind::InputOutput(output) = statement.kind.executed_statement() else { return false };
-            self.formatted_output(id, output).is_some_and(|(other, _)| other == destination)
-                && self.ends_branch_with(id, |last| self.is_failure(last))
-        })
+        let log_of = |id: StatementId| {
+            let StatementKind::InputOutput(output) = self.tree.statements[id].kind.executed_statement() else {
+                return None;
+            };
+            Some(self.formatted_output(id, output)?.0)
+                .filter(|_| self.ends_branch_with(id, |last| self.is_failure(last)))
+        };
+        self.logs.get_or_init(|| self.tree.statements.indices().filter_map(log_of).collect()).contains(&destination)
     }
 
     /// Tests whether a statement is in a short branch whose last statement `is_wanted` accepts.

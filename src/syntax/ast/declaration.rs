@@ -281,6 +281,16 @@ pub struct UseItem {
     pub remote: Option<GenericSpec>,
 }
 
+impl UseItem {
+    /// Returns the local name and the name in the module, if the item renames something other than an operator.
+    pub fn renaming(&self) -> Option<(Identifier, Identifier)> {
+        let (GenericSpec::Name(local), Some(GenericSpec::Name(remote))) = (&self.local, &self.remote) else {
+            return None;
+        };
+        Some((*local, *remote))
+    }
+}
+
 /// A prefix of a subprogram, such as PURE (R1527 prefix-spec). A function's type is stored separately, in
 /// [`super::statement::Subprogram::result_type`].
 #[derive(Clone, PartialEq, Debug)]
