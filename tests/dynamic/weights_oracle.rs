@@ -256,8 +256,8 @@ fn records(sources: &[String], arguments: &[&str], list: &str) -> Vec<Vec<Value>
     records
 }
 
-/// Returns the weights of all terms of the operator that `infer` found for the last computation, if it found one.
-fn inferred_weights(computations: &[Value]) -> Option<Vec<([i64; 2], f64)>> {
+/// Returns the weights of each term of the operator that `infer` found for the last computation, if it found one.
+fn inferred_weights(computations: &[Value]) -> Option<Vec<BTreeMap<[i64; 2], f64>>> {
     let specifications = computations.last()?["specifications"].as_array()?;
     let terms = specifications.iter().find_map(|specification| specification["operator"].as_array())?;
     let entry = |(offsets, weight): (&Value, &Value)| {
@@ -266,10 +266,28 @@ fn inferred_weights(computations: &[Value]) -> Option<Vec<([i64; 2], f64)>> {
         let weight = numerator.parse::<f64>().unwrap() / denominator.parse::<f64>().unwrap();
         ([0, 1].map(|dimension| offsets[dimension].as_i64().unwrap()), weight)
     };
-    let entries = terms
-        .iter()
-        .flat_map(|term| term["offsets"].as_array().unwrap().iter().zip(term["weights"].as_array().unwrap()));
-    Some(entries.map(entry).collect())
+    let weights = |term: &Value| {
+        term["offsets"].as_array().unwrap().iter().zip(term["weights"].as_array().unwrap()).map(entry).collect()
+    };
+    Some(terms.iter().map(weights).collect())
+}
+
+/// Returns whether some weights are a linear combination of terms, by orthogonalising them after the terms.
+fn is_combination(weights: impl Iterator<Item = ([i64; 2], f64)>, terms: &[BTreeMap<[i64; 2], f64>]) -> bool {
+    let mut total = BTreeMap::new();
+    weights.for_each(|(offsets, weight)| *total.entry(offsets).or_default() += weight);
+    let product = |left: &BTreeMap<[i64; 2], f64>, right: &BTreeMap<[i64; 2], f64>| {
+        left.iter().filter_map(|(offsets, weight)| Some(weight * right.get(offsets)?)).sum::<f64>()
+    };
+    let mut vectors = [terms, &[total]].concat();
+    for index in 0..terms.len() {
+        let (basis, later_vectors) = vectors[index..].split_first_mut().unwrap();
+        for vector in later_vectors.iter_mut().filter(|_| product(basis, basis) > 1e-18) {
+            let factor = product(vector, basis) / product(basis, basis);
+            basis.iter().for_each(|(&offsets, weight)| *vector.entry(offsets).or_default() -= factor * weight);
+        }
+    }
+    are_equal(vectors.pop().unwrap(), [])
 }
 
 pub fn operators_have_the_weights_that_kernels_compute() {
@@ -283,16 +301,15 @@ pub fn operators_have_the_weights_that_kernels_compute() {
     let plain: Vec<String> = kernels.iter().map(|kernel| source(kernel, "k", "")).collect();
     let mut inferred_count = 0;
     for (number, computations) in records(&plain, &["infer", "--report"], "computations").iter().enumerate() {
+        let Some(terms) = inferred_weights(computations) else { continue };
+        let measured = measurements[number].iter().flat_map(BTreeMap::clone);
         // After a slip, the best name may have a named constant as a symbolic factor, whose value it does not state.
         let has_constants = kernels[number].terms.iter().any(|term| matches!(term.form, Form::NamedConstants));
-        let Some(weights) = inferred_weights(computations).filter(|_| number < count || !has_constants) else {
-            continue;
+        let is_right = match number >= count && has_constants {
+            true => is_combination(measured, &terms),
+            false => are_equal(terms.into_iter().flatten(), measured),
         };
-        assert!(
-            are_equal(weights, measurements[number].iter().flatten().map(|(offsets, weight)| (*offsets, *weight))),
-            "{}\n{computations:?}",
-            plain[number]
-        );
+        assert!(is_right, "{}\n{computations:?}", plain[number]);
         inferred_count += usize::from(number < count);
     }
     assert!(inferred_count * 10 >= count * 8, "infer names only {inferred_count} of {count} kernels");

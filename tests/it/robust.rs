@@ -64,11 +64,12 @@ fn kept_files() {
         run_command(&["requires"], &path);
         run_command(&["shapes", "--possible"], &path);
         let printed = run(&path);
-        let expects_spec = ["nul_bytes", "self_include", "recursive_macro", "circular_modules"];
-        let stem = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        if expects_spec.contains(&stem.as_str()) {
-            assert!(printed.contains("(dim=1, at=-1/2) :: a"), "{stem}: {printed}");
-        }
+        let operator = match path.file_stem().and_then(|stem| stem.to_str()) {
+            Some("nul_bytes" | "circular_modules") => "2*interp",
+            Some("self_include" | "recursive_macro") => "diff",
+            _ => continue,
+        };
+        assert!(printed.contains(&format!("stencil {operator}(dim=1, at=-1/2) :: a")), "{}: {printed}", path.display());
     }
 }
 

@@ -128,6 +128,8 @@ fn rounded_decimals_are_simple_fractions() {
     let simple = [0.083333333, -0.666666, 2.0 / 3.0, 0.1 * 3.0, 1.171875, 0.3333, 9.81, 86400.0];
     assert_eq!(simple.map(fraction), ["1/12", "-2/3", "2/3", "3/10", "75/64", "3333/10000", "981/100", "86400"]);
     assert_eq!([0.0651042, 2.84722, 1.196289, 0.0797526].map(fraction), ["25/384", "205/72", "1225/1024", "245/3072"]);
+    // A mistyped 1/12 must not pass for it.
+    assert_eq!(fraction(0.083833333), "503/6000");
     let other = [0.577215665, std::f64::consts::PI, 9.80665, 1e-20, 1e30, f64::NAN, f64::INFINITY];
     assert_eq!(other.map(fraction), [""; 7]);
 }
