@@ -64,7 +64,7 @@ pub struct InferenceCounts {
     /// The number of computations in which no index is non-linear, read from an array or computed by a function.
     linear_computations: usize,
     /// The number of computations that are not annotated because they read no neighbour.
-    skipped_computations: usize,
+    pointwise_computations: usize,
     /// The number of arrays without a specification in the other computations.
     omitted_arrays: usize,
     /// The number of inferred specification lines.
@@ -84,7 +84,7 @@ impl Additive for InferenceCounts {
         self.fully_specified += other.fully_specified;
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
-        self.skipped_computations += other.skipped_computations;
+        self.pointwise_computations += other.pointwise_computations;
         self.omitted_arrays += other.omitted_arrays;
         self.insertions += other.insertions;
         self.changed_claims += other.changed_claims;
@@ -112,7 +112,7 @@ impl InferenceCounts {
             linear_computations: count(|computation| !computation.unspecified.iter().any(is_not_linear)),
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
-            skipped_computations: count(is_left_alone),
+            pointwise_computations: count(is_left_alone),
             omitted_arrays: computations
                 .iter()
                 .filter(|computation| !is_left_alone(computation))
@@ -130,11 +130,11 @@ impl InferenceCounts {
 
     /// Returns the lines that account for the remaining computations, and for the arrays without a specification.
     pub fn omissions_text(&self, shows_reasons: bool) -> String {
-        let remaining_count = self.computations - self.specified_computations - self.skipped_computations;
+        let remaining_count = self.computations - self.specified_computations - self.pointwise_computations;
         let hint = if shows_reasons { "" } else { " (--report --why gives the reasons)" };
-        let scope = if self.skipped_computations > 0 { "remaining " } else { "" };
+        let scope = if self.pointwise_computations > 0 { "remaining " } else { "" };
         let lines = [
-            (self.skipped_computations, "pointwise computation", "left alone", " (--all covers these too)"),
+            (self.pointwise_computations, "pointwise computation", "left alone", " (--all covers these too)"),
             (remaining_count, "other computation", "without any specification", ""),
             (self.omitted_arrays, "array", &format!("without a specification, over all {scope}computations"), hint),
         ];

@@ -77,7 +77,7 @@ impl StencilOptions {
 }
 
 /// How much of a file to analyse for array computations.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AnalysisDepth {
     /// The computations on the lines that have a specification. This is enough to confirm one, but not to explain a
     /// failure or to find the computation of a whole construct.
@@ -86,7 +86,7 @@ pub enum AnalysisDepth {
     Specified,
     /// All computations.
     Computations,
-    /// Like `Inference`, but a computation that is evidently pointwise and has no specification lists no arrays.
+    /// Like `Inference`, but a computation that is evidently pointwise and has no specification may list no arrays.
     StencilInference,
     /// All computations, with their inferred specifications.
     Inference,
@@ -142,7 +142,8 @@ impl Stencils {
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
     ) -> StencilFile<'v> {
-        let (paper_mode, needs_all_units) = (self.options.paper, depth > AnalysisDepth::Specified);
+        let (paper_mode, needs_all_units) =
+            (self.options.paper, !matches!(depth, AnalysisDepth::Lines | AnalysisDepth::Specified));
         let is_analysed = needs_all_units || !attach::specified_spans(view.tree()).is_empty();
         let analysed_view = if is_analysed && !paper_mode { view.in_any_build() } else { view.clone() };
         let mut file = self.read_comments_as(view, analysed_view.clone(), context);
@@ -153,6 +154,7 @@ impl Stencils {
             file.specifications.attached.iter().map(|attachment| attachment.statement).collect();
         let any_build = context.summaries.in_any_build();
         let library = if paper_mode { &context.summaries } else { &any_build };
+        // A specification above a construct also concerns the pointwise statements in it.
         let has_construct = || file.specifications.attached.iter().any(|attachment| attachment.construct_end.is_some());
         let selection = match depth {
             AnalysisDepth::Lines => Selection::SpecifiedLines,
@@ -172,7 +174,7 @@ impl Stencils {
             openmp_build.iter().for_each(|build| build.withdraw_changed(computation));
         };
         file.computations.iter_mut().for_each(withdraw_build_dependent);
-        if depth >= AnalysisDepth::StencilInference {
+        if matches!(depth, AnalysisDepth::StencilInference | AnalysisDepth::Inference) {
             let options = self.options.inference_options();
             file.inference = infer::infer(file.view.tree(), &file.computations, options, &self.drafts);
         }
@@ -240,7 +242,7 @@ impl Stencils {
             file.check_input(&file.scopes()),
             &mut self.solver(),
             request,
-            file.configured_view.front_end_findings_with(file.view.names()),
+            file.configured_view.front_end_findings_beside(&file.view),
         )
     }
 }

@@ -1,6 +1,6 @@
 //! `check` accepts the comments of `infer` under the macros of any build, and no others that a build would violate.
 
-use crate::common::Folder;
+use crate::common::{Folder, root};
 
 /// Returns a subroutine with `head` before it, and `body` in its loop.
 fn kernel(head: &str, body: &str) -> String {
@@ -155,4 +155,31 @@ fn code_that_the_analysis_does_not_see_leaves_an_index_unknown() {
     assert_eq!(specified_arrays(&[("s.F90", &text), ("o.F90", renaming)], &["-DA"]), "m");
     let default = "#ifndef R\n#define R 1\n#endif\nmodule o\ninteger, parameter :: reach = R\nend\n";
     assert_eq!(specified_arrays(&[("s.F90", &text), ("o.F90", default)], &["-DR=2"]), "m");
+}
+
+#[test]
+fn a_constant_of_a_module_in_the_same_file_may_depend_on_the_build() {
+    let module = format!("{HEADER}\nmodule reach\n  integer, parameter :: width = WIDTH\nend module");
+    let text = kernel(&module, "b(i) = a(i+k) + m(i-1)").replace("  real", "  use reach, only: k => width\n  real");
+    let header = "#ifdef WIDE\n#define WIDTH 2\n#else\n#define WIDTH 1\n#endif\n";
+    assert_eq!(specified_arrays(&[("s.F90", &text), ("h.h", header)], &["-DWIDE"]), "m");
+}
+
+#[test]
+fn a_module_that_only_another_build_has_is_missing() {
+    let user = "#ifndef X\nmodule user\n  use extra\nend module\n#endif";
+    let text = kernel(user, "!= stencil diff(dim=1, at=1/2) :: a\nb(i) = a(i+1) - a(i)");
+    let folder = Folder::with(&[("s.F90", &text), ("extra.F90", "#ifdef X\nmodule extra\nend module\n#endif\n")]);
+    assert!(folder.run(&["check", "-v"]).output.contains("Module 'extra' was not found"));
+}
+
+/// `infer` skips the arrays of pointwise statements, unless an option such as `--statistics` needs them.
+#[test]
+fn skipping_pointwise_statements_changes_no_comment() {
+    let folder = Folder::with(&[("s.f90", &kernel("", "if (a(i+1) > 0) x = a(i)"))]);
+    let directories = ["tests/fixtures/infer", "tests/fixtures/slips", "tests/fixtures/reasons", "corpus/examples"];
+    for path in directories.map(|directory| root().join(directory)).into_iter().chain([folder.path("")]) {
+        let diff = |option: &str| folder.run(&["infer", "--diff", "--isolated", option, path.to_str().unwrap()]).output;
+        assert_eq!(diff("--no-cache"), diff("--statistics"), "{}", path.display());
+    }
 }

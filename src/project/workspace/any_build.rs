@@ -6,13 +6,14 @@
 
 use std::sync::Arc;
 
+use camfort_diagnostics::Finding;
 use camfort_semantics::flow::assignment_of;
-use camfort_semantics::names;
+use camfort_semantics::names::{self, NameNote};
 use camfort_source::{Configuration, MacroForm, VaryingMacros};
 use camfort_syntax::Tree;
 
-use super::reading;
 use super::view::FileView;
+use super::{front_end, reading};
 
 impl<'p> FileView<'p> {
     /// Returns the macros whose expansion depends on the build. They are the same in all configurations of the file.
@@ -56,6 +57,16 @@ impl<'p> FileView<'p> {
             resolved
         });
         view
+    }
+
+    /// Returns [`FileView::front_end_findings`]. `reading` is this view or its build-independent reading, whose names
+    /// nearly always have the same notes and save a second resolution.
+    pub fn front_end_findings_beside(&self, reading: &FileView<'_>) -> Vec<Finding> {
+        // The build-independent reading may find more modules, and more cycles among them.
+        let notes = &reading.names().notes;
+        let is_same = notes.iter().all(|(_, note)| matches!(note, NameNote::ModuleNotFound(_)))
+            && notes.len() == names::missing_modules(self.tree(), self.project().index_in(self.configuration())).len();
+        front_end::findings(self.tree(), if is_same { reading.names() } else { self.names() }, self.project())
     }
 
     /// Returns the tree in which the macros `arrays` are not expanded, and fypp's `${…}$` in assignments are

@@ -296,13 +296,7 @@ impl<'p> FileView<'p> {
 
     /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
     pub fn front_end_findings(&self) -> Vec<Finding> {
-        self.front_end_findings_with(self.names())
-    }
-
-    /// Like [`FileView::front_end_findings`], but takes the names from another reading of the same text, so that they
-    /// are not resolved twice.
-    pub fn front_end_findings_with(&self, names: &Resolved) -> Vec<Finding> {
-        front_end::findings(self.tree(), names, self.project)
+        front_end::findings(self.tree(), self.names(), self.project)
     }
 
     /// Returns whether `edited_text`, a copy of the file with changed comments, has the same statements in every

@@ -6,6 +6,8 @@
 //! 4. Each name in each statement is looked up, and imported or implicitly declared if necessary. Its use is recorded.
 //! 5. The recorded uses decide what the undeclared names are.
 
+use std::collections::BTreeSet;
+
 use camfort_source::Span;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use camfort_syntax::*;
@@ -76,8 +78,8 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     resolution.resolved
 }
 
-/// Returns the names in the [`NameNote::ModuleNotFound`] notes of a file, without resolving it. A name may be repeated.
-pub fn missing_modules(tree: &Tree, index: &ModuleIndex) -> Vec<String> {
+/// Returns the names in the [`NameNote::ModuleNotFound`] notes of a file, without resolving it.
+pub fn missing_modules(tree: &Tree, index: &ModuleIndex) -> BTreeSet<String> {
     let (own_modules, hosts): (Vec<_>, Vec<_>) =
         tree.units.iter().filter_map(|unit| summary_name(tree, unit.opening)).unzip();
     let used_modules = tree.statements.iter().filter_map(|statement| {
@@ -85,8 +87,10 @@ pub fn missing_modules(tree: &Tree, index: &ModuleIndex) -> Vec<String> {
         Some(tree.names.text(module.name).to_owned())
     });
     let index = index.for_file(&tree.source.texts.root().path, Vec::new());
-    let is_missing = |name: &String| !own_modules.contains(name) && index.use_target(name) == UseTarget::Missing;
-    used_modules.chain(hosts.into_iter().flatten()).filter(is_missing).collect()
+    let is_missing = |name: &String| index.use_target(name) == UseTarget::Missing;
+    let missing_hosts =
+        hosts.into_iter().flatten().filter(|host| !matches!(index.use_target(host), UseTarget::Module(_)));
+    used_modules.filter(is_missing).chain(missing_hosts).filter(|name| !own_modules.contains(name)).collect()
 }
 
 impl Resolution<'_> {

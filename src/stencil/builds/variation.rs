@@ -12,7 +12,9 @@ use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
 use camfort_source::{LineRole, LogicalStatement, MacroForm, SourceForm, Span, VaryingMacros, line_role};
 use camfort_syntax::{DoControl, Name, StatementId, StatementKind, Tree};
+use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
+use smallvec::SmallVec;
 
 use super::combinations::scope;
 use super::{assigned_names, lower_case, word_ranges};
@@ -35,15 +37,15 @@ enum VaryingText {
 /// The dependence of one statement on the build.
 #[derive(Default)]
 struct StatementVariation {
-    /// The lower-case names in the macros that the statement uses, directly or through its scalars.
-    inner_names: BTreeSet<String>,
+    /// The varying macros that the statement uses, directly or through its scalars, numbered in alphabetical order.
+    macros: FixedBitSet,
     texts: Vec<(Span, VaryingText)>,
 }
 
 /// The dependence of a scalar, a constant or a procedure on the build.
 #[derive(Default)]
 struct NameVariation {
-    inner_names: BTreeSet<String>,
+    macros: FixedBitSet,
     /// Whether a subscript or a read that uses the name may differ between builds.
     has_varying_value: bool,
 }
@@ -51,12 +53,15 @@ struct NameVariation {
 impl NameVariation {
     /// Adds the dependence of a statement that defines the name, and returns whether anything was new.
     fn add(&mut self, statement: &StatementVariation, has_varying_value: bool) -> bool {
-        let old_state = (self.inner_names.len(), self.has_varying_value);
-        self.inner_names.extend(statement.inner_names.iter().cloned());
+        let is_new = !statement.macros.is_subset(&self.macros) || has_varying_value && !self.has_varying_value;
+        self.macros.union_with(&statement.macros);
         self.has_varying_value |= has_varying_value;
-        old_state != (self.inner_names.len(), self.has_varying_value)
+        is_new
     }
 }
+
+/// The position and the form of each varying macro.
+type MacrosByName<'m> = FxHashMap<&'m [u8], (usize, MacroForm)>;
 
 /// The dependence of a file's statements on the build.
 pub(crate) struct Variations<'v> {
@@ -81,10 +86,14 @@ impl<'v> Variations<'v> {
             .collect();
         let (procedures, statements, value_texts) = Default::default();
         let mut variations = Variations { tree, resolved, macros, symbols, procedures, statements, value_texts };
-        let (mut pending, mentions) = variations.first_statements();
+        let all_macros = Arc::clone(&variations.macros);
+        let macros =
+            all_macros.iter().enumerate().map(|(position, (name, found))| (name.as_bytes(), (position, found.form)));
+        let macros: MacrosByName<'_> = macros.collect();
+        let (mut pending, mentions) = variations.index_statements(&macros);
         while let Some(id) = pending.pop_first() {
-            let variation = variations.scan(id);
-            if !variation.inner_names.is_empty() || !variation.texts.is_empty() {
+            let variation = variations.scan(id, &macros);
+            if !variation.macros.is_clear() || !variation.texts.is_empty() {
                 let changed_names = variations.record_definitions(id, &variation);
                 pending.extend(changed_names.iter().filter_map(|name| mentions.get(name)).flatten());
                 variations.statements.insert(id, variation);
@@ -99,25 +108,25 @@ impl<'v> Variations<'v> {
     }
 
     /// Returns the statements that may vary by themselves, and the statements that mention each name.
-    fn first_statements(&self) -> (BTreeSet<StatementId>, FxHashMap<Name, Vec<StatementId>>) {
-        let (tree, mut mentions, mut name) = (self.tree, FxHashMap::<Name, Vec<_>>::default(), String::new());
+    fn index_statements(
+        &self,
+        macros: &MacrosByName<'_>,
+    ) -> (BTreeSet<StatementId>, FxHashMap<Name, Vec<StatementId>>) {
+        let (tree, mut mentions) = (self.tree, FxHashMap::<Name, Vec<_>>::default());
         let may_vary = |&id: &StatementId| tree.source.is_fypp || has_missing_part(tree, id);
         let mut statements: BTreeSet<StatementId> = tree.statements.indices().filter(may_vary).collect();
         if statements.is_empty() && self.macros.is_empty() && self.symbols.is_empty() {
             return (statements, mentions);
         }
-        let macros: FxHashSet<&str> = self.macros.keys().map(String::as_str).collect();
         for id in tree.statements.indices() {
             let text = tree.source.texts.bytes(written_span(tree, id));
             // A declaration matters only if it defines a value.
             if matches!(tree.statements[id].kind, StatementKind::TypeDeclaration(_)) && !text.contains(&b'=') {
                 continue;
             }
-            for word in word_ranges(text).filter_map(|word| str::from_utf8(&text[word]).ok()) {
-                statements.extend(macros.contains(word).then_some(id));
-                word.clone_into(&mut name);
-                name.make_ascii_lowercase();
-                if let Some(name) = tree.names.get(&name) {
+            for word in word_ranges(text).map(|word| &text[word]) {
+                statements.extend(macros.contains_key(word).then_some(id));
+                if let Some(name) = name_of(tree, word) {
                     mentions.entry(name).or_default().push(id);
                 }
             }
@@ -137,10 +146,13 @@ impl<'v> Variations<'v> {
         let id = computation.statement;
         let last = if computation.shared_arrays.is_empty() { id + 1 } else { statements_on_line(self.tree, id).end };
         let on_left = (id.raw()..last.raw()).find_map(|id| self.obstacle_on_left(StatementId::from_raw(id)));
-        let inner_names = self.statements.get(&id).map(|variation| &variation.inner_names);
         let in_macro = |access: &ArrayAccess| {
-            let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
-            inner_names?.contains(&name).then_some((Reason::InsideMacro, self.tree.statements[id].span))
+            let (used_macros, name) =
+                (&self.statements.get(&id)?.macros, access.spelling.rsplit('%').next()?.to_ascii_lowercase());
+            let mut macros = self.macros.values().enumerate().filter(|(position, _)| used_macros.contains(*position));
+            macros
+                .any(|(_, used)| used.inner_names.contains(&name))
+                .then_some((Reason::InsideMacro, self.tree.statements[id].span))
         };
         if computation.formula.as_ref().is_ok_and(|formula| self.affects_weights(&formula.formula)) {
             computation.formula = Err(Obstacle::DependsOnBuild);
@@ -227,7 +239,7 @@ impl<'v> Variations<'v> {
     }
 
     /// Returns the dependence of a statement on the macros, and on the names that are known to vary.
-    fn scan(&self, id: StatementId) -> StatementVariation {
+    fn scan(&self, id: StatementId, macros: &MacrosByName<'_>) -> StatementVariation {
         let statement_span = written_span(self.tree, id);
         let text = self.tree.source.texts.bytes(statement_span);
         let span = |start: usize, end: usize| {
@@ -237,20 +249,18 @@ impl<'v> Variations<'v> {
         let mut variation = StatementVariation::default();
         for word in word_ranges(text) {
             let (spelling, rest) = (&text[word.clone()], &text[word.end..]);
-            let varying_macro = str::from_utf8(spelling).ok().and_then(|name| self.macros.get(name));
-            let (inner_names, kind) = match (varying_macro, self.name_variation(id, spelling)) {
-                (Some(varying_macro), _) => {
-                    let kind = match varying_macro.form {
-                        MacroForm::Element { .. } => None,
-                        MacroForm::Alias => Some(VaryingText::Alias),
-                        MacroForm::Other => Some(VaryingText::Value),
-                    };
-                    (&varying_macro.inner_names, kind)
+            let kind = if let Some(&(position, form)) = macros.get(spelling) {
+                variation.macros.grow_and_insert(position);
+                match form {
+                    MacroForm::Element { .. } => None,
+                    MacroForm::Alias => Some(VaryingText::Alias),
+                    MacroForm::Other => Some(VaryingText::Value),
                 }
-                (None, Some(name)) => (&name.inner_names, name.has_varying_value.then_some(VaryingText::Value)),
-                (None, None) => continue,
+            } else {
+                let Some(name) = self.name_variation(id, spelling) else { continue };
+                variation.macros.union_with(&name.macros);
+                name.has_varying_value.then_some(VaryingText::Value)
             };
-            variation.inner_names.extend(inner_names.iter().cloned());
             let list_length = if kind == Some(VaryingText::Value) { list_length(rest) } else { 0 };
             variation.texts.extend(kind.map(|kind| (span(word.start, word.end + list_length), kind)));
         }
@@ -263,7 +273,7 @@ impl<'v> Variations<'v> {
     }
 
     fn name_variation(&self, id: StatementId, spelling: &[u8]) -> Option<&NameVariation> {
-        let name = self.tree.names.get(&lower_case(spelling))?;
+        let name = name_of(self.tree, spelling)?;
         let variation = self.procedures.get(&name).or_else(|| self.symbols.get(&self.resolved.symbol_at(id, name)?))?;
         // The value that a variable had before does not matter in its own loop.
         let mut enclosing = self.tree.construct_ids_around(id);
@@ -287,7 +297,7 @@ impl<'v> Variations<'v> {
             changed_names
                 .extend(self.procedures.entry(name).or_default().add(variation, may_change_reads).then_some(name));
         }
-        let defined_symbols: Vec<SymbolId> = match assignment {
+        let mut defined_symbols: Vec<SymbolId> = match assignment {
             Some((target, ..)) => {
                 let symbol = target.parts.first().and_then(|part| resolved.symbol_at(id, part.name.name));
                 let is_scalar = |&symbol: &SymbolId| target.parts.len() == 1 && resolved.symbol(symbol).shape.is_none();
@@ -306,6 +316,18 @@ impl<'v> Variations<'v> {
                     .collect()
             }
         };
+        // The other units of the file see the values that a module's constants have in this build.
+        if let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)) {
+            let names =
+                Vec::from_iter(defined_symbols.iter().map(|&symbol| tree.names.text(resolved.symbol(symbol).name)));
+            let constants = resolved.symbols().enumerate().filter(|(_, symbol)| {
+                !names.is_empty() && symbol.use_associated && matches!(symbol.kind, SymbolKind::Parameter(_))
+            });
+            defined_symbols.extend(constants.map(|(index, _)| SymbolId::from_usize(index)).filter(|&symbol| {
+                let origin = resolved.origin(tree, symbol);
+                origin.is_some_and(|origin| origin.module == tree.names.text(module) && names.contains(&origin.name))
+            }));
+        }
         for symbol_id in defined_symbols {
             let symbol = resolved.symbol(symbol_id);
             let has_varying_value = if matches!(symbol.kind, SymbolKind::StatementFunction { .. }) {
@@ -367,6 +389,13 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
             && symbol.type_.is_some_and(|type_| type_.is_integer())
     });
     scalars.map(|(index, _)| SymbolId::from_usize(index))
+}
+
+/// Returns the name that a word of source text spells, if the tree has it.
+fn name_of(tree: &Tree, word: &[u8]) -> Option<Name> {
+    let mut word = SmallVec::<[u8; 64]>::from_slice(word);
+    word.make_ascii_lowercase();
+    tree.names.get(str::from_utf8(&word).ok()?)
 }
 
 /// Returns whether a missing include file lies among the continuation lines of a statement.

@@ -171,8 +171,8 @@ pub struct Computation {
     pub is_root: bool,
     /// Whether the statement is a root although no read of it varies with a DO variable or a section.
     pub is_origin_root: bool,
-    /// Whether the computation is a root that evidently reads no neighbour, is alone on its line, and has no
-    /// specification.
+    /// Whether the computation is a root that evidently reads no neighbour, is the only computation on its line,
+    /// and has no specification.
     pub is_pointwise: bool,
     /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,

@@ -175,12 +175,11 @@ pub(super) fn describe(
     let has_origins = unit.uses_origins
         && (reads_neighbour || left.bases().any(|(_, index)| index.kind == BaseKind::Moving && index.name.is_some()));
     let implied_arrays = (0..arrays.len()).filter(|&index| {
-        let is_pointwise = !arrays[index].as_ref().is_ok_and(ArrayAccess::reads_neighbour);
+        let is_in_place = !arrays[index].as_ref().is_ok_and(ArrayAccess::reads_neighbour);
         let is_elsewhere = by_array[index].iter().all(|contribution| contribution.position != root.position);
         by_array[index][0].read.is_alias
             || is_elsewhere
-                && (!root.is_assignment
-                    || has_origins && is_pointwise && supplies_origins(unit, root, &by_array[index]))
+                && (!root.is_assignment || has_origins && is_in_place && supplies_origins(unit, root, &by_array[index]))
     });
     Computation {
         statement,

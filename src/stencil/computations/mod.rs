@@ -172,6 +172,7 @@ fn unit_computations(
             let is_pointwise = !paper_mode
                 && !specified_statements.contains(&statement)
                 && is_alone_on_line(statement)
+                && !has_specifiable_operands(&tree.statements[statement].kind)
                 && describe::is_pointwise(unit, root);
             let computation = match is_pointwise && selection == Selection::Stencils {
                 true => describe::describe(unit, None, root, &[], false),

@@ -36,7 +36,7 @@ impl ArraySource {
 }
 
 impl Inference {
-    /// Returns the computations that `infer --all` annotates.
+    /// Returns the computations that `infer --all` annotates. It leaves none alone for being pointwise.
     pub(crate) fn roots(mut self) -> Self {
         self.computations.retain(|computation| computation.is_root);
         self.computations.iter_mut().for_each(|computation| computation.is_pointwise = false);
