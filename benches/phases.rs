@@ -75,15 +75,7 @@ fn phases(criterion: &mut Criterion) {
         });
         group.bench_function("flow and access", |bencher| {
             let count_computations = |(tree, resolved)| {
-                computations::computations(
-                    tree,
-                    resolved,
-                    false,
-                    &BTreeSet::new(),
-                    &computations::NoLibrary,
-                    computations::Selection::All,
-                )
-                .len()
+                computations::computations(tree, resolved, &BTreeSet::new(), computations::Request::ALL).len()
             };
             bencher.iter(|| trees.iter().zip(&resolved).map(count_computations).sum::<usize>());
         });

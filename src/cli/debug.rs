@@ -14,6 +14,7 @@ use camfort_project::workspace::{Driver, OtherFiles, Project, files};
 use camfort_semantics::{flow, procedures};
 use camfort_shapes::Shapes;
 use camfort_stencil::computations;
+use camfort_stencil::computations::Request;
 use camfort_syntax::print::{tree_text, unparse};
 
 use super::Exit;
@@ -67,10 +68,8 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
                 &computations::computations(
                     tree,
                     resolved,
-                    paper_mode,
                     &BTreeSet::new(),
-                    library,
-                    computations::Selection::All,
+                    Request { paper_mode, library, ..Request::ALL },
                 ),
             )
         }

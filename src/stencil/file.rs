@@ -14,7 +14,7 @@ use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{
     self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch, describe_as_specified,
 };
-use super::computations::{self, Computation, FileReadSummaries, Selection, SummaryLibrary};
+use super::computations::{self, Computation, FileReadSummaries, Request, Selection, SummaryLibrary};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
 use super::spec::CommentLayout;
@@ -142,6 +142,17 @@ impl Stencils {
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
     ) -> StencilFile<'v> {
+        self.analyse_units(view, context, depth, &|_| true)
+    }
+
+    /// Like [`Stencils::analyse_file`], but omits the units without a specification that `is_wanted` rejects.
+    pub(crate) fn analyse_units<'v>(
+        &'v self,
+        view: &'v FileView<'v>,
+        context: &'v Context<'_, FileReadSummaries>,
+        depth: AnalysisDepth,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> StencilFile<'v> {
         let (paper_mode, needs_all_units) =
             (self.options.paper, !matches!(depth, AnalysisDepth::Lines | AnalysisDepth::Specified));
         let is_analysed = needs_all_units || !attach::specified_spans(view.tree()).is_empty();
@@ -163,7 +174,12 @@ impl Stencils {
             AnalysisDepth::Computations | AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
         };
         let analyse = |view: &FileView<'_>, specified_statements: &BTreeSet<_>| {
-            computations::computations(view.tree(), view.names(), paper_mode, specified_statements, library, selection)
+            computations::computations(
+                view.tree(),
+                view.names(),
+                specified_statements,
+                Request { paper_mode, selection, is_wanted, library },
+            )
         };
         file.computations = analyse(&analysed_view, &specified_statements);
         let builds = (!paper_mode && !file.computations.is_empty())

@@ -48,6 +48,10 @@ impl<K, T> Default for OnceMap<K, T> {
 }
 
 impl<K: Eq + Hash, T: Clone> OnceMap<K, T> {
+    pub(super) fn get(&self, key: &K) -> Option<T> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key)?.get().cloned()
+    }
+
     pub(super) fn get_or_init(&self, key: K, compute: impl FnOnce() -> T) -> T {
         let cell = Arc::clone(self.0.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default());
         cell.get_or_init(compute).clone()

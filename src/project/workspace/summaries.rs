@@ -54,6 +54,11 @@ impl<T> Default for PerFile<T> {
 }
 
 impl<T> PerFile<T> {
+    /// Returns the value for a file, if it has been computed.
+    pub fn get(&self, file: &Path) -> Option<Arc<T>> {
+        self.0.get(&file.to_path_buf())?.into_inner()
+    }
+
     /// Returns the value for a file, computing it if necessary. `compute` must not use this cache.
     pub fn get_or_compute(&self, file: &Path, compute: impl FnOnce(&Path) -> Option<T>) -> Option<Arc<T>> {
         self.0.get_or_init(file.to_path_buf(), || Traced::new(|| compute(file).map(Arc::new))).into_inner()

@@ -370,7 +370,8 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
     let branches = source.conditionals.iter().filter(|span| !unit_texts.contains(&texts.index_at(span.start)));
     let mut names: Vec<String> =
         branches.flat_map(|&span| code_lines(texts.bytes(span))).flat_map(assigned_names).collect();
-    for line in code_lines(&texts.root().bytes).filter(|_| !macros.is_empty()) {
+    let has_statement_macro = macros.values().any(|varying_macro| varying_macro.form == MacroForm::Other);
+    for line in code_lines(&texts.root().bytes).take_while(|_| has_statement_macro) {
         let Some(first) = word_ranges(line).next() else { continue };
         let (name, rest) = (String::from_utf8_lossy(&line[first.clone()]), &line[first.end..]);
         let (arguments, rest) = rest.split_at(list_length(rest));

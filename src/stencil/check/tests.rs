@@ -35,14 +35,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     let specifications = attach::find_specifications(tree, resolved, modules);
     let specified_statements: BTreeSet<_> =
         specifications.attached.iter().map(|attachment| attachment.statement).collect();
-    let computations = computations::computations(
-        tree,
-        resolved,
-        false,
-        &specified_statements,
-        &computations::NoLibrary,
-        computations::Selection::All,
-    );
+    let computations = computations::computations(tree, resolved, &specified_statements, computations::Request::ALL);
     let inference = Inference::default();
     let scopes = RegionScopes { tree, resolved, modules, regions: &specifications.regions };
     let input = CheckInput {

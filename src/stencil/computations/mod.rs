@@ -70,7 +70,7 @@ use std::collections::BTreeSet;
 use camfort_semantics::flow::{assignment_of, unit_flow};
 use camfort_semantics::names::{ExpressionContext, Resolved};
 use camfort_semantics::procedures::FileProcedures;
-use camfort_syntax::{StatementId, StatementKind, Tree};
+use camfort_syntax::{StatementId, StatementKind, Tree, UnitId};
 
 use crate::indices::{ScalarMemo, ValueContext};
 use contribution::Root;
@@ -90,7 +90,7 @@ pub fn loop_computations(
 ) -> Vec<Computation> {
     let mut computations = Vec::new();
     let is_needed =
-        |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
+        |_, statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
     for_each_unit(tree, resolved, Model::for_loops(paper_mode), library, is_needed, |unit| {
         let describe = |root: &Root| describe::describe(unit, None, root, &describe::group_by_array(unit, root), false);
         computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), false, describe).0);
@@ -112,22 +112,37 @@ pub enum Selection {
     All,
 }
 
-/// Returns the selected computations of a file in source order. `specified_statements` have a specification, and
-/// `library` supplies the summaries of functions in other files.
+/// The computations of a file that are wanted, and the way to describe them.
+#[derive(Clone, Copy)]
+pub struct Request<'r> {
+    pub paper_mode: bool,
+    pub selection: Selection,
+    /// Returns whether a program unit, given as `module::procedure`, is analysed even if it has no specification.
+    pub is_wanted: &'r dyn Fn(&str) -> bool,
+    /// The summaries of the procedures in other files.
+    pub library: &'r dyn SummaryLibrary,
+}
+
+impl Request<'_> {
+    /// The request for all computations of a file on its own.
+    pub const ALL: Self =
+        Request { paper_mode: false, selection: Selection::All, is_wanted: &|_| true, library: &NoLibrary };
+}
+
+/// Returns the requested computations of a file in source order. `specified_statements` have a specification.
 pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
-    paper_mode: bool,
     specified_statements: &BTreeSet<StatementId>,
-    library: &dyn SummaryLibrary,
-    selection: Selection,
+    Request { paper_mode, selection, is_wanted, library }: Request<'_>,
 ) -> Vec<Computation> {
     let may_be_root =
         |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
-    let is_needed = |statements: &[StatementId]| {
-        statements
-            .iter()
-            .any(|&id| specified_statements.contains(&id) || selection >= Selection::Stencils && may_be_root(id))
+    let is_needed = |unit, statements: &[StatementId]| {
+        statements.iter().any(|id| specified_statements.contains(id))
+            || selection >= Selection::Stencils
+                && is_wanted(&tree.unit_path(unit))
+                && statements.iter().any(|&id| may_be_root(id))
     };
     let mut computations = Vec::new();
     let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
@@ -235,7 +250,7 @@ pub fn survey_computations(
 ) -> Vec<SurveyComputation> {
     let mut computations = Vec::new();
     let is_needed =
-        |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
+        |_, statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
     for_each_unit(tree, resolved, Model::for_loops(paper_mode), library, is_needed, |unit| {
         let describe = |root: &Root| forms::survey_computation(unit, root);
         computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), true, describe).0);
@@ -261,13 +276,13 @@ impl Model {
     }
 }
 
-/// Analyses each program unit whose list of statements `is_needed` accepts.
+/// Analyses each program unit that `is_needed` accepts, given its statements.
 fn for_each_unit(
     tree: &Tree,
     resolved: &Resolved,
     model: Model,
     library: &dyn SummaryLibrary,
-    is_needed: impl Fn(&[StatementId]) -> bool,
+    is_needed: impl Fn(UnitId, &[StatementId]) -> bool,
     mut visit: impl FnMut(&UnitContext<'_>),
 ) {
     let procedures = FileProcedures::new(tree, resolved);
@@ -275,7 +290,7 @@ fn for_each_unit(
     let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
         // The computations of a template or generic subprogram depend on its instance.
-        if tree.is_generic(unit) || !is_needed(statements) {
+        if tree.is_generic(unit) || !is_needed(unit, statements) {
             continue;
         }
         let flow = unit_flow(tree, resolved, unit, statements.clone(), summaries.conservative_effects(unit));

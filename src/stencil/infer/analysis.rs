@@ -44,6 +44,8 @@ pub struct Infer {
     omits_pointwise: bool,
     requested_arrays: RequestedArrays,
     inclusions: PerFile<Vec<Inclusion>>,
+    /// The program units in which the primary configuration of each file infers a specification.
+    annotated_units: PerFile<BTreeSet<String>>,
 }
 
 impl Analysis for Infer {
@@ -57,7 +59,7 @@ impl Analysis for Infer {
     fn new(options: InferOptions) -> Self {
         let InferOptions { stencils, filter, neighbours_only, omits_pointwise, requested_arrays } = options;
         let omits_pointwise = omits_pointwise && neighbours_only && requested_arrays.is_empty();
-        let inclusions = PerFile::default();
+        let (inclusions, annotated_units) = Default::default();
         Infer {
             stencils: Stencils::new(stencils),
             filter,
@@ -65,6 +67,7 @@ impl Analysis for Infer {
             omits_pointwise,
             requested_arrays,
             inclusions,
+            annotated_units,
         }
     }
 
@@ -110,8 +113,10 @@ impl Infer {
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,
     ) -> (Inference, CheckedFile) {
+        let wanted_units = self.wanted_units(view);
+        let is_wanted = |unit: &str| wanted_units.as_ref().is_none_or(|units| units.contains(unit));
         let analyse = |depth| {
-            let file = self.stencils.analyse_file(view, context, depth);
+            let file = self.stencils.analyse_units(view, context, depth, &is_wanted);
             (self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None), file)
         };
         // The explanation of a failure draws on all computations.
@@ -119,9 +124,30 @@ impl Infer {
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
-        if !self.neighbours_only {
-            return (file.inference.roots(), checked_file);
+        let inference = if self.neighbours_only {
+            self.selected(view, file.inference, &checked_file)
+        } else {
+            file.inference.roots()
+        };
+        if view.configuration().is_primary() {
+            self.annotated_units.get_or_compute(view.path(), |_| Some(annotated_units(&inference)));
         }
+        (inference, checked_file)
+    }
+
+    /// Returns the units that a further configuration must analyse, or `None` for all. A statement that the primary
+    /// configuration compiles too gets a comment only if both agree on it.
+    fn wanted_units(&self, view: &FileView<'_>) -> Option<BTreeSet<String>> {
+        let added_statements = view.added_statements()?;
+        let mut units = BTreeSet::clone(&*self.annotated_units.get(view.path())?);
+        let units_with_additions: BTreeSet<_> =
+            added_statements.into_iter().filter_map(|id| view.tree().unit_of[id]).collect();
+        units.extend(units_with_additions.into_iter().map(|unit| view.tree().unit_path(unit)));
+        Some(units)
+    }
+
+    /// Returns the specifications of the statements that read a neighbour, and of the requested arrays.
+    fn selected(&self, view: &FileView<'_>, inference: Inference, checked_file: &CheckedFile) -> Inference {
         let (tree, texts) = (view.tree(), view.texts());
         let requests = |path: &Path| self.requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
         let requests: Vec<_> =
@@ -131,8 +157,7 @@ impl Infer {
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
             arrays.is_some_and(|arrays| arrays.contains(&(texts.locate(span).1.line, name.to_owned())))
         };
-        let inference = file.inference.selected_with(&checked_file.covered, is_requested);
-        (inference, checked_file)
+        inference.selected_with(&checked_file.covered, is_requested)
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor
@@ -224,6 +249,11 @@ impl Infer {
         }
         included_files
     }
+}
+
+fn annotated_units(inference: &Inference) -> BTreeSet<String> {
+    let annotated = inference.computations.iter().filter(|computation| !computation.specifications.is_empty());
+    annotated.map(|computation| computation.unit.clone()).collect()
 }
 
 /// Removes the findings that matter only for `check`. For example, a specification in an inactive preprocessor branch

@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use proptest::test_runner::FileFailurePersistence;
 
 use super::*;
-use crate::computations::{NoLibrary, Selection, computations};
+use crate::computations::{Request, computations};
 use crate::spec::{RegionEnvironment, SpecificationLine, denote, parse};
 
 /// Infers the specifications of one assignment in a nest of loops over `i` and `j`.
@@ -25,8 +25,7 @@ fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
     );
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text.clone());
-    let array_computations =
-        computations(view.tree(), view.names(), false, &BTreeSet::new(), &NoLibrary, Selection::All);
+    let array_computations = computations(view.tree(), view.names(), &BTreeSet::new(), Request::ALL);
     let mut inference = infer(
         view.tree(),
         &array_computations,

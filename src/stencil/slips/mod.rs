@@ -17,7 +17,7 @@ use camfort_syntax::visit::{walk_indices, walk_references};
 use camfort_syntax::{ConstructKind, Name, Reference, StatementId, Tree};
 
 use crate::computations::{
-    ArrayAccess, BasedIndex, ClassifiedRead, Computation, GridFormula, NoLibrary, Selection, computations,
+    ArrayAccess, BasedIndex, ClassifiedRead, Computation, GridFormula, Request, Selection, computations,
 };
 use crate::formula::{ElementId, WrittenGroup};
 use crate::rules;
@@ -47,7 +47,9 @@ enum IndexTest {
 /// Returns the findings for one configuration of a file, each with the text of its statement.
 pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
     let (tree, resolved, mut slips) = (view.tree(), view.names(), Vec::new());
-    for computation in computations(tree, resolved, false, &BTreeSet::new(), &NoLibrary, Selection::Stencils) {
+    for computation in
+        computations(tree, resolved, &BTreeSet::new(), Request { selection: Selection::Stencils, ..Request::ALL })
+    {
         let statement = computation.statement;
         let text = || ExpressionContext { tree, resolved, statement }.text(tree.statements[statement].span);
         let findings = (0..computation.arrays.len()).filter_map(|index| slip_finding(tree, &computation, index));
