@@ -166,24 +166,18 @@ impl Stencils {
         let any_build = context.summaries.in_any_build();
         let library = if paper_mode { &context.summaries } else { &any_build };
         // A specification above a construct also concerns the pointwise statements in it.
-        let has_construct = || file.specifications.attached.iter().any(|attachment| attachment.construct_end.is_some());
+        let has_construct = file.specifications.attached.iter().any(|attachment| attachment.construct_end.is_some());
         let selection = match depth {
             AnalysisDepth::Lines => Selection::SpecifiedLines,
             AnalysisDepth::Specified => Selection::SpecifiedUnits,
-            AnalysisDepth::StencilInference if !has_construct() => Selection::Stencils,
+            AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
             AnalysisDepth::Computations | AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
         };
-        let analyse = |view: &FileView<'_>, specified_statements: &BTreeSet<_>| {
-            computations::computations(
-                view.tree(),
-                view.names(),
-                specified_statements,
-                Request { paper_mode, selection, is_wanted, library },
-            )
-        };
-        file.computations = analyse(&analysed_view, &specified_statements);
+        let request = Request { paper_mode, selection, is_wanted, library };
+        file.computations =
+            computations::computations(analysed_view.tree(), analysed_view.names(), &specified_statements, request);
         let builds = (!paper_mode && !file.computations.is_empty())
-            .then(|| (Variations::new(&analysed_view), OpenMpBuild::new(view, &specified_statements, analyse)));
+            .then(|| (Variations::new(&analysed_view), OpenMpBuild::new(view, &specified_statements, request)));
         let withdraw_build_dependent = |computation: &mut Computation| {
             let Some((variations, openmp_build)) = &builds else { return };
             variations.withdraw_dependent(computation);

@@ -176,7 +176,8 @@ fn a_module_that_only_another_build_has_is_missing() {
 /// `infer` skips the arrays of pointwise statements, unless an option such as `--statistics` needs them.
 #[test]
 fn skipping_pointwise_statements_changes_no_comment() {
-    let folder = Folder::with(&[("s.f90", &kernel("", "if (a(i+1) > 0) x = a(i)"))]);
+    let (condition, openmp) = ("if (a(i+1) > 0) x = a(i)", "k = 1\n!$ k = 0\nb(i) = a(i+k) * m(i)");
+    let folder = Folder::with(&[("s.f90", &kernel("", condition)), ("t.f90", &kernel("", openmp))]);
     let directories = ["tests/fixtures/infer", "tests/fixtures/slips", "tests/fixtures/reasons", "corpus/examples"];
     for path in directories.map(|directory| root().join(directory)).into_iter().chain([folder.path("")]) {
         let diff = |option: &str| folder.run(&["infer", "--diff", "--isolated", option, path.to_str().unwrap()]).output;

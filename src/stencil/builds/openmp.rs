@@ -6,7 +6,9 @@ use camfort_project::workspace::FileView;
 use camfort_source::{Span, is_conditional_line};
 use camfort_syntax::{StatementId, Tree};
 
-use crate::computations::{ArrayAccess, Computation, ComputationId, Offsets, Reason, parts_of};
+use crate::computations::{
+    ArrayAccess, Computation, ComputationId, Offsets, Reason, Request, Selection, computations, parts_of,
+};
 use crate::formula::Obstacle;
 
 /// The computations of a file when it is compiled with OpenMP.
@@ -19,12 +21,11 @@ pub(crate) struct OpenMpBuild<'t> {
 }
 
 impl<'t> OpenMpBuild<'t> {
-    /// Analyses a file, or returns `None` if it has no `!$` line. `analyse` returns the computations of a view, given
-    /// its statements with a specification.
+    /// Analyses a file, or returns `None` if it has no `!$` line. `request` is that of the analysis without OpenMP.
     pub(crate) fn new(
         view: &'t FileView<'_>,
         specified_statements: &BTreeSet<StatementId>,
-        analyse: impl Fn(&FileView<'_>, &BTreeSet<StatementId>) -> Vec<Computation>,
+        request: Request<'_>,
     ) -> Option<Self> {
         let (tree, texts) = (view.tree(), view.texts());
         let parallel_view = has_conditional_line(view).then(|| view.in_openmp_build().in_any_build())?;
@@ -36,7 +37,10 @@ impl<'t> OpenMpBuild<'t> {
         let by_start = statements.map(|(id, statement)| (start_of(statement.span), id)).collect();
         let mut build = OpenMpBuild { tree, by_start, computations: Vec::new() };
         let specified_statements = specified_statements.iter().filter_map(|&id| build.counterpart(id)).collect();
-        build.computations = analyse(&parallel_view, &specified_statements);
+        // A statement may be pointwise only with OpenMP, and its arrays must still be compared.
+        let selection = if request.selection == Selection::Stencils { Selection::All } else { request.selection };
+        let (tree, resolved) = (parallel_view.tree(), parallel_view.names());
+        build.computations = computations(tree, resolved, &specified_statements, Request { selection, ..request });
         Some(build)
     }
 

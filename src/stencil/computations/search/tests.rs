@@ -391,7 +391,7 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
         &resolved,
         if paper_mode { Model::Paper } else { Model::Loops },
         &NoLibrary,
-        |_| true,
+        |_, _| true,
         |unit| {
             let mut search = FlowSearch::new(unit);
             let mut all_paths = AllPaths::new(unit);
