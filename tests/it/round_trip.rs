@@ -179,8 +179,21 @@ fn skipping_pointwise_statements_changes_no_comment() {
     let (condition, openmp) = ("if (a(i+1) > 0) x = a(i)", "k = 1\n!$ k = 0\nb(i) = a(i+k) * m(i)");
     let folder = Folder::with(&[("s.f90", &kernel("", condition)), ("t.f90", &kernel("", openmp))]);
     let directories = ["tests/fixtures/infer", "tests/fixtures/slips", "tests/fixtures/reasons", "corpus/examples"];
-    for path in directories.map(|directory| root().join(directory)).into_iter().chain([folder.path("")]) {
-        let diff = |option: &str| folder.run(&["infer", "--diff", "--isolated", option, path.to_str().unwrap()]).output;
-        assert_eq!(diff("--no-cache"), diff("--statistics"), "{}", path.display());
+    for directory in directories {
+        // Most of these files are annotated already, and would give an empty diff.
+        folder.run(&[
+            "infer",
+            "--remove",
+            "--isolated",
+            "--output",
+            directory,
+            root().join(directory).to_str().unwrap(),
+        ]);
+    }
+    for path in directories.into_iter().chain(["."]) {
+        let diff = |option: &str| folder.run(&["infer", "--diff", "--isolated", option, path]).output;
+        let quick_diff = diff("--no-cache");
+        assert!(quick_diff.lines().any(|line| line.starts_with('+') && line.contains("= stencil")), "{path}");
+        assert_eq!(quick_diff, diff("--statistics"), "{path}");
     }
 }
