@@ -13,8 +13,7 @@ use camfort_project::workspace::discovery;
 use camfort_project::workspace::{Driver, OtherFiles, Project, files};
 use camfort_semantics::{flow, procedures};
 use camfort_shapes::Shapes;
-use camfort_stencil::computations;
-use camfort_stencil::computations::Request;
+use camfort_stencil::computations::{self, Request};
 use camfort_syntax::print::{tree_text, unparse};
 
 use super::Exit;
@@ -62,16 +61,8 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
             text.collect::<Vec<_>>().join("\n")
         }
         Phase::Computations => {
-            let (paper_mode, library) = (settings.stencils.paper, &computations::NoLibrary);
-            computations::dump(
-                tree,
-                &computations::computations(
-                    tree,
-                    resolved,
-                    &BTreeSet::new(),
-                    Request { paper_mode, library, ..Request::ALL },
-                ),
-            )
+            let request = Request { paper_mode: settings.stencils.paper, ..Request::ALL };
+            computations::dump(tree, &computations::computations(tree, resolved, &BTreeSet::new(), request))
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());

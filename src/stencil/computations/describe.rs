@@ -85,8 +85,9 @@ pub(super) fn may_have_operator(by_array: &[ArrayReads<'_>]) -> bool {
     })
 }
 
-/// Returns whether the subscripts alone show that a root reads no neighbour and is no boundary rule: each array is read
-/// at one element in this iteration, no subscript has an offset, and the fixed ones all equal those on the left side.
+/// Returns whether the subscripts alone show that a root does not read a neighbour and is not a boundary rule. This
+/// holds if each array is read at one element in this iteration, no subscript has an offset, and all fixed subscripts
+/// equal those on the left side.
 pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
     let has_no_offset = |subscript: &Subscript| match (&subscript.kind, subscript.values()) {
         (SubscriptKind::Aligned { offset, .. }, _) => *offset == Ok(0),
