@@ -6,6 +6,7 @@
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
+use camfort_math::Budget;
 use camfort_math::operator::OperatorSum;
 use camfort_math::region::{DecodedIndex, Direction, Interval, UnionNormalForm};
 use camfort_solve::Solver;
@@ -14,11 +15,15 @@ use camfort_stencil::infer::operator_of;
 use camfort_syntax::{StatementId, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
-use camfort_stencil::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
+use camfort_stencil::attach::{
+    AttachedSpecification, CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span,
+};
 use camfort_stencil::check::{self, CheckInput};
 use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, to_paper_model};
 use camfort_stencil::infer::{Reason, is_included_or_expanded};
-use camfort_stencil::spec::{self, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText};
+use camfort_stencil::spec::{
+    self, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText,
+};
 
 /// The specification comments of a file and of its included files.
 #[derive(Clone, Debug)]
@@ -115,6 +120,18 @@ pub struct ArrayReads {
     pub operator: Option<OperatorSum>,
 }
 
+/// Returns the offsets that a specification denotes for any array, in the paper's model.
+fn paper_region(
+    scopes: &RegionScopes<'_>,
+    attachment: &AttachedSpecification,
+    budget: &mut Budget,
+) -> Option<UnionNormalForm<Interval>> {
+    budget.ensure(spec::MIN_EXPANSION_STEPS);
+    let AttachedSpecification { specification, unit, order, .. } = attachment;
+    let denotation = scopes.denote(&specification.region, MAX_RANK, None, *unit, *order, budget).ok()?;
+    Some(spec::to_paper_model(&denotation.union))
+}
+
 impl FileComments {
     /// Collects the comments of a file.
     pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
@@ -125,6 +142,7 @@ impl FileComments {
             lines: CommentLines::new(&scopes.tree.source.texts, text),
             is_editable: is_editable && scopes.tree.source.texts.is_in_root(whole_span(text)),
         };
+        let budget = &mut Budget::new(MAX_EXPANSION_STEPS);
         let comments = specifications.map(|(number, attachment)| SpecificationComment {
             specification: attachment.specification.clone(),
             location: comment_location(&attachment.text, !is_included_or_expanded(scopes.tree, attachment.statement)),
@@ -134,11 +152,8 @@ impl FileComments {
                 attachment.unit,
                 attachment.order,
             ),
-            region: scopes
-                .denote(&attachment.specification.region, MAX_RANK, None, attachment.unit, attachment.order)
-                .ok()
-                .map(|meaning| spec::to_paper_model(&meaning.union)),
-            claims: check::check_specification_claims(input, number, attachment, solver)
+            region: paper_region(scopes, attachment, budget),
+            claims: check::check_specification_claims(input, number, attachment, solver, budget)
                 .iter()
                 .map(|claim| comment_claim(input, claim))
                 .collect(),

@@ -6,8 +6,9 @@
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
+use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Point, Weights};
-use camfort_math::region::{Budget, Component, IntegerSet, Interval, Scheme, UnionNormalForm};
+use camfort_math::region::{Component, IntegerSet, Interval, Scheme, UnionNormalForm};
 use camfort_source::LineColumn;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;

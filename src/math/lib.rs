@@ -5,6 +5,10 @@
 //!
 //! Start with [`region`] and [`operator`] for stencils, and with [`symbolic`] for bounds and path conditions.
 
+mod budget;
 pub mod operator;
 pub mod region;
+pub mod steps;
 pub mod symbolic;
+
+pub use budget::{Budget, BudgetExhausted};

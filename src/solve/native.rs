@@ -1,7 +1,8 @@
 //! The native decision procedure for sets of offsets. Each set is a union of *boxes*: products of one integer set per
 //! dimension. To compute `left - right`, it subtracts the boxes of `right` from each box of `left`.
 
-use camfort_math::region::{Budget, BudgetExhausted, Component, IntegerSet, UnionNormalForm};
+use camfort_math::region::{Component, IntegerSet, UnionNormalForm};
+use camfort_math::{Budget, BudgetExhausted};
 
 use super::solver::{Answer, Solver, ranks_differ, towards_zero};
 
@@ -16,6 +17,11 @@ impl Native {
     pub fn new(steps: u64) -> Self {
         Native { max_steps: steps }
     }
+
+    /// Returns a solver whose queries all draw on one budget. Its witnesses are not simplified.
+    pub fn within(budget: &mut Budget) -> impl Solver {
+        SharedBudget(budget)
+    }
 }
 
 impl Default for Native {
@@ -28,17 +34,28 @@ impl Default for Native {
 
 impl Solver for Native {
     fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
+        match SharedBudget(&mut Budget::new(self.max_steps)).difference(left, right) {
+            Answer::Witness(witness) => Answer::Witness(towards_zero(witness, left, right)),
+            answer => answer,
+        }
+    }
+}
+
+struct SharedBudget<'b>(&'b mut Budget);
+
+impl Solver for SharedBudget<'_> {
+    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
         if left.rank() != right.rank() {
             return ranks_differ();
         }
-        match left.find_uncovered(right, &mut Budget::new(self.max_steps)) {
+        match left.find_uncovered(right, self.0) {
             Ok(None) => Answer::Empty,
             Ok(Some(uncovered_scheme)) => {
                 let nearest = |component: &Component<IntegerSet>| match component {
                     Component::Within(set) => set.nearest_to_zero(),
                     Component::Unconstrained => 0,
                 };
-                Answer::Witness(towards_zero(uncovered_scheme.components.iter().map(nearest).collect(), left, right))
+                Answer::Witness(uncovered_scheme.components.iter().map(nearest).collect())
             }
             Err(BudgetExhausted) => {
                 Answer::Unknown("the sets of offsets are too irregular for the native solver".to_owned())

@@ -1,6 +1,7 @@
 //! The interface of a solver, and the behaviour that all solvers share.
 
-use camfort_math::region::{Budget, Component, IntegerSet, UnionNormalForm};
+use camfort_math::Budget;
+use camfort_math::region::{Component, IntegerSet, UnionNormalForm};
 
 /// A solver's answer about the difference of two sets.
 #[derive(Clone, PartialEq, Eq, Debug)]

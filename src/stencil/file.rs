@@ -158,6 +158,7 @@ impl Stencils {
         let is_analysed = needs_all_units || !attach::specified_spans(view.tree()).is_empty();
         let analysed_view = if is_analysed && !paper_mode { view.in_any_build() } else { view.clone() };
         let mut file = self.read_comments_as(view, analysed_view.clone(), context);
+        file.depth = depth;
         if !is_analysed {
             return file;
         }
@@ -219,7 +220,16 @@ impl Stencils {
         let specifications = attach::find_specifications(view.tree(), view.names(), modules);
         let (computations, inference) = (Vec::new(), Inference::default());
         let paper = self.options.paper;
-        StencilFile { configured_view, view, modules, specifications, computations, inference, paper }
+        StencilFile {
+            configured_view,
+            view,
+            modules,
+            specifications,
+            computations,
+            inference,
+            paper,
+            depth: AnalysisDepth::Lines,
+        }
     }
 
     /// Returns whether a file that includes `path` compiles the comment in a line of it, in any configuration.
@@ -240,6 +250,7 @@ impl Stencils {
         let request = CheckRequest {
             require: requirement,
             slips,
+            wants_hints: file.depth != AnalysisDepth::Lines,
             options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),
             is_compiled_elsewhere: &|path, line| {
@@ -269,6 +280,7 @@ pub struct StencilFile<'v> {
     /// The inferred specifications, if they were requested.
     pub inference: Inference,
     paper: bool,
+    depth: AnalysisDepth,
 }
 
 impl StencilFile<'_> {

@@ -172,7 +172,9 @@ fn infer_annotates_the_statements_on_which_all_configurations_agree() {
     assert_eq!((checked.output.as_str(), checked.status), ("", 0));
     assert!(checked.notes.contains("2 specifications, all hold"), "{}", checked.notes);
     assert!(folder.run(&["infer"]).notes.contains("nothing to insert"));
-    assert!(folder.run(&["check", "--primary-only"]).output.contains("S009"));
+    let primary = folder.run(&["check", "--primary-only"]);
+    assert_eq!((primary.output.as_str(), primary.status), ("", 0));
+    assert!(primary.notes.contains("not checked"), "{}", primary.notes);
 }
 
 #[test]

@@ -152,11 +152,12 @@ fn line_numbers_are_not_part_of_the_program() {
 
 #[test]
 fn an_inactive_branch_of_an_included_file_is_reported_once() {
-    let included = format!("#ifdef WIDE\n{}#endif\n", specified(RIGHT));
-    let main = "#define WIDE\n#include \"step.F90\"\n#undef WIDE\n#include \"step.F90\"\n#include \"step.inc\"\n";
+    // No configuration can give the macro that value: only the main file does.
+    let included = format!("#if WIDE * WIDE == 49\n{}#endif\n", specified(RIGHT));
+    let main = "#define WIDE 7\n#include \"step.F90\"\n#undef WIDE\n#include \"step.F90\"\n#include \"step.inc\"\n";
     let folder = Folder::with(&[("step.F90", &included), ("step.inc", &included), ("main.F90", main)]);
     let locations = |arguments: &[&str]| -> Vec<String> {
-        let outcome = folder.run(&[&["check", "--primary-only", "--format", "concise", "-q"], arguments].concat());
+        let outcome = folder.run(&[&["check", "--format", "concise", "-q"], arguments].concat());
         outcome.output.lines().map(|line| line.split(" error").next().unwrap().to_owned()).collect()
     };
     // A finding in an include-only file is reported through the file that includes it. The branch of step.F90 is
@@ -164,8 +165,11 @@ fn an_inactive_branch_of_an_included_file_is_reported_once() {
     assert_eq!(locations(&["."]), ["step.inc:6:8: S009"]);
     assert_eq!(locations(&["main.F90"]), ["step.inc:6:8: S009"]);
     // The main file counts its active specification and the one in the inactive include.
-    let notes = folder.run(&["check", "--primary-only", "."]).notes;
+    let notes = folder.run(&["check", "."]).notes;
     assert!(notes.contains(": 2 specifications, 1 hold, 1 not checked; 1 error\n"), "{notes}");
+    // A branch that the user has excluded is only counted.
+    let notes = folder.run(&["check", "--primary-only", "."]).notes;
+    assert!(notes.contains(": 2 specifications, 1 hold, 1 not checked\n"), "{notes}");
 }
 
 #[test]

@@ -62,6 +62,7 @@ mod sessions;
 mod shapes_command;
 mod shapes_slips;
 mod since;
+mod stalls;
 mod survey_command;
 mod survey_fixtures;
 mod syntax_faults;

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Point, Rational, number_text};
 use camfort_stencil::formula::{
-    ArrayWeights, ElementId, Formula, GridRead, Node, NodeId, Operation, Sample, text_hash,
+    ArrayWeights, ElementId, Formula, GridRead, MAX_WEIGHT_STEPS, Node, NodeId, Operation, Sample, text_hash,
 };
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
@@ -109,7 +110,8 @@ impl FootprintFormula {
         let reads: Vec<GridRead> =
             samples.iter_enumerated().filter(|(id, _)| self.elements[*id].name == array).map(read).collect();
         let has_one_rank = reads.iter().all(|read| read.offsets.len() == reads[0].offsets.len());
-        ArrayWeights::new(&self.formula, &samples, Some(reads).filter(|_| has_one_rank)?).ok()?.operator()
+        let reads = Some(reads).filter(|_| has_one_rank)?;
+        ArrayWeights::new(&self.formula, &samples, reads, &mut Budget::new(MAX_WEIGHT_STEPS)).ok()?.operator()
     }
 }
 

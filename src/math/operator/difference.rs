@@ -6,6 +6,7 @@
 use std::fmt::{self, Display, Formatter};
 
 use super::{CheckedArithmetic, Rational};
+use crate::BudgetExhausted;
 use crate::region::Direction;
 
 /// The maximum number of points of an operator.
@@ -51,6 +52,8 @@ pub enum OperatorError {
     ZeroFactor,
     #[error("The sum has more than {0} terms")]
     TooManyTerms(usize),
+    #[error(transparent)]
+    TooManySteps(#[from] BudgetExhausted),
 }
 
 impl Operator {

@@ -19,5 +19,5 @@ mod weights;
 pub use difference::{MAX_POINTS, Operator, OperatorError};
 pub use polynomial::{Monomial, Polynomial, Variable};
 pub use rational::{CheckedArithmetic, Rational, decimal_text, number_text, simple_rational};
-pub use sum::{Mismatch, OperatorSum, Term, WeightGroup};
+pub use sum::{Mismatch, OperatorSum, PartialSums, Term, WeightGroup};
 pub use weights::{Point, Weights};

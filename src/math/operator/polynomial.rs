@@ -7,6 +7,7 @@ use camfort_source::limits;
 use smallvec::{SmallVec, smallvec};
 
 use super::{CheckedArithmetic, Rational};
+use crate::Budget;
 
 /// The maximum number of terms in a polynomial.
 const MAX_TERMS: usize = 256;
@@ -61,7 +62,7 @@ impl Monomial {
 }
 
 /// A sum of distinct monomials in ascending order, each with a coefficient other than 0. The operations return `None`
-/// if the result is too large.
+/// if the result is too large, or their budget is exhausted.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Polynomial(Vec<(Monomial, Rational)>);
 
@@ -110,10 +111,11 @@ impl Polynomial {
         Some(if factor == Rational::ZERO { Polynomial::default() } else { self })
     }
 
-    pub fn times(&self, other: &Polynomial) -> Option<Self> {
+    pub fn times(&self, other: &Polynomial, budget: &mut Budget) -> Option<Self> {
         if limits::exceeds!(self.0.len() * other.0.len(), 16 * MAX_TERMS) {
             return None;
         }
+        budget.spend(self.0.len() * other.0.len()).ok()?;
         let mut terms = Vec::new();
         for (left, left_coefficient) in &self.0 {
             for (right, coefficient) in
@@ -128,20 +130,21 @@ impl Polynomial {
     }
 
     /// Returns a power. A negative exponent needs a polynomial with exactly one finite term.
-    pub fn power(&self, exponent: i32) -> Option<Self> {
-        let base = if exponent < 0 { self.reciprocal()? } else { self.clone() };
+    pub fn power(&self, exponent: i32, budget: &mut Budget) -> Option<Self> {
+        let base = if exponent < 0 { self.reciprocal(budget)? } else { self.clone() };
         match exponent.unsigned_abs() {
             0 => Some(Polynomial::constant(Rational::ONE)),
-            count => (1..count).try_fold(base.clone(), |product, _| product.times(&base)),
+            count => (1..count).try_fold(base.clone(), |product, _| product.times(&base, budget)),
         }
     }
 
     /// Returns `1/m - e/m²` for a monomial `m` plus infinitesimal terms `e`.
-    fn reciprocal(&self) -> Option<Self> {
+    fn reciprocal(&self, budget: &mut Budget) -> Option<Self> {
         let ([(monomial, coefficient)], changes) = self.0.split_at(self.finite_count()) else { return None };
         let powers = monomial.powers.iter().map(|&(variable, exponent)| (variable, -exponent)).collect();
         let inverse = Polynomial(vec![(Monomial { infinitesimal: None, powers }, coefficient.recip())]);
-        Polynomial(changes.to_vec()).times(&inverse)?.times(&inverse)?.scaled(-Rational::ONE)?.plus(&inverse)
+        let change = Polynomial(changes.to_vec()).times(&inverse, budget)?.times(&inverse, budget)?;
+        change.scaled(-Rational::ONE)?.plus(&inverse)
     }
 
     /// Returns the number of terms without an infinitesimal. They come first.
@@ -162,7 +165,8 @@ impl Polynomial {
     }
 
     /// Replaces a variable with a value, except in the denominators in which the value has no reciprocal.
-    pub fn substituted(&self, variable: Variable, value: &Polynomial) -> Option<Self> {
+    pub fn substituted(&self, variable: Variable, value: &Polynomial, budget: &mut Budget) -> Option<Self> {
+        budget.spend(self.0.len()).ok()?;
         let mut terms = Vec::new();
         for (monomial, coefficient) in &self.0 {
             let exponent = monomial.exponent(variable);
@@ -170,7 +174,7 @@ impl Polynomial {
                 terms.push((monomial.clone(), *coefficient));
             } else {
                 let rest = Polynomial(vec![(monomial.clone().times_power((variable, -exponent))?, *coefficient)]);
-                terms.extend(rest.times(&value.power(exponent)?)?.0);
+                terms.extend(rest.times(&value.power(exponent, budget)?, budget)?.0);
             }
         }
         Polynomial::from_terms(terms)

@@ -3,6 +3,8 @@
 use num_rational::Ratio;
 use num_traits::{CheckedAdd, CheckedMul};
 
+use crate::steps;
+
 /// An exact fraction.
 pub type Rational = Ratio<i128>;
 
@@ -25,10 +27,12 @@ pub trait CheckedArithmetic: Sized {
 
 impl CheckedArithmetic for Rational {
     fn plus(self, other: Self) -> Option<Self> {
+        steps::count();
         self.checked_add(&other).filter(is_bounded)
     }
 
     fn times(self, other: Self) -> Option<Self> {
+        steps::count();
         if other == Rational::ONE { Some(self) } else { self.checked_mul(&other).filter(is_bounded) }
     }
 

@@ -1,5 +1,6 @@
 //! Sums of tensor products of operators, and their comparison with the weights of a statement.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display, Formatter};
 
@@ -7,6 +8,7 @@ use smallvec::smallvec;
 
 use super::{CheckedArithmetic, Operator, OperatorError, Point, Rational, Weights, number_text};
 use crate::region::Direction;
+use crate::{Budget, BudgetExhausted};
 
 /// The maximum number of terms in a sum. A comparison may try every subset of them.
 const MAX_TERMS: usize = 10;
@@ -72,6 +74,20 @@ pub struct Mismatch {
     pub actual: Weights,
 }
 
+/// A set of the terms of a sum, with one bit for each term.
+type TermSet = u32;
+
+/// The weights of every subset of the terms of a sum. A group of an array's weights may equal any of them.
+#[derive(Debug)]
+pub struct PartialSums<'o> {
+    terms: &'o [Term],
+    rank: usize,
+    /// The weights of each subset, indexed by its [`TermSet`]. They are `None` if a number is too large.
+    sums: Vec<Option<Weights>>,
+    /// The non-empty subsets that have given weights, in ascending order.
+    sets_by_sum: BTreeMap<Weights, Vec<TermSet>>,
+}
+
 impl OperatorSum {
     pub fn operators(&self) -> impl Iterator<Item = &Operator> {
         self.terms.iter().flat_map(|term| &term.operators)
@@ -108,6 +124,29 @@ impl OperatorSum {
         Ok(())
     }
 
+    /// Prepares comparisons with the weights of an array, whose rank must include the dimensions of all operators.
+    ///
+    /// # Errors
+    ///
+    /// If the sum is invalid, or the budget is exhausted.
+    pub fn partial_sums(&self, rank: usize, budget: &mut Budget) -> Result<PartialSums<'_>, OperatorError> {
+        let mut sums = vec![Some(Weights::default())];
+        for term in &self.terms {
+            let weights = term.weights(rank)?;
+            for set in 0..sums.len() {
+                budget.spend(sums[set].as_ref().map_or(0, Weights::len) + weights.len())?;
+                sums.push(sums[set].as_ref().and_then(|sum| Weights::sum(sum.entries().chain(weights.entries()))));
+            }
+        }
+        let mut sets_by_sum: BTreeMap<Weights, Vec<TermSet>> = BTreeMap::new();
+        for (set, sum) in (0..).zip(&sums).skip(1) {
+            sum.iter().for_each(|sum| sets_by_sum.entry(sum.clone()).or_default().push(set));
+        }
+        Ok(PartialSums { terms: &self.terms, rank, sums, sets_by_sum })
+    }
+}
+
+impl PartialSums<'_> {
     /// Compares the sum with the groups of an array's weights. They agree if the terms can be divided among the groups
     /// so that the weights are equal. The result is then `None`. Of several equal groups, only one needs terms.
     ///
@@ -116,36 +155,21 @@ impl OperatorSum {
     ///
     /// # Errors
     ///
-    /// If the sum is invalid, or a number is too large.
+    /// If a number is too large, or the budget is exhausted.
     pub fn mismatch(
         &self,
-        rank: usize,
         groups: &[WeightGroup],
         is_read: impl Fn(&Point) -> bool,
+        budget: &mut Budget,
     ) -> Result<Option<Mismatch>, OperatorError> {
-        let terms: Vec<Weights> = self.terms.iter().map(|term| term.weights(rank)).collect::<Result<_, _>>()?;
-        let members = |set: u32| (0..terms.len()).filter(move |index| set & (1 << index) != 0);
-        let sum = |set| Weights::sum(members(set).flat_map(|index| terms[index].entries()));
-        let all_terms = (1 << terms.len()) - 1;
-        let sums: Vec<Option<Weights>> = (0..=all_terms).map(sum).collect();
-        let serves = |set: u32, weights: &Weights| {
-            let is_name = |name: OperatorSum| {
-                let named_terms = BTreeSet::from_iter(name.terms.iter().flat_map(|term| term.weights(rank)));
-                named_terms == members(set).map(|index| terms[index].clone()).collect()
-            };
-            let mut points = members(set).flat_map(|index| terms[index].entries());
-            sums[set as usize].as_ref() == Some(weights)
-                && (points.all(|(point, _)| is_read(&point)) || OperatorSum::from_weights(weights).is_some_and(is_name))
-        };
         // For each set of terms that the groups so far can use up, the fewest groups that are then unmatched.
-        let mut assignments: BTreeMap<u32, Vec<&WeightGroup>> = BTreeMap::from([(0, Vec::new())]);
+        let mut assignments: BTreeMap<TermSet, Vec<&WeightGroup>> = BTreeMap::from([(0, Vec::new())]);
         for (index, group) in groups.iter().enumerate() {
             let is_repeated = groups[..index].iter().any(|other| !other.is_optional && other.weights == group.weights);
-            let all_sets: Vec<u32> = (1..=all_terms).filter(|&set| serves(set, &group.weights)).collect();
-            // Terms that cancel each other are not used by a group that does not need them.
-            let sets =
-                all_sets.iter().filter(|&&set| all_sets.iter().all(|&other| other == set || other & set != other));
-            let matches: Vec<(u32, Vec<&WeightGroup>)> = sets
+            let sets = self.matching_sets(&group.weights, &is_read, budget)?;
+            budget.spend(index + (1 + sets.len()) * assignments.len())?;
+            let matches: Vec<(TermSet, Vec<&WeightGroup>)> = sets
+                .iter()
                 .flat_map(|set| {
                     assignments
                         .iter()
@@ -162,14 +186,48 @@ impl OperatorSum {
         }
         // A wrong group beside its term explains more than a group that is left over.
         let distance = |groups: usize, terms: usize| (groups.max(terms), groups.abs_diff(terms));
-        let best = assignments.into_iter().min_by_key(|(used, rest)| distance(rest.len(), members(!used).count()));
+        let best = assignments.into_iter().min_by_key(|(used, rest)| distance(rest.len(), self.members(!used).count()));
+        let all_terms: TermSet = (1 << self.terms.len()) - 1;
         let (unused, unmatched_groups) = best.map(|(used, rest)| (all_terms & !used, rest)).unwrap_or_default();
-        let (specified, actual) =
-            (sum(unused), Weights::sum(unmatched_groups.iter().flat_map(|group| group.weights.entries())));
-        let (specified, actual) = specified.zip(actual).ok_or(OperatorError::TooLarge)?;
-        let terms = members(unused).map(|index| self.terms[index].clone()).collect();
+        let actual = Weights::sum(unmatched_groups.iter().flat_map(|group| group.weights.entries()));
+        let (specified, actual) = self.sums[unused as usize].clone().zip(actual).ok_or(OperatorError::TooLarge)?;
+        budget.spend(specified.len() + actual.len())?;
+        let terms = self.members(unused).map(|index| self.terms[index].clone()).collect();
         let groups: Vec<WeightGroup> = unmatched_groups.into_iter().cloned().collect();
         Ok((unused != 0 || !groups.is_empty()).then_some(Mismatch { terms, specified, groups, actual }))
+    }
+
+    /// Returns the indices of the terms in a set.
+    fn members(&self, set: TermSet) -> impl Iterator<Item = usize> + use<> {
+        (0..self.terms.len()).filter(move |index| set & (1 << index) != 0)
+    }
+
+    /// Returns the sets of terms that a group with these weights can use up.
+    fn matching_sets(
+        &self,
+        weights: &Weights,
+        is_read: impl Fn(&Point) -> bool,
+        budget: &mut Budget,
+    ) -> Result<Vec<TermSet>, BudgetExhausted> {
+        let named_terms = LazyCell::new(|| {
+            let name = OperatorSum::from_weights(weights)?;
+            Some(BTreeSet::from_iter(name.terms.iter().flat_map(|term| term.weights(self.rank))))
+        });
+        let mut sets: Vec<TermSet> = Vec::new();
+        for &set in self.sets_by_sum.get(weights).into_iter().flatten() {
+            let terms: Vec<&Weights> = self.members(set).flat_map(|index| &self.sums[1 << index]).collect();
+            budget.spend(sets.len() + terms.iter().map(|term| term.len()).sum::<usize>())?;
+            // Terms that cancel each other are not used by a group that does not need them.
+            if sets.iter().any(|&subset| subset & !set == 0) {
+                continue;
+            }
+            let is_name = |name: &BTreeSet<Weights>| name.iter().eq(BTreeSet::from_iter(terms.iter().copied()));
+            let mut points = terms.iter().flat_map(|term| term.entries());
+            if points.all(|(point, _)| is_read(&point)) || named_terms.as_ref().is_some_and(is_name) {
+                sets.push(set);
+            }
+        }
+        Ok(sets)
     }
 }
 

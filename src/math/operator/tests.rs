@@ -111,11 +111,17 @@ fn weights_have_the_names_that_an_author_would_use() {
     }
 }
 
+/// Returns whether a sum has the weights of some groups in two dimensions, if the code reads all points or none.
+fn agree(sum: &OperatorSum, groups: &[WeightGroup], are_points_read: bool) -> bool {
+    let budget = &mut crate::Budget::new(u64::MAX);
+    sum.partial_sums(2, budget).and_then(|sums| sums.mismatch(groups, |_| are_points_read, budget)) == Ok(None)
+}
+
 #[test]
 fn every_group_and_every_term_needs_a_counterpart() {
     let group = |row| WeightGroup { weights: grid([-1, 0], &[row]), names: Vec::new(), is_optional: false };
     let sum = OperatorSum::from_groups(&[group("0 1 0"), group("1 -2 1")]).expect("a name");
-    let holds = |groups: &[WeightGroup]| sum.mismatch(2, groups, |_| true) == Ok(None);
+    let holds = |groups: &[WeightGroup]| agree(&sum, groups, true);
     assert!(holds(&[group("1 -1 1")]) && holds(&[group("1 -2 1"), group("0 1 0"), group("1 -2 1")]));
     assert!(!holds(&[group("1 -2 1")]) && !holds(&[group("0 1 0"), group("1 -2 1"), group("-1 2 -1")]));
     assert!(!holds(&[group("0 1 0"), group("1 -1 1")]));
@@ -145,6 +151,6 @@ proptest! {
         prop_assume!(weights.len() > 1);
         let sum = OperatorSum::from_weights(&weights).expect("a name");
         let group = WeightGroup { weights, names: Vec::new(), is_optional: false };
-        prop_assert_eq!(sum.mismatch(2, &[group], |_| false), Ok(None));
+        prop_assert!(agree(&sum, &[group], false));
     }
 }

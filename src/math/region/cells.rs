@@ -7,7 +7,6 @@
 //! child per block, and one child for the remaining values. Equal subtrees are shared, so each set has a unique form
 //! whose size does not depend on its depth. A *cell* is one path through the diagram.
 
-use super::budget::{Budget, BudgetExhausted};
 use super::cover::minimal_cover;
 use super::integers::IntegerSet;
 use super::interval::Interval;
@@ -15,6 +14,7 @@ use super::line::{DecodedIndex, Direction};
 use super::maximal::{Sections, maximal_products};
 use super::scheme::{Component, IntervalScheme};
 use super::unf::UnionNormalForm;
+use crate::{Budget, BudgetExhausted};
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 

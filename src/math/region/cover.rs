@@ -7,8 +7,8 @@
 //! three criteria. The search starts with the greedy cover. If the budget runs out, it returns the best cover so far,
 //! so the result is always a cover and always deterministic.
 
-use super::budget::{Budget, BudgetExhausted};
 use super::scheme::IntervalScheme;
+use crate::{Budget, BudgetExhausted};
 use fixedbitset::FixedBitSet;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -5,7 +5,6 @@
 //! has one in the extended language (see [`super::cells`]). If that needs too many constants, the two staircases are
 //! used as bounds. Each region is written as the fewest products of region constants.
 
-use super::budget::{Budget, BudgetExhausted};
 use super::cells::minimal_products;
 use super::cover::minimal_cover;
 use super::integers::IntegerSet;
@@ -16,6 +15,7 @@ use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
 use super::simplify::{coalesce, join, split};
 use super::staircase::{Corner, Staircase, Staircases, exact_part};
 use super::unf::UnionNormalForm;
+use crate::{Budget, BudgetExhausted};
 use std::collections::BTreeSet;
 
 /// The stencil regions that are inferred from a set of reads. Each region is a union of products of intervals that

@@ -1,8 +1,8 @@
 //! Finds the maximal products of intervals inside a set, one dimension at a time.
 
-use super::budget::{Budget, BudgetExhausted};
 use super::interval::Interval;
 use super::scheme::{Component, IntervalScheme, Scheme};
+use crate::{Budget, BudgetExhausted};
 use rustc_hash::FxHashMap;
 use std::hash::Hash;
 use std::rc::Rc;

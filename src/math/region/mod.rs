@@ -18,7 +18,6 @@
 //! [`infer_regions`] turns the reads of one array into an [`InferredRegions`]. [`UnionNormalForm::find_uncovered`]
 //! tests inclusion, for checking specifications.
 
-mod budget;
 mod cells;
 mod cover;
 mod extent;
@@ -34,7 +33,6 @@ mod staircase;
 mod tests;
 mod unf;
 
-pub use budget::{Budget, BudgetExhausted};
 pub use extent::Extent;
 pub use infer::{InferredRegions, RegionLanguage, infer_regions, shortest_cover};
 pub use integers::IntegerSet;

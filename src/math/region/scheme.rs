@@ -4,6 +4,7 @@ use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
 use super::line::encoded_range;
+use crate::steps;
 
 /// The constraint on one dimension of a Cartesian product (`Scheme`).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -72,6 +73,7 @@ pub type SubscriptScheme = Scheme<i64>;
 
 impl<T: Extent> Scheme<T> {
     pub fn new(components: Vec<Component<T>>) -> Self {
+        steps::count();
         Scheme { components }
     }
 
@@ -92,22 +94,26 @@ impl<T: Extent> Scheme<T> {
 
     /// Returns the intersection of two schemes of equal rank, or `None` if it is empty.
     pub fn intersection(&self, other: &Self) -> Option<Self> {
+        steps::count();
         let pairs = self.components.iter().zip(&other.components);
         pairs.map(|(left, right)| left.intersection(right)).collect::<Option<Vec<_>>>().map(Scheme::new)
     }
 
     /// Returns whether this scheme overlaps another scheme of equal rank.
     pub fn overlaps(&self, other: &Self) -> bool {
+        steps::count();
         self.components.iter().zip(&other.components).all(|(left, right)| left.intersection(right).is_some())
     }
 
     /// Returns whether this scheme is a subset of another scheme of equal rank.
     pub fn is_subset(&self, other: &Self) -> bool {
+        steps::count();
         self.components.iter().zip(&other.components).all(|(left, right)| left.is_subset(right))
     }
 
     /// Returns whether the scheme contains a vector, which must have the same rank.
     pub fn contains(&self, point: &[i64]) -> bool {
+        steps::count();
         self.components.iter().zip(point).all(|(component, value)| component.contains(*value))
     }
 

@@ -12,11 +12,11 @@
 
 use rustc_hash::FxHashMap;
 
-use super::budget::{Budget, BudgetExhausted};
 use super::interval::Interval;
 use super::line::{DecodedIndex, Direction};
 use super::maximal::Sections;
 use super::scheme::Component;
+use crate::{Budget, BudgetExhausted};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

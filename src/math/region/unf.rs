@@ -1,12 +1,12 @@
 //! Union normal form: a finite union of Cartesian products (schemes) of equal rank. It supports union, intersection and
 //! an exact subset test.
 
-use super::budget::{Budget, BudgetExhausted};
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
 use super::line::encoded_range;
 use super::scheme::{Component, IndexScheme, Scheme};
+use crate::{Budget, BudgetExhausted};
 use std::rc::Rc;
 
 /// A set of index vectors in union normal form: a finite union of Cartesian products (schemes) of equal rank. The empty

@@ -23,6 +23,7 @@ pub(crate) use stranded::stranded_message;
 use std::ops::RangeInclusive;
 
 use camfort_diagnostics::Finding;
+use camfort_math::Budget;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
 use camfort_source::Span;
@@ -31,8 +32,8 @@ use camfort_syntax::{ConstructKind, Statement, StatementId, StatementKind, Tree,
 use super::computations::{has_specifiable_operands, statements_on_line};
 use super::rules;
 use super::spec::{
-    Approximation, OldSpelling, ParsedSpecification, Region, Specification, SpecificationLine, SpecificationText,
-    SpelledName, is_declaration, misspelt_keyword, parse, specification_texts,
+    Approximation, MAX_EXPANSION_STEPS, OldSpelling, ParsedSpecification, Region, Specification, SpecificationLine,
+    SpecificationText, SpelledName, is_declaration, misspelt_keyword, parse, specification_texts,
 };
 use position::{comment_texts, statement_below, unit_at};
 use regions::RegionDeclarations;
@@ -78,12 +79,12 @@ pub struct Specifications {
 /// Finds the specifications among the comments of a file.
 pub fn find_specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'_>) -> Specifications {
     let comments = comment_texts(tree);
-    let mut result = Specifications::default();
+    let (mut result, mut budget) = (Specifications::default(), Budget::new(MAX_EXPANSION_STEPS));
     for (order, text) in specification_texts(&comments).into_iter().enumerate() {
         let next = statement_below(&comments, &text);
         let is_declaration = is_declaration(&text.text);
         let count_before = result.attached.len() + result.regions.all().len();
-        read_comment(tree, resolved, modules, &mut result, text, next, order);
+        read_comment((tree, resolved, modules), &mut result, text, next, order, &mut budget);
         let is_lost = result.attached.len() + result.regions.all().len() == count_before;
         result.invalid_count += usize::from(is_lost && !is_declaration);
     }
@@ -120,13 +121,12 @@ pub fn specified_arrays(tree: &Tree) -> Vec<(RangeInclusive<StatementId>, String
 
 /// Parses one specification comment above the statement `next`, and adds the result or the error to `result`.
 fn read_comment(
-    tree: &Tree,
-    resolved: &Resolved,
-    modules: ModuleRegions<'_>,
+    (tree, resolved, modules): (&Tree, &Resolved, ModuleRegions<'_>),
     result: &mut Specifications,
     text: SpecificationText,
     next: StatementId,
     order: usize,
+    budget: &mut Budget,
 ) {
     let unit = unit_at(tree, next);
     if !text.has_own_line {
@@ -168,7 +168,7 @@ fn read_comment(
         SpecificationLine::Declaration(declaration) => {
             let declared_region = DeclaredRegion { declaration, text, unit, order, old_spellings };
             let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
-            match scopes.declaration_denotation(&declared_region) {
+            match scopes.declaration_denotation(&declared_region, budget) {
                 Ok(denotation) => result.regions.push(declared_region, denotation),
                 Err(finding) => result.findings.push(*finding),
             }

@@ -57,7 +57,7 @@ pub fn denote_finding(tree: &Tree, text: &SpecificationText, error: &DenoteError
     let (rule, span) = match error {
         DenoteError::UnknownVariable(name) => (&rules::UNKNOWN_REGION_VARIABLE, name_span(text, name)),
         DenoteError::InvalidDimension { offset, .. } => (&rules::INVALID_DIMENSION, span_of(text, *offset, 1)),
-        DenoteError::TooLarge => (&rules::MALFORMED_SPECIFICATION, whole_span(text)),
+        DenoteError::TooLarge | DenoteError::TooManySteps(_) => (&rules::MALFORMED_SPECIFICATION, whole_span(text)),
     };
     finding(tree, rule, span, error.to_string())
 }

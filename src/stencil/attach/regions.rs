@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
 use camfort_diagnostics::Finding;
+use camfort_math::{Budget, BudgetExhausted};
 use camfort_project::workspace::{PerFile, Project};
 use camfort_semantics::names::{Resolved, SymbolKind};
 use camfort_source::{Span, limits};
@@ -13,8 +14,8 @@ use super::position::{comment_texts, denote_finding, finding, name_span, stateme
 use crate::computations::ArrayAccess;
 use crate::rules;
 use crate::spec::{
-    Denotation, DenoteError, MAX_RANK, OldSpelling, Region, RegionDeclaration, RegionEnvironment, SpecificationLine,
-    SpecificationText, SpelledName, denote, denote_declaration, parse, specification_texts,
+    Denotation, DenoteError, MAX_RANK, MIN_EXPANSION_STEPS, OldSpelling, Region, RegionDeclaration, RegionEnvironment,
+    SpecificationLine, SpecificationText, SpelledName, denote, denote_declaration, parse, specification_texts,
 };
 
 /// The declaration of a region variable.
@@ -84,6 +85,15 @@ pub fn visit_region_variables<'r>(region: &'r Region, visit: &mut dyn FnMut(&'r 
     }
 }
 
+/// Returns the lower-case names of the region variables that a region mentions.
+fn variable_names(region: &Region) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    visit_region_variables(region, &mut |name| {
+        names.insert(name.key());
+    });
+    names
+}
+
 /// Resolves region variables at any position in a file.
 pub struct RegionScopes<'t> {
     pub tree: &'t Tree,
@@ -100,7 +110,7 @@ impl<'t> RegionScopes<'t> {
     ///
     /// # Errors
     ///
-    /// If a variable is not in scope, or a dimension exceeds the rank.
+    /// If a variable is not in scope, a dimension exceeds the rank, or the region is too large.
     pub fn denote(
         &self,
         region: &Region,
@@ -108,17 +118,20 @@ impl<'t> RegionScopes<'t> {
         access: Option<&ArrayAccess>,
         unit: Option<UnitId>,
         order: usize,
+        budget: &mut Budget,
     ) -> Result<Denotation, DenoteError> {
-        let regions = &|name: &str| self.variable_denotation(name, unit, order);
+        let imported = self.imported_variables(region, unit, order, budget)?;
+        let regions = &|name: &str| self.local_denotation(name, unit, order).or(imported.get(name)).cloned();
         let constants = &|name: &str| self.constant(name, unit);
         let default_dimensions = access.map_or(&[][..], |access| &access.default_dimensions);
         let pointed = &access.map(ArrayAccess::pointed_components).unwrap_or_default();
-        denote(region, rank, &RegionEnvironment { regions, constants, default_dimensions, pointed })
+        denote(region, rank, &RegionEnvironment { regions, constants, default_dimensions, pointed }, budget)
     }
 
     /// Returns whether a region variable with this lower-case name is in scope.
     pub(super) fn declares(&self, name: &str, unit: Option<UnitId>, order: usize) -> bool {
-        self.variable_denotation(name, unit, order).is_some()
+        let is_exported = |unit| !self.exports().declaring_modules(self.modules_used(unit), name).is_empty();
+        self.local_declaration(name, unit, order).is_some() || unit.is_some_and(is_exported)
     }
 
     /// Returns the value of a named constant in a unit.
@@ -133,7 +146,11 @@ impl<'t> RegionScopes<'t> {
     /// # Errors
     ///
     /// A finding, if the declaration is a duplicate, is recursive, or cannot be interpreted.
-    pub fn declaration_denotation(&self, declared_region: &DeclaredRegion) -> Result<Denotation, Box<Finding>> {
+    pub fn declaration_denotation(
+        &self,
+        declared_region: &DeclaredRegion,
+        budget: &mut Budget,
+    ) -> Result<Denotation, Box<Finding>> {
         let DeclaredRegion { declaration, text, unit, order, .. } = declared_region;
         let name = declaration.name.key();
         let mut in_terms_of_itself = false;
@@ -146,14 +163,14 @@ impl<'t> RegionScopes<'t> {
             let rule = &rules::REGION_VARIABLE_REDEFINED;
             return Err(Box::new(finding(self.tree, rule, declared_region.name_span(), message)));
         }
-        let regions = &|name: &str| self.variable_denotation(name, *unit, *order);
+        budget.ensure(MIN_EXPANSION_STEPS);
+        let to_finding = |error: DenoteError| Box::new(denote_finding(self.tree, text, &error));
+        let imported = self.imported_variables(&declaration.region, *unit, *order, budget);
+        let imported = imported.map_err(|error| to_finding(error.into()))?;
+        let regions = &|name: &str| self.local_denotation(name, *unit, *order).or(imported.get(name)).cloned();
         let constants = &|name: &str| self.constant(name, *unit);
-        denote_declaration(
-            &declaration.region,
-            MAX_RANK,
-            &RegionEnvironment { regions, constants, ..RegionEnvironment::EMPTY },
-        )
-        .map_err(|error| Box::new(denote_finding(self.tree, text, &error)))
+        let environment = RegionEnvironment { regions, constants, ..RegionEnvironment::EMPTY };
+        denote_declaration(&declaration.region, MAX_RANK, &environment, budget).map_err(to_finding)
     }
 
     /// Returns the region variables of this file that are neither used nor exported. `regions` yields the region
@@ -192,12 +209,8 @@ impl<'t> RegionScopes<'t> {
     /// Returns the lower-case names of the region variables in a region expression, each with the site of its
     /// declaration. A name has several sites if several used modules declare it.
     pub fn sources(&self, region: &Region, unit: Option<UnitId>, order: usize) -> Vec<(String, RegionSource<'t>)> {
-        let mut names = BTreeSet::new();
-        visit_region_variables(region, &mut |name| {
-            names.insert(name.key());
-        });
         let mut sources = Vec::new();
-        for name in names {
+        for name in variable_names(region) {
             if let Some(index) = self.local_declaration(&name, unit, order) {
                 sources.push((name, RegionSource::ThisFile(&self.regions.declared[index].0)));
             } else if let Some(unit) = unit {
@@ -215,14 +228,29 @@ impl<'t> RegionScopes<'t> {
         self.resolved.used_modules(scope).into_iter().map(|(module, _)| module)
     }
 
-    /// Returns the region that the region variable `name` denotes. The name is looked up in the unit and its hosts,
-    /// innermost first, and then in the modules that these units use.
-    fn variable_denotation(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<Denotation> {
-        if let Some(index) = self.local_declaration(name, unit, order) {
-            return Some(self.regions.declared[index].1.clone());
+    /// Returns the region of the variable `name`, if the unit or one of its hosts declares it.
+    fn local_denotation(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<&'t Denotation> {
+        Some(&self.regions.declared[self.local_declaration(name, unit, order)?].1)
+    }
+
+    /// Evaluates the variables of a region expression that come from the modules which a unit and its hosts use. The
+    /// keys are in lower case.
+    fn imported_variables(
+        &self,
+        region: &Region,
+        unit: Option<UnitId>,
+        order: usize,
+        budget: &mut Budget,
+    ) -> Result<BTreeMap<String, Denotation>, BudgetExhausted> {
+        let (mut exports, mut variables) = (self.exports(), BTreeMap::new());
+        for name in variable_names(region) {
+            if let Some(unit) = unit.filter(|_| self.local_declaration(&name, unit, order).is_none())
+                && let Some(denotation) = exports.exported_region(self.modules_used(unit), &name, 0, budget)
+            {
+                variables.insert(name, denotation);
+            }
         }
-        let unit = unit?;
-        self.exports().exported_region(self.modules_used(unit), name, 0)
+        if budget.is_exhausted() { Err(BudgetExhausted) } else { Ok(variables) }
     }
 
     fn exports(&self) -> Exports<'t> {
@@ -248,13 +276,16 @@ impl<'t> Exports<'t> {
         modules: impl Iterator<Item = &'m str>,
         name: &str,
         depth: usize,
+        budget: &mut Budget,
     ) -> Option<Denotation>
     where
         't: 'm,
     {
         let declaring_modules = self.declaring_modules(modules, name);
-        let denotations: Vec<Denotation> =
-            declaring_modules.into_iter().filter_map(|module| self.declared_region(module, name, depth)).collect();
+        let denotations: Vec<Denotation> = declaring_modules
+            .into_iter()
+            .filter_map(|module| self.declared_region(module, name, depth, budget))
+            .collect();
         let first = denotations.first()?;
         denotations.iter().all(|denotation| denotation.union == first.union).then(|| first.clone())
     }
@@ -294,7 +325,7 @@ impl<'t> Exports<'t> {
     }
 
     /// Returns the region that a module's own declaration of `name` denotes.
-    fn declared_region(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
+    fn declared_region(&mut self, module: &str, name: &str, depth: usize, budget: &mut Budget) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
         if let Some(denotation) = self.cache.get(&key) {
             return denotation.clone();
@@ -302,26 +333,29 @@ impl<'t> Exports<'t> {
         // Cyclic declarations have no meaning.
         self.cache.insert(key.clone(), None);
         let is_too_deep = limits::reached!(VARIABLES_DEEP, depth >= VARIABLES_DEEP);
-        let denotation = if is_too_deep { None } else { self.evaluate_declaration(module, name, depth) };
+        let denotation = if is_too_deep { None } else { self.evaluate_declaration(module, name, depth, budget) };
         self.cache.insert(key, denotation.clone());
         denotation
     }
 
-    fn evaluate_declaration(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
+    fn evaluate_declaration(
+        &mut self,
+        module: &str,
+        name: &str,
+        depth: usize,
+        budget: &mut Budget,
+    ) -> Option<Denotation> {
         let text = self.modules.declaration_text(self.resolved, module, name)?;
         let SpecificationLine::Declaration(declaration) = parse(&text).ok()?.line else { return None };
-        // First resolve each variable that the declaration mentions.
-        let mut variables: BTreeMap<String, Option<Denotation>> = BTreeMap::new();
-        visit_region_variables(&declaration.region, &mut |name| {
-            variables.insert(name.key(), None);
-        });
-        for (name, denotation) in &mut variables {
-            *denotation = self.exported_region(std::iter::once(module), name, depth + 1);
+        let mut variables = BTreeMap::new();
+        for name in variable_names(&declaration.region) {
+            let denotation = self.exported_region(std::iter::once(module), &name, depth + 1, budget)?;
+            variables.insert(name, denotation);
         }
-        let regions = |name: &str| variables.get(name)?.clone();
+        let regions = |name: &str| variables.get(name).cloned();
         let constants = |name: &str| self.resolved.constant_in_module(module, name);
         let environment = RegionEnvironment { regions: &regions, constants: &constants, ..RegionEnvironment::EMPTY };
-        denote_declaration(&declaration.region, MAX_RANK, &environment).ok()
+        denote_declaration(&declaration.region, MAX_RANK, &environment, budget).ok()
     }
 }
 

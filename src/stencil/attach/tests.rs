@@ -140,7 +140,9 @@ end module
             let SpecificationLine::Specification(specification) = parsed.line else {
                 panic!("it is not a specification")
             };
-            scopes.denote(&specification.region, 2, None, attached.unit, order).is_ok()
+            scopes
+                .denote(&specification.region, 2, None, attached.unit, order, &mut Budget::new(MAX_EXPANSION_STEPS))
+                .is_ok()
         };
         assert!(is_known("q", in_s, in_s.order) && is_known("r", in_s, in_s.order));
         assert!(is_known("r", in_t, in_t.order) && !is_known("q", in_t, in_t.order));

@@ -1,5 +1,6 @@
 //! The claims of a file with their verdicts, for use by other analyses.
 
+use camfort_math::Budget;
 use camfort_solve::Solver;
 
 use super::claim::{self, Claim};
@@ -19,16 +20,18 @@ pub struct CheckedClaim<'s> {
     pub holds: bool,
 }
 
-/// Returns the claims of one specification, one for each array that it names.
+/// Returns the claims of one specification, one for each array that it names. All specifications of a file share the
+/// budget for expanding regions.
 pub fn check_specification_claims<'s>(
     input: CheckInput<'s>,
     number: usize,
     attachment: &'s AttachedSpecification,
     solver: &mut dyn Solver,
+    budget: &mut Budget,
 ) -> Vec<CheckedClaim<'s>> {
     let mut is_satisfied = |claim: Claim<'s>| {
         let Ok(access) = claim.array.access else { return false };
-        let Ok(denoted_claim) = claim::denote(input, claim) else { return false };
+        let Ok(denoted_claim) = claim::denote(input, claim, budget) else { return false };
         conformance::claim_violation(access, &denoted_claim, solver).is_none()
     };
     let check_variable = |variable| match locate_claim(input, number, attachment, variable) {

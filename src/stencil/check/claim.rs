@@ -1,13 +1,14 @@
 //! Claims: the part of a specification that describes one array.
 
 use camfort_diagnostics::Finding;
+use camfort_math::Budget;
 use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;
 use crate::attach::{AttachedSpecification, denote_finding};
 use crate::computations::{ArrayAccess, Computation, GridFormula, UndescribedArray};
 use crate::formula::Obstacle;
-use crate::spec::{Approximation, Denotation, DenoteError, SpelledName, to_paper_model};
+use crate::spec::{Approximation, Denotation, DenoteError, MIN_EXPANSION_STEPS, SpelledName, to_paper_model};
 
 /// The part of a specification that describes one array.
 #[derive(Clone, Copy, Debug)]
@@ -73,17 +74,22 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
     computation.arrays.iter().enumerate().map(|(index, array)| ComputationArray { index, access: array.as_ref() })
 }
 
-/// Evaluates the region of a claim for the claim's array.
+/// Evaluates the region of a claim for the claim's array. All claims of a file share the budget.
 ///
 /// # Errors
 ///
-/// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
-pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
+/// The finding S001, S002 or S005, if the region is too large, or has an unknown variable or an invalid dimension.
+pub(super) fn denote<'s>(
+    input: CheckInput<'s>,
+    claim: Claim<'s>,
+    budget: &mut Budget,
+) -> Result<DenotedClaim<'s>, Box<Finding>> {
+    budget.ensure(MIN_EXPANSION_STEPS);
     let rank = match claim.array.access {
         Ok(access) => access.default_dimensions.len(),
         Err(undescribed) => undescribed.classified.first().map_or(0, |read| read.coordinates.len()),
     };
-    match evaluate_region(input, claim.attached, rank, claim.array.access.ok()) {
+    match evaluate_region(input, claim.attached, rank, claim.array.access.ok(), budget) {
         Ok(denotation) => Ok(DenotedClaim { claim, denotation }),
         Err(error) => Err(Box::new(denote_finding(input.scopes.tree, &claim.attached.text, &error))),
     }
@@ -93,15 +99,16 @@ pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<Deno
 ///
 /// # Errors
 ///
-/// If a region variable or a dimension is invalid.
+/// If a region variable or a dimension is invalid, or the region is too large.
 pub(super) fn evaluate_region(
     input: CheckInput<'_>,
     attachment: &AttachedSpecification,
     rank: usize,
     access: Option<&ArrayAccess>,
+    budget: &mut Budget,
 ) -> Result<Denotation, DenoteError> {
     let AttachedSpecification { specification, unit, order, .. } = attachment;
-    let mut denotation = input.scopes.denote(&specification.region, rank, access, *unit, *order)?;
+    let mut denotation = input.scopes.denote(&specification.region, rank, access, *unit, *order, budget)?;
     if input.paper {
         denotation.union = to_paper_model(&denotation.union);
     }

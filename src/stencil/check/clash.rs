@@ -2,12 +2,17 @@
 
 use camfort_diagnostics::{Finding, Location, Mark};
 use camfort_solve::{Answer, Comparison, Solver, compare};
+use camfort_source::limits;
 
 use super::claim::DenotedClaim;
 use super::input::CheckInput;
 use crate::attach::{finding, name_span, whole_span};
 use crate::rules;
 use crate::spec::Approximation;
+
+/// The maximum number of earlier claims on one array with which a claim is compared, so that the number of comparisons
+/// is not quadratic.
+const MAX_COMPARED_CLAIMS: usize = 8;
 
 /// Checks whether a claim repeats (S007) or contradicts (S008) an earlier claim on the same array, and if so returns
 /// the finding and the earlier claim. If the solver cannot decide, nothing is reported and each claim is checked
@@ -18,7 +23,11 @@ pub(super) fn find_clash(
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<(Finding, usize)> {
-    earlier_claims.iter().enumerate().find_map(|(index, earlier_claim)| {
+    let mut compared_claims = earlier_claims
+        .iter()
+        .enumerate()
+        .take_while(|&(index, _)| !limits::reached!(MAX_COMPARED_CLAIMS, index == MAX_COMPARED_CLAIMS));
+    compared_claims.find_map(|(index, earlier_claim)| {
         let (rule, message) = match clash_between(earlier_claim, claim, solver)? {
             Clash::Repetition => (&rules::DUPLICATE_SPECIFICATION, "is specified twice, in the same way"),
             Clash::Contradiction(message) => (&rules::CONTRADICTORY_SPECIFICATIONS, message),

@@ -53,7 +53,7 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
 }
 
 /// Returns the findings for specifications in inactive preprocessor branches (S009), and the number of `stencil` and
-/// `access` specifications in those branches.
+/// `access` specifications in those branches. If the user has excluded the other branches, they are only counted.
 pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
@@ -64,10 +64,10 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
     };
     let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
     let specification_count = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
-    let findings = spans.into_iter().map(|span| {
+    let findings = spans.into_iter().filter(|_| request.has_all_branches).map(|span| {
         let (path, start, _) = texts.locate(span);
         let claim = (path.to_path_buf(), StaleClaim { line: start.line, array: None });
-        let stale_claims = Vec::from_iter(request.has_all_branches.then_some(claim));
+        let stale_claims = vec![claim];
         let finding = finding(tree, &rules::INACTIVE_SPECIFICATION, span, message);
         AttributedFinding { stale_claims, ..AttributedFinding::unattached(finding) }
     });

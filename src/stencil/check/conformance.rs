@@ -1,5 +1,6 @@
 //! Decides whether the reads of one array satisfy the claims that the comments above the statement make about it.
 
+use camfort_math::Budget;
 use camfort_math::operator::{Mismatch, OperatorSum};
 use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
@@ -8,7 +9,7 @@ use camfort_source::Span;
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
 use crate::computations::{ArrayAccess, GridFormula, Reason};
-use crate::formula::Obstacle;
+use crate::formula::{MAX_WEIGHT_STEPS, Obstacle};
 use crate::spec::{Approximation, Specification};
 
 /// The way in which the code violates a claim.
@@ -92,19 +93,15 @@ pub(super) fn claim_violation(
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    specification_violation(
-        claim.claim.formula(),
-        reads,
-        &claim.claim.attached.specification,
-        &claim.denotation.union,
-        solver,
-    )
+    let specification = &claim.claim.attached.specification;
+    region_violation(reads, specification, &claim.denotation.union, solver).or_else(|| {
+        weights_violation(claim.claim.formula(), reads, specification.operator()?, &mut Budget::new(MAX_WEIGHT_STEPS))
+    })
 }
 
-/// Returns how the reads violate a specification whose region is already evaluated, or `None` if the specification
-/// holds. `formula` is that of the computation.
-pub(super) fn specification_violation(
-    formula: Result<&GridFormula, &Obstacle>,
+/// Returns how the reads violate a specification whose region is already evaluated, or `None` if they agree with it.
+/// Weights are not compared.
+pub(super) fn region_violation(
     access: &ArrayAccess,
     specification: &Specification,
     region: &UnionNormalForm<Interval>,
@@ -118,10 +115,7 @@ pub(super) fn specification_violation(
         || specification.approximation == Approximation::AtLeast;
     let open = access.open_subscripts.iter().find(|open| is_affected && is_constrained(open.dimension));
     let other_length = access.other_length.map(|span| Violation::Undescribed(Reason::SectionLength, span));
-    open.map(|open| Violation::Undescribed(open.reason, open.span))
-        .or(violation)
-        .or(other_length)
-        .or_else(|| weights_violation(formula, access, specification.operator()?))
+    open.map(|open| Violation::Undescribed(open.reason, open.span)).or(violation).or(other_length)
 }
 
 /// Returns how the weights of an array differ from an operator, or `None` if they agree.
@@ -129,14 +123,19 @@ pub(super) fn weights_violation(
     formula: Result<&GridFormula, &Obstacle>,
     access: &ArrayAccess,
     operator: &OperatorSum,
+    budget: &mut Budget,
 ) -> Option<Violation> {
-    match formula.map_err(Obstacle::clone).and_then(|formula| formula.weights(access)?.mismatch(operator)) {
+    let compare = |formula: &GridFormula| {
+        let weights = formula.weights(access, budget)?;
+        weights.mismatch(&weights.partial_sums(operator, budget)?, &weights.readings(), budget)
+    };
+    match formula.map_err(Obstacle::clone).and_then(compare) {
         Ok(mismatch) => mismatch.map(|mismatch| Violation::Weights(Box::new(mismatch))),
         Err(obstacle) => Some(Violation::UnknownWeights(obstacle)),
     }
 }
 
-/// Like [`specification_violation`], but takes an unknown index to be every index.
+/// Like [`region_violation`], but takes an unknown index to be every index.
 fn described_violation(
     access: &ArrayAccess,
     specification: &Specification,

@@ -45,6 +45,8 @@ pub struct CheckRequest<'d> {
     /// Which computations must have a specification.
     pub require: Require,
     pub slips: SlipSearch,
+    /// Whether to search for changes of the code that would remove the findings.
+    pub wants_hints: bool,
     /// The options of the run. A rule that is off is neither reported nor fixed.
     pub options: &'d StencilOptions,
     /// Returns whether an included file is also checked as an input file. If so, the specifications in its inactive

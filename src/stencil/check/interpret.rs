@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_math::Budget;
 use camfort_math::region::{Component, DecodedIndex, Direction};
 
 use super::claim::{Claim, evaluate_region};
@@ -9,8 +10,10 @@ use super::input::CheckInput;
 use super::locate::locate_claim;
 use crate::attach::AttachedSpecification;
 use crate::computations::{
-    ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, parts_of,
+    ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, Reason, UndescribedArray,
+    parts_of,
 };
+use crate::spec::{MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
 
 /// New descriptions of arrays, keyed by the computation and the array's position in it.
 pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
@@ -26,10 +29,19 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
             }
         }
     }
-    let mut descriptions = Descriptions::new();
+    let (mut descriptions, mut budget) = (Descriptions::new(), Budget::new(MAX_EXPANSION_STEPS));
     for ((id, index), (computation, claims)) in groups {
         let (.., reads) = parts_of(&computation.arrays[index]);
-        let mut description = computation.describe(index, &interpretation(input, &claims, reads[0].coordinates.len()));
+        budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
+        let interpretation = interpretation(input, &claims, reads[0].coordinates.len(), &mut budget);
+        let mut description = computation.describe(index, &interpretation);
+        if budget.is_exhausted() {
+            // The interpretation lacks a region, so a verdict on these reads could be wrong.
+            let (array, spelling, _) = parts_of(&description);
+            let (array, spelling, span) = (array.clone(), spelling.to_owned(), reads[0].span);
+            description =
+                Err(UndescribedArray { array, spelling, reason: Reason::SearchLimit, span, classified: Vec::new() });
+        }
         if let (Ok(access), Ok(inferred_access)) = (&mut description, &computation.arrays[index]) {
             access.inferred = Some(Box::new(ArrayAccess { classified: Vec::new(), ..inferred_access.clone() }));
         }
@@ -39,10 +51,15 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
 }
 
 /// Returns the interpretation that the specifications of an array use.
-pub(super) fn interpretation(input: CheckInput<'_>, claims: &[&AttachedSpecification], rank: usize) -> Interpretation {
+pub(super) fn interpretation(
+    input: CheckInput<'_>,
+    claims: &[&AttachedSpecification],
+    rank: usize,
+    budget: &mut Budget,
+) -> Interpretation {
     let mut dimensions = vec![DimensionUse { uses_names: true, ..DimensionUse::default() }; rank];
     let mut has_free_origin = false;
-    for region in claims.iter().flat_map(|attachment| evaluate_region(input, attachment, rank, None)) {
+    for region in claims.iter().flat_map(|attachment| evaluate_region(input, attachment, rank, None, budget)) {
         for (dimension, component) in
             region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate())
         {

@@ -33,6 +33,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Level, Location, Note, Rule, Suppressions, sort_findings};
+use camfort_math::Budget;
 use camfort_math::region::{Component, Interval, UnionNormalForm};
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::{Answer, Solver};
@@ -43,7 +44,7 @@ use super::computations::{ArrayAccess, Computation, ComputationId};
 use super::infer::{Approximation, CoveredArrays, Language, regions_of, specifications_of};
 use super::rules;
 use super::slips::slip_finding;
-use super::spec::SpelledName;
+use super::spec::{MAX_EXPANSION_STEPS, SpelledName};
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
 pub use checked_claim::{CheckedClaim, check_specification_claims};
@@ -70,6 +71,7 @@ pub fn check(
     let mut checker = Checker {
         input,
         solver,
+        expansion_budget: Budget::new(MAX_EXPANSION_STEPS),
         findings: Vec::new(),
         checked_statements: BTreeMap::new(),
         reported_overlong: BTreeSet::new(),
@@ -104,7 +106,9 @@ pub fn check(
     }
     let mut findings = checker.findings;
     findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
-    add_hints(input, checker.checked_statements.values(), &mut findings);
+    if request.wants_hints {
+        add_hints(input, checker.checked_statements.values(), &mut findings);
+    }
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
     findings.extend(comments::comment_findings(input));
     let (inactive_findings, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
@@ -275,6 +279,7 @@ fn findings_to_report(
 struct Checker<'s, 'c> {
     input: CheckInput<'s>,
     solver: &'c mut dyn Solver,
+    expansion_budget: Budget,
     findings: Vec<AttributedFinding>,
     /// The claims that have been checked so far, keyed by the computation that they describe.
     checked_statements: BTreeMap<ComputationId, CheckedStatement<'s>>,
@@ -430,7 +435,7 @@ impl<'s> Checker<'s, '_> {
         let mut group =
             ClaimGroup { consistent: Vec::new(), clashing: Vec::new(), unevaluable: Vec::new(), is_consistent: true };
         for claim in claims {
-            let denoted_claim = match claim::denote(self.input, claim) {
+            let denoted_claim = match claim::denote(self.input, claim, &mut self.expansion_budget) {
                 Ok(denoted_claim) => denoted_claim,
                 Err(finding) => {
                     group.is_consistent = false;

@@ -48,6 +48,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     let request = CheckRequest {
         require: Require::Nothing,
         slips: SlipSearch::Nowhere,
+        wants_hints: true,
         options: &crate::StencilOptions::default(),
         is_input_file: &|_| false,
         is_compiled_elsewhere: &|_, _| false,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_math::Budget;
 use camfort_math::operator::Point;
 use camfort_math::region::DecodedIndex;
 use camfort_semantics::flow::{FlowPosition, LoopId};
@@ -29,8 +30,8 @@ impl GridFormula {
     /// # Errors
     ///
     /// The reason why the array has none.
-    pub fn weights(&self, access: &ArrayAccess) -> Result<ArrayWeights, Obstacle> {
-        ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?)
+    pub fn weights(&self, access: &ArrayAccess, budget: &mut Budget) -> Result<ArrayWeights, Obstacle> {
+        ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?, budget)
     }
 
     /// Returns the reads of an array as elements of its formula.

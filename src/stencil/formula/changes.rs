@@ -38,17 +38,18 @@ impl Formula {
 
     /// Returns the changes of one sign or number after which the weights are right. `error` returns the amount by which
     /// the weights of a formula are wrong.
-    pub fn repairs(&self, error: impl Fn(&Formula) -> Option<Weights>) -> Vec<CoefficientChange> {
-        let error_after = |change: &CoefficientChange| error(&self.with_coefficient(change.node, change.coefficient));
+    pub fn repairs(&self, mut error: impl FnMut(&Formula) -> Option<Weights>) -> Vec<CoefficientChange> {
         let mut changes: Vec<CoefficientChange> = self.sign_changes().collect();
         let Some((point, old_error)) =
             error(self).and_then(|weights| weights.entries().next()).filter(|_| !changes.is_empty())
         else {
             return Vec::new();
         };
+        let mut error_after =
+            |change: &CoefficientChange| error(&self.with_coefficient(change.node, change.coefficient));
         for (node, number) in self.used_nodes().filter(|(_, node)| node.operation == Operation::Number) {
             // The error is nearly always a linear function of the number or of its reciprocal, which two values fix.
-            let solutions = || {
+            let mut solutions = || {
                 let doubled = CoefficientChange { node, coefficient: number.coefficient.times(2.into())? };
                 let ratio = old_error.over(error_after(&doubled)?.get(&point).plus(-old_error)?)?;
                 let divisor = Rational::ONE.plus(ratio.over(2.into())?)?;

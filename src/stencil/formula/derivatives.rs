@@ -7,6 +7,7 @@
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
+use camfort_math::Budget;
 use camfort_math::operator::{Monomial, Point, Polynomial, Rational, Variable};
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -58,6 +59,7 @@ struct Evaluation<'f> {
     values: IndexVec<NodeId, Option<Polynomial>>,
     variables: FxHashMap<Factor<'f>, Variable>,
     fingerprints: OnceCell<IndexVec<NodeId, u64>>,
+    budget: &'f mut Budget,
 }
 
 impl Derivatives {
@@ -65,12 +67,15 @@ impl Derivatives {
     ///
     /// # Errors
     ///
-    /// If such an element is inside an opaque operation or a sum in a denominator, or the result is too large.
+    /// If such an element is inside an opaque operation or a sum in a denominator, the result is too large, or the
+    /// budget is exhausted.
     pub(super) fn new(
         formula: &Formula,
         samples: &IndexSlice<ElementId, [Sample]>,
         is_wanted: impl Fn(ElementId) -> bool,
+        budget: &mut Budget,
     ) -> Result<Self, Obstacle> {
+        budget.spend(formula.nodes.len()).map_err(|_| Obstacle::TooLarge)?;
         let mut depends: IndexVec<NodeId, bool> = IndexVec::with_capacity(formula.nodes.len());
         for node in &formula.nodes {
             let is_element = matches!(node.operation, Operation::Element(element) if is_wanted(element));
@@ -79,7 +84,7 @@ impl Derivatives {
         let has_sum = check_linearity(formula, &depends)?;
         let (values, variables, fingerprints) =
             (index_vec![None; formula.nodes.len()], FxHashMap::default(), OnceCell::new());
-        let mut evaluation = Evaluation { formula, samples, values, variables, fingerprints };
+        let mut evaluation = Evaluation { formula, samples, values, variables, fingerprints, budget };
         let by_element = evaluation.differentiate(&depends).ok_or(Obstacle::TooLarge)?;
         let constants = evaluation.constants_in(by_element.values()).ok_or(Obstacle::TooLarge)?;
         let (mut fields, mut slopes, mut names): (FxHashMap<_, _>, FxHashMap<_, _>, FxHashMap<_, _>) =
@@ -224,7 +229,7 @@ impl<'f> Evaluation<'f> {
         if exponent < 0 && base.finite_count() != 1 {
             base = self.as_monomial(base.leading_part()?, id)?;
         }
-        product.times(&base.power(exponent)?)
+        product.times(&base.power(exponent, self.budget)?, self.budget)
     }
 
     /// Returns a denominator as a number times one symbol. The number is 1 if a term has that coefficient, as in

@@ -27,7 +27,7 @@ pub use changes::{CoefficientChange, TokenEdit};
 pub use derivatives::Sample;
 pub use fingerprint::text_hash;
 pub use lower::{ElementSite, Inlining};
-pub use weights::{ArrayWeights, GridRead, Occurrence, WrittenGroup};
+pub use weights::{ArrayWeights, GridRead, MAX_WEIGHT_STEPS, Occurrence, Reading, WrittenGroup};
 
 use camfort_math::operator::Rational;
 use camfort_source::Span;

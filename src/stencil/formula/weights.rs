@@ -6,8 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::BitOr;
 
+use camfort_math::Budget;
 use camfort_math::operator::{
-    Mismatch, Monomial, OperatorSum, Point, Polynomial, Rational, Term, WeightGroup, Weights,
+    Mismatch, Monomial, OperatorSum, PartialSums, Point, Polynomial, Rational, Term, WeightGroup, Weights,
 };
 use camfort_source::limits;
 use oxc_index::IndexSlice;
@@ -19,6 +20,11 @@ use super::{ElementId, Formula, Obstacle, Sample};
 const MAX_CONSTANTS: usize = 8;
 /// The same for constants that stand for sums, which multiply the number of terms.
 const MAX_SUMS: usize = 3;
+/// The maximum number of steps for deriving the weights of one array in all readings, and comparing them.
+pub const MAX_WEIGHT_STEPS: u64 = 10_000_000;
+
+/// A reading: the set of constants that stand for their definitions, as bits of their indices.
+pub type Reading = u64;
 
 /// One read of the array whose weights are wanted.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -63,14 +69,15 @@ impl ArrayWeights {
         formula: &Formula,
         samples: &IndexSlice<ElementId, [Sample]>,
         reads: Vec<GridRead>,
+        budget: &mut Budget,
     ) -> Result<Self, Obstacle> {
-        let derivatives =
-            Derivatives::new(formula, samples, |element| reads.iter().any(|read| read.element == element))?;
+        let is_read = |element| reads.iter().any(|read| read.element == element);
+        let derivatives = Derivatives::new(formula, samples, is_read, budget)?;
         Ok(ArrayWeights { reads, derivatives })
     }
 
-    /// Returns the sets of constants, as bits of their indices, that stand for their definitions in each reading.
-    fn defined_sets(&self) -> Vec<u64> {
+    /// Returns the readings that are tried, with the fewest definitions first.
+    pub fn readings(&self) -> Vec<Reading> {
         let constants = self.derivatives.constants.iter().enumerate();
         let (sums, numbers): (Vec<_>, Vec<_>) = constants.partition(|(_, (_, value))| value.terms().len() > 1);
         let mut switches: Vec<u64> = Vec::new();
@@ -86,34 +93,29 @@ impl ArrayWeights {
         for switch in switches {
             sets.extend(Vec::from_iter(sets.iter().map(|set| set | switch)));
         }
-        sets.sort_by_key(|set| (set.count_ones(), *set));
+        sets.sort_by_key(reading_order);
         sets
     }
 
-    /// Returns the number of readings that are tried.
-    pub fn reading_count(&self) -> usize {
-        self.defined_sets().len()
-    }
-
-    /// Returns the groups in each reading that is not too large, with the fewest definitions first.
-    pub fn readings(&self) -> impl Iterator<Item = Vec<WrittenGroup>> {
-        self.defined_sets().into_iter().filter_map(|set| self.groups(|index| set & (1 << index.min(63)) != 0))
-    }
-
-    /// Returns the groups when the constants that `is_defined` selects by their indices stand for their definitions.
-    fn groups(&self, is_defined: impl Fn(usize) -> bool) -> Option<Vec<WrittenGroup>> {
+    /// Returns the groups in a reading, or `None` if they are too large or the budget is exhausted.
+    pub fn groups(&self, reading: Reading, budget: &mut Budget) -> Option<Vec<WrittenGroup>> {
+        let is_defined = |index: usize| reading & (1 << index.min(63)) != 0;
         let mut by_factor: BTreeMap<(&Point, Monomial), Vec<Occurrence>> = BTreeMap::new();
         for GridRead { element, offsets, fixed_indices } in &self.reads {
             let constants = self.derivatives.constants.iter().enumerate().filter(|&(index, _)| is_defined(index));
             let mut derivative: Polynomial = self.derivatives.by_element.get(element)?.clone();
             for (_, (variable, value)) in constants {
-                derivative = derivative.substituted(*variable, value)?;
+                if derivative.terms().iter().any(|(monomial, _)| monomial.exponent(*variable) != 0) {
+                    derivative = derivative.substituted(*variable, value, budget)?;
+                }
             }
+            budget.spend(derivative.terms().len()).ok()?;
             for (monomial, weight) in derivative.terms() {
                 let occurrence = Occurrence { element: *element, offsets: offsets.clone(), weight: *weight };
                 by_factor.entry((fixed_indices, monomial.clone())).or_default().push(occurrence);
             }
         }
+        budget.spend(by_factor.len().pow(2)).ok()?;
         // Finite factors come first, so that it is known whether the finite part of a factor with a slope has weights.
         let mut groups: Vec<((&Point, Monomial), Vec<Occurrence>, Weights)> = Vec::new();
         for (factor, occurrences) in by_factor {
@@ -162,8 +164,10 @@ impl ArrayWeights {
     /// unless the constants multiply different derivatives, as a Courant number does. Otherwise the one with the fewest
     /// terms is.
     pub fn operator(&self) -> Option<OperatorSum> {
-        let mut sums = Vec::new();
-        for (index, groups) in self.readings().take_while(|_| self.derivatives.has_sum).enumerate() {
+        // The other half is left for the comparison that verifies the operator.
+        let (mut sums, mut budget) = (Vec::new(), Budget::new(MAX_WEIGHT_STEPS / 2));
+        let readings = self.readings().into_iter().take_while(|_| self.derivatives.has_sum);
+        for (index, groups) in readings.filter_map(|reading| self.groups(reading, &mut budget)).enumerate() {
             let weighted: BTreeSet<ElementId> =
                 groups.iter().flat_map(|group| &group.occurrences).map(|occurrence| occurrence.element).collect();
             let group_count = groups.len();
@@ -184,29 +188,71 @@ impl ArrayWeights {
         sums.into_iter().min_by_key(|sum| sum.terms.len())
     }
 
-    /// Compares the weights with an operator. Returns `None` if they agree in some reading, and otherwise the
-    /// difference in the reading that comes closest.
+    /// Prepares an operator for comparisons with these weights.
     ///
     /// # Errors
     ///
-    /// If a number gets too large.
-    pub fn mismatch(&self, operator: &OperatorSum) -> Result<Option<Mismatch>, Obstacle> {
-        let (rank, mut mismatches) = (self.reads[0].offsets.len(), Vec::new());
-        let is_read = |point: &Point| self.reads.iter().any(|read| read.offsets == *point);
-        for groups in self.readings() {
-            let Some(mismatch) = operator.mismatch(rank, &merged(groups), is_read).map_err(|_| Obstacle::TooLarge)?
-            else {
-                return Ok(None);
-            };
+    /// If the operator is too large, or the budget is exhausted.
+    pub fn partial_sums<'o>(&self, sum: &'o OperatorSum, budget: &mut Budget) -> Result<PartialSums<'o>, Obstacle> {
+        sum.partial_sums(self.reads[0].offsets.len(), budget).map_err(|_| Obstacle::TooLarge)
+    }
+
+    /// Compares the weights with an operator. Returns `None` if they agree in one of the given readings, and otherwise
+    /// the difference in the reading that comes closest.
+    ///
+    /// # Errors
+    ///
+    /// If a number gets too large, or the budget is exhausted.
+    pub fn mismatch(
+        &self,
+        operator: &PartialSums<'_>,
+        readings: &[Reading],
+        budget: &mut Budget,
+    ) -> Result<Option<Mismatch>, Obstacle> {
+        let mut mismatches = Vec::new();
+        for &reading in readings {
+            let Some(groups) = self.groups(reading, budget) else { continue };
+            let Some(mismatch) = self.compare(operator, groups, budget)? else { return Ok(None) };
             mismatches.push(mismatch);
         }
-        let distance = |mismatch: &Mismatch| {
-            let difference =
-                mismatch.actual.minus(&mismatch.specified).map_or(usize::MAX, |difference| difference.len());
-            (mismatch.groups.len(), difference)
-        };
-        mismatches.into_iter().rev().min_by_key(distance).map(Some).ok_or(Obstacle::TooLarge)
+        // The weights may agree in a reading that was not reached.
+        let closest = mismatches.into_iter().rev().min_by_key(distance).filter(|_| !budget.is_exhausted());
+        closest.map(Some).ok_or(Obstacle::TooLarge)
     }
+
+    /// Returns at most `count` readings in which the weights come closest to an operator, in the usual order.
+    pub fn closest_readings(&self, operator: &PartialSums<'_>, count: usize, budget: &mut Budget) -> Vec<Reading> {
+        let mut readings = self.readings();
+        readings.reverse();
+        readings.sort_by_cached_key(|&reading| match self.mismatch(operator, &[reading], budget) {
+            Ok(mismatch) => mismatch.as_ref().map_or((0, 0), distance),
+            Err(_) => (usize::MAX, usize::MAX),
+        });
+        readings.truncate(count);
+        readings.sort_by_key(reading_order);
+        readings
+    }
+
+    fn compare(
+        &self,
+        operator: &PartialSums<'_>,
+        groups: Vec<WrittenGroup>,
+        budget: &mut Budget,
+    ) -> Result<Option<Mismatch>, Obstacle> {
+        let is_read = |point: &Point| self.reads.iter().any(|read| read.offsets == *point);
+        operator.mismatch(&merged(groups), is_read, budget).map_err(|_| Obstacle::TooLarge)
+    }
+}
+
+/// Returns the key that sorts the readings with the fewest definitions first.
+fn reading_order(reading: &Reading) -> (u32, Reading) {
+    (reading.count_ones(), *reading)
+}
+
+/// Returns the size of a mismatch: the number of unmatched groups, and then the number of wrong weights.
+fn distance(mismatch: &Mismatch) -> (usize, usize) {
+    let difference = mismatch.actual.minus(&mismatch.specified);
+    (mismatch.groups.len(), difference.map_or(usize::MAX, |difference| difference.len()))
 }
 
 fn merged(groups: Vec<WrittenGroup>) -> Vec<WeightGroup> {

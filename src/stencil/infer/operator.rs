@@ -4,11 +4,13 @@
 
 use std::borrow::Cow;
 
+use camfort_math::Budget;
 use camfort_math::operator::OperatorSum;
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 
 use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead};
-use crate::spec::{ComputationKind, Region, RegionEnvironment, denote};
+use crate::formula::MAX_WEIGHT_STEPS;
+use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
 /// The length up to which an operator is written, even if the region is shorter.
 const MAX_LENGTH: usize = 100;
@@ -24,7 +26,7 @@ pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess
         return None;
     }
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
-    let mut sum = formula.weights(measured).ok()?.operator()?;
+    let mut sum = formula.weights(measured, &mut Budget::new(MAX_WEIGHT_STEPS)).ok()?.operator()?;
     for operator in sum.terms.iter_mut().flat_map(|term| &mut term.operators) {
         let codes = |access: &ArrayAccess| {
             Offsets::from_iter(access.reads.iter().map(|read| read.offsets[operator.dimension - 1]))
@@ -35,9 +37,8 @@ pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess
     }
     let region = Region::Operator { sum: sum.clone(), dimension_offset: 0 };
     let (default_dimensions, pointed) = (&measured.default_dimensions, &measured.pointed_components());
-    let points = denote(&region, rank, &RegionEnvironment { default_dimensions, pointed, ..RegionEnvironment::EMPTY })
-        .ok()?
-        .union;
+    let environment = RegionEnvironment { default_dimensions, pointed, ..RegionEnvironment::EMPTY };
+    let points = denote(&region, rank, &environment, &mut Budget::new(MAX_EXPANSION_STEPS)).ok()?.union;
     let is_allowed = |offsets: &Offsets| points.contains(&Vec::from_iter(offsets.iter().flatten().copied()));
     (measured.reads.iter().all(|read| is_allowed(&read.offsets)) && sum.to_string().len() <= MAX_LENGTH).then_some(sum)
 }

@@ -163,7 +163,7 @@ proptest! {
             let SpecificationLine::Specification(parsed_specification) = line else { panic!("it is not a specification") };
             let pointed = &is_fixed.map(|is_fixed| if is_fixed { Component::Unconstrained } else { Component::Within(Interval::ORIGIN) });
             let environment = RegionEnvironment { pointed, ..RegionEnvironment::EMPTY };
-            let region = denote(&parsed_specification.region, 2, &environment).expect("it has a meaning").union;
+            let region = denote(&parsed_specification.region, 2, &environment, &mut camfort_math::Budget::new(u64::MAX)).expect("it has a meaning").union;
             let along_second = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).encode();
             let codes = || (-4..=4).chain((-4..=4).filter_map(along_second)).chain([seven]);
             for (x, y) in codes().flat_map(|x| codes().map(move |y| (x, y))) {

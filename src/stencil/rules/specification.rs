@@ -10,7 +10,8 @@ pub static MALFORMED_SPECIFICATION: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a comment that begins like a specification (`!= stencil`, `!= access` or `!= region`) but
-has a syntax error. The finding points to the exact column and lists the expected tokens.
+has a syntax error. The finding points to the exact column and lists the expected tokens. A region that is too large to
+expand is reported too.
 
 **Why it matters.** A specification that cannot be parsed is not checked, so it protects nothing.",
     bad_example: Example::File(
@@ -264,7 +265,8 @@ pub static INACTIVE_SPECIFICATION: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a specification in a preprocessor branch that no configuration compiles. The branch may be
-under `#if 0`, lead to an `#error`, or be far beyond `max-configurations`; or the run has `--primary-only`.
+under `#if 0`, lead to an `#error`, or be far beyond `max-configurations`. With `--primary-only`, the
+specifications in inactive branches are only counted as not checked.
 
 **Why it matters.** The code in that branch is not analysed, so the specification is not checked.
 

@@ -6,12 +6,13 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Location};
+use camfort_math::Budget;
 use camfort_math::operator::{CheckedArithmetic, MAX_POINTS, OperatorSum, Rational, Term, Weights};
 use camfort_source::limits;
 
 use super::Stencil;
 use crate::check::weight_table;
-use crate::formula::{ArrayWeights, Formula, Occurrence, WrittenGroup};
+use crate::formula::{ArrayWeights, Formula, MAX_WEIGHT_STEPS, Occurrence, WrittenGroup};
 use crate::rules;
 
 /// The number of moment conditions that a change must gain beyond its free numbers.
@@ -118,10 +119,12 @@ impl Stencil<'_> {
     fn blame_token(&self, finding: &mut Finding, group: &WrittenGroup, repaired: &Weights) -> Option<()> {
         let elements =
             |group: &WrittenGroup| Vec::from_iter(group.occurrences.iter().map(|occurrence| occurrence.element));
+        let budget = &mut Budget::new(MAX_WEIGHT_STEPS);
         let error = |formula: &Formula| {
-            let weights =
-                ArrayWeights::new(formula, &self.formula.samples, self.formula.reads(self.access).ok()?).ok()?;
-            let counterparts = weights.readings().flatten().filter(|other| elements(other) == elements(group));
+            let reads = self.formula.reads(self.access).ok()?;
+            let weights = ArrayWeights::new(formula, &self.formula.samples, reads, budget).ok()?;
+            let groups = weights.readings().into_iter().filter_map(|reading| weights.groups(reading, budget));
+            let counterparts = groups.flatten().filter(|other| elements(other) == elements(group));
             counterparts.filter_map(|other| other.merged.weights.minus(repaired)).min_by_key(Weights::len)
         };
         let (formula, source) = (&self.formula.formula, &self.tree.source);

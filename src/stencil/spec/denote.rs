@@ -6,6 +6,7 @@ use camfort_math::operator::{OperatorSum, Term};
 use camfort_math::region::{
     Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, UnionNormalForm, shortest_cover,
 };
+use camfort_math::{Budget, BudgetExhausted};
 
 use super::tree::{Region, RegionConstant, SpelledName, union_to_region};
 
@@ -15,6 +16,13 @@ pub const MAX_RANK: usize = 60;
 
 /// The maximum number of products in an expanded region expression. A readable specification has far fewer.
 const MAX_PRODUCTS: usize = 2048;
+
+/// The budget that the region expressions of one file share. Making a product costs one step for each dimension, and
+/// comparing two products costs one step.
+pub const MAX_EXPANSION_STEPS: u64 = 10_000_000;
+/// The number of steps that every region expression gets, even if earlier ones have used up the budget of their file.
+/// It is enough for about 200 products.
+pub const MIN_EXPANSION_STEPS: u64 = 100_000;
 
 /// The set of offsets that a region expression denotes for an array of a given rank.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,6 +46,16 @@ pub struct Denotation {
 impl Denotation {
     fn new(union: UnionNormalForm<Interval>, product_count: u64) -> Self {
         Denotation { union, open_products: Vec::new(), is_reduced: false, product_count, names: BTreeMap::new() }
+    }
+
+    /// Returns the number of products, including the open ones.
+    fn count(&self) -> usize {
+        self.union.schemes().len() + self.open_products.len()
+    }
+
+    /// Returns the number of components in all products.
+    fn size(&self) -> usize {
+        self.count() * self.union.rank()
     }
 
     /// Returns the name of a fixed index, given its dimension (from 1) and its encoding.
@@ -95,6 +113,9 @@ pub enum DenoteError {
     /// The expression has too many products when it is expanded.
     #[error("The region is too large: it expands to more than {MAX_PRODUCTS} products")]
     TooLarge,
+    /// The budget is exhausted.
+    #[error("The region is too large: it takes too many steps to expand")]
+    TooManySteps(#[from] BudgetExhausted),
 }
 
 /// Evaluates a region expression to a set of offsets, for an array of the given rank.
@@ -102,8 +123,15 @@ pub enum DenoteError {
 /// # Errors
 ///
 /// When a region variable is not in scope, a dimension exceeds the rank, or the expression is too large.
-pub fn denote(region: &Region, rank: usize, environment: &RegionEnvironment<'_>) -> Result<Denotation, DenoteError> {
-    let Denotation { union, open_products, product_count, names, .. } = denote_declaration(region, rank, environment)?;
+pub fn denote(
+    region: &Region,
+    rank: usize,
+    environment: &RegionEnvironment<'_>,
+    budget: &mut Budget,
+) -> Result<Denotation, DenoteError> {
+    let Denotation { union, open_products, product_count, names, .. } =
+        denote_declaration(region, rank, environment, budget)?;
+    budget.spend((union.schemes().len() + open_products.len()).pow(2))?;
     if open_products.is_empty() {
         return Ok(Denotation { names, ..Denotation::new(union.drop_subsumed(), product_count) });
     }
@@ -128,7 +156,9 @@ pub fn denote_declaration(
     region: &Region,
     rank: usize,
     environment: &RegionEnvironment<'_>,
+    budget: &mut Budget,
 ) -> Result<Denotation, DenoteError> {
+    budget.spend(rank)?;
     let open = |open_products| Denotation { open_products, ..Denotation::new(UnionNormalForm::empty(rank), 1) };
     match region {
         Region::Constant(constant) => denote_constant(constant, rank, environment),
@@ -144,32 +174,35 @@ pub fn denote_declaration(
         Region::Variable(name) => {
             let denotation =
                 (environment.regions)(&name.key()).ok_or_else(|| DenoteError::UnknownVariable(name.clone()))?;
+            budget.spend(denotation.size())?;
             restrict(denotation, rank, name, environment)
         }
         Region::Sum(operands) => {
             let (mut sum, mut schemes) = (Denotation::new(UnionNormalForm::empty(rank), 0), Vec::new());
             let mut seen = BTreeSet::new();
             for operand in operands {
-                let denotation = denote_declaration(operand, rank, environment)?;
+                let denotation = denote_declaration(operand, rank, environment, budget)?;
+                budget.spend(denotation.size() + sum.size())?;
                 sum.product_count = sum.product_count.saturating_add(denotation.product_count);
                 sum.names.extend(denotation.names);
                 sum.open_products = distinct_products([sum.open_products, denotation.open_products].concat())?;
                 sum.is_reduced |= denotation.is_reduced;
                 schemes
                     .extend(denotation.union.schemes().iter().filter(|&scheme| seen.insert(scheme.clone())).cloned());
-                schemes = limit_products(rank, schemes, &mut sum.is_reduced)?;
+                schemes = limit_products(rank, schemes, &mut sum.is_reduced, budget)?;
             }
             Ok(Denotation { union: UnionNormalForm::new(rank, schemes), ..sum })
         }
         Region::Product(operands) => {
             let mut product = Denotation::new(UnionNormalForm::unconstrained(rank), 1);
             for operand in operands {
-                let next = denote_declaration(operand, rank, environment)?;
+                let next = denote_declaration(operand, rank, environment, budget)?;
+                budget.spend(product.size() * next.count())?;
                 product.product_count = product.product_count.saturating_mul(next.product_count);
-                product.open_products = open_intersection(&product, &next)?;
+                product.open_products = open_intersection(&product, &next, budget)?;
                 product.names.extend(next.names);
                 product.is_reduced |= next.is_reduced;
-                product.union = intersect(&product.union, &next.union, &mut product.is_reduced)?;
+                product.union = intersect(&product.union, &next.union, &mut product.is_reduced, budget)?;
             }
             Ok(product)
         }
@@ -196,7 +229,11 @@ fn points_of(
 }
 
 /// Returns the products of two regions that have `pointed` without arguments as a factor.
-fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<IntervalScheme>, DenoteError> {
+fn open_intersection(
+    left: &Denotation,
+    right: &Denotation,
+    budget: &mut Budget,
+) -> Result<Vec<IntervalScheme>, DenoteError> {
     if left.is_reduced && !right.open_products.is_empty() || right.is_reduced && !left.open_products.is_empty() {
         return Err(DenoteError::TooLarge);
     }
@@ -205,6 +242,7 @@ fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<Interv
     for (lefts, rights) in [(&left.open_products[..], &all_right), (left.union.schemes(), &right.open_products)] {
         for left in lefts.iter().filter(|_| !rights.is_empty()) {
             products.extend(rights.iter().filter_map(|right| left.intersection(right)));
+            budget.spend(products.len())?;
             products = distinct_products(products)?;
         }
     }
@@ -286,11 +324,12 @@ fn intersect(
     left: &UnionNormalForm<Interval>,
     right: &UnionNormalForm<Interval>,
     is_reduced: &mut bool,
+    budget: &mut Budget,
 ) -> Result<UnionNormalForm<Interval>, DenoteError> {
     let mut intersections = Vec::new();
     for left_scheme in left.schemes() {
         intersections.extend(right.schemes().iter().filter_map(|right_scheme| left_scheme.intersection(right_scheme)));
-        intersections = limit_products(left.rank(), intersections, is_reduced)?;
+        intersections = limit_products(left.rank(), intersections, is_reduced, budget)?;
     }
     intersections.sort_unstable();
     intersections.dedup();
@@ -303,11 +342,13 @@ fn limit_products(
     rank: usize,
     schemes: Vec<IntervalScheme>,
     is_reduced: &mut bool,
+    budget: &mut Budget,
 ) -> Result<Vec<IntervalScheme>, DenoteError> {
     if schemes.len() <= MAX_PRODUCTS {
         return Ok(schemes);
     }
     *is_reduced = true;
+    budget.spend(schemes.len().pow(2))?;
     let union = UnionNormalForm::new(rank, schemes).drop_subsumed();
     if union.schemes().len() > MAX_PRODUCTS / 2 {
         return Err(DenoteError::TooLarge);
@@ -319,6 +360,10 @@ fn limit_products(
 mod tests {
     use super::*;
     use crate::spec::{SpecificationLine, parse};
+
+    fn budget() -> Budget {
+        Budget::new(MAX_EXPANSION_STEPS)
+    }
 
     fn region(text: &str) -> Region {
         match parse(format!("region :: r = {text}").as_bytes()).map(|parsed| parsed.line) {
@@ -339,9 +384,10 @@ mod tests {
 
     fn meaning(text: &str, rank: usize) -> Result<Denotation, DenoteError> {
         let empty_environment = RegionEnvironment::EMPTY;
-        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), MAX_RANK, &empty_environment).expect("valid");
+        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), MAX_RANK, &empty_environment, &mut budget())
+            .expect("valid");
         let turned_text = "pointed(along=2, dim=1)*fixed(at=Wall, dim=2)";
-        let turned_region = denote(&region(turned_text), MAX_RANK, &empty_environment).expect("valid");
+        let turned_region = denote(&region(turned_text), MAX_RANK, &empty_environment, &mut budget()).expect("valid");
         let regions = |name: &str| match name {
             "cross" => Some(cross.clone()),
             "turned" => Some(turned_region.clone()),
@@ -357,6 +403,7 @@ mod tests {
                 default_dimensions: &[Some(1), Some(2)],
                 pointed: &[],
             },
+            &mut budget(),
         )
     }
 
@@ -390,6 +437,7 @@ mod tests {
                 default_dimensions: &[Some(2), Some(1)],
                 pointed: &[],
             },
+            &mut budget(),
         );
         assert_eq!(denotation.expect("valid").union, union("pointed(dim=1)"));
     }

@@ -22,7 +22,10 @@ pub use comment::{
     CommentText, Marker, SpecificationText, is_declaration, is_intended_specification, misspelt_keyword, recognise,
     specification_texts,
 };
-pub use denote::{Denotation, DenoteError, MAX_RANK, RegionEnvironment, denote, denote_declaration, shorter_region};
+pub use denote::{
+    Denotation, DenoteError, MAX_EXPANSION_STEPS, MAX_RANK, MIN_EXPANSION_STEPS, RegionEnvironment, denote,
+    denote_declaration, shorter_region,
+};
 pub use glossary::{WORDS, Word, WordKind, word_page};
 pub use layout::{CommentLayout, is_plain_pointed, merged_specifications, with_variables};
 pub use paper::to_paper_model;

@@ -2,9 +2,10 @@
 //! loop variables, and fixed indices.
 
 use super::{read, text};
+use crate::Budget;
 use crate::region::DecodedIndex::{Fixed, Offset, UnknownFixed};
 use crate::region::{
-    Budget, Component, DecodedIndex, Direction, Extent, InferredRegions, Interval, IntervalScheme, MAX_DIMENSION,
+    Component, DecodedIndex, Direction, Extent, InferredRegions, Interval, IntervalScheme, MAX_DIMENSION,
     MAX_ENCODED_MAGNITUDE, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions, join,
     shortest_cover, split,
 };

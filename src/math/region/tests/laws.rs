@@ -1,9 +1,10 @@
 //! Tests the laws of union, intersection and inference against brute force on a small range of offsets.
 
 use super::{read, text};
+use crate::Budget;
 use crate::region::{
-    Budget, Component, InferredRegions, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme,
-    UnionNormalForm, coalesce, elongate, infer_regions, join, shortest_cover, split,
+    Component, InferredRegions, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm,
+    coalesce, elongate, infer_regions, join, shortest_cover, split,
 };
 use proptest::prelude::*;
 

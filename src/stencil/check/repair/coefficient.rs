@@ -1,38 +1,63 @@
 //! Finds the sign or the number whose change gives a statement the weights of its operators.
 
 use camfort_diagnostics::{Finding, Location, Suggestion};
-use camfort_math::operator::{OperatorSum, Weights};
+use camfort_math::Budget;
+use camfort_math::operator::{PartialSums, Weights};
 
-use super::{CheckedGroup, CheckedStatement, MAX_HINTS};
+use super::{CheckedStatement, MAX_HINTS, MAX_REPAIR_STEPS};
 use crate::check::input::CheckInput;
-use crate::formula::{ArrayWeights, Formula, TokenEdit};
+use crate::computations::GridFormula;
+use crate::formula::{ArrayWeights, Formula, GridRead, Reading, TokenEdit};
+
+/// The maximum number of readings in which a changed formula is compared with an operator. One sign or number changes
+/// few weights, so the repaired code agrees in a reading that was already close.
+const MAX_READINGS: usize = 8;
+
+/// An operator that the weights of one array must have.
+struct Requirement<'s> {
+    reads: Vec<GridRead>,
+    operator: PartialSums<'s>,
+    readings: Vec<Reading>,
+}
+
+/// Returns the operators of a statement. Returns `None` if other weights cannot remove all its findings.
+fn requirements<'s>(
+    statement: &CheckedStatement<'s>,
+    formula: &GridFormula,
+    budget: &mut Budget,
+) -> Option<Vec<Requirement<'s>>> {
+    let mut requirements = Vec::new();
+    for group in &statement.groups {
+        let operators = Vec::from_iter(group.claims.iter().filter_map(|claim| claim.specification.operator()));
+        if operators.is_empty() && group.finding.is_some() {
+            return None;
+        }
+        for operator in operators {
+            let access = statement.computation.arrays[group.array?].as_ref().ok()?;
+            let weights = formula.weights(access, budget).ok()?;
+            let operator = weights.partial_sums(operator, budget).ok()?;
+            let readings = weights.closest_readings(&operator, MAX_READINGS, budget);
+            requirements.push(Requirement { reads: formula.reads(access).ok()?, operator, readings });
+        }
+    }
+    Some(requirements)
+}
 
 /// Returns the edits after which all specifications of a statement hold, unless there are too many to choose from.
 pub(super) fn repairs(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -> Vec<TokenEdit> {
     let Ok(grid_formula) = &statement.computation.formula else { return Vec::new() };
-    let error = |formula: &Formula, group: &CheckedGroup<'_>, operator: &OperatorSum| {
-        let reads = grid_formula.reads(statement.computation.arrays[group.array?].as_ref().ok()?).ok()?;
-        let Some(mismatch) = ArrayWeights::new(formula, &grid_formula.samples, reads).ok()?.mismatch(operator).ok()?
-        else {
-            return Some(Weights::default());
-        };
-        mismatch.actual.minus(&mismatch.specified).filter(|difference| !difference.is_empty())
-    };
+    let budget = &mut Budget::new(MAX_REPAIR_STEPS);
+    let Some(requirements) = requirements(statement, grid_formula, budget) else { return Vec::new() };
     let first_error = |formula: &Formula| {
-        for group in &statement.groups {
-            let operators: Vec<&OperatorSum> =
-                group.claims.iter().filter_map(|claim| claim.specification.operator()).collect();
-            if operators.is_empty() && group.finding.is_some() {
-                return None;
-            }
-            let mut errors = operators.into_iter().map(|operator| error(formula, group, operator));
-            if let Some(error) = errors.find(|error| !error.as_ref().is_some_and(Weights::is_empty)) {
-                return error;
+        for Requirement { reads, operator, readings } in &requirements {
+            let weights = ArrayWeights::new(formula, &grid_formula.samples, reads.clone(), budget).ok()?;
+            if let Some(mismatch) = weights.mismatch(operator, readings, budget).ok()? {
+                return mismatch.actual.minus(&mismatch.specified).filter(|difference| !difference.is_empty());
             }
         }
         Some(Weights::default())
     };
-    let changes = grid_formula.formula.repairs(first_error).into_iter();
+    let changes = grid_formula.formula.repairs(first_error).into_iter().filter(|_| !budget.is_exhausted());
     let mut edits: Vec<TokenEdit> =
         changes.filter_map(|change| grid_formula.formula.edit(change, &input.scopes.tree.source)).collect();
     // A written sign or number is a likelier slip than a whole term that lacks its sign.

@@ -22,6 +22,7 @@ mod world;
 use std::collections::{BTreeSet, HashMap};
 
 use camfort_diagnostics::{Finding, Location, Suggestion};
+use camfort_math::Budget;
 use camfort_source::{Span, limits};
 
 use super::input::CheckInput;
@@ -43,6 +44,9 @@ const MAX_HINTS: usize = 3;
 /// The maximum number of array reads in a statement for which repairs are searched. The search time is quadratic in the
 /// number of reads.
 const MAX_READS: usize = 200;
+/// The budget of the search for one kind of repair in one statement. A search that exceeds it gives no hints, because a
+/// likelier repair may be among the changes that were not tried.
+const MAX_REPAIR_STEPS: u64 = 5_000_000;
 
 /// A change that repairs a statement, with its rank.
 type Candidate = (Likelihood, Change);
@@ -77,15 +81,19 @@ impl<'j, 's> Repairs<'j, 's> {
         if limits::exceeds!(statement.all_reads().count(), MAX_READS) || !is_every_read_tried(input, statement) {
             return Repairs { checked: statement, candidates };
         }
-        for change in candidate_changes(input, statement, confirmed_reads) {
+        let budget = &mut Budget::new(MAX_REPAIR_STEPS);
+        for change in candidate_changes(input, statement, confirmed_reads, budget) {
             let is_new = |(_, candidate): &Candidate| {
                 (candidate.span, &candidate.replacement) != (change.span, &change.replacement)
             };
             let is_edit = notation::compact_text(input.scopes.tree, change.span).as_ref() != Some(&change.replacement);
-            if is_edit && conforms(input, statement, &change.changed) && candidates.iter().all(is_new) {
+            if is_edit && conforms(input, statement, &change.changed, budget) && candidates.iter().all(is_new) {
                 let deviation = conventions.deviation(statement, &change);
                 let disorder = order::disorder(statement, &change);
                 candidates.push((Likelihood { deviation, mistake: change.mistake, disorder }, change));
+            }
+            if budget.is_exhausted() {
+                return Repairs { checked: statement, candidates: Vec::new() };
             }
         }
         Repairs { checked: statement, candidates }
@@ -234,18 +242,23 @@ fn is_every_read_tried(input: CheckInput<'_>, statement: &CheckedStatement<'_>) 
     })
 }
 
-/// Returns all candidate changes that might remove every finding of a statement.
+/// Returns all candidate changes that might remove every finding of a statement, or none if the budget is exhausted.
 fn candidate_changes(
     input: CheckInput<'_>,
     statement: &CheckedStatement<'_>,
     confirmed_reads: &ConfirmedReads,
+    budget: &mut Budget,
 ) -> Vec<Change> {
     let failing_arrays = statement.failing_arrays();
     let spans = |array: ArrayId| statement.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut candidates = Vec::new();
     if let [array] = failing_arrays.as_slice() {
-        for span in world::suspect_spans(input, statement, *array) {
-            candidates.extend(change::reference_changes(input, statement, *array, span));
+        for span in world::suspect_spans(input, statement, *array, budget) {
+            let changes = change::reference_changes(input, statement, *array, span);
+            if budget.spend(changes.len() * world::cost_of(statement.reads(*array))).is_err() {
+                return Vec::new();
+            }
+            candidates.extend(changes);
         }
     }
     let read = (0..statement.computation.arrays.len()).map(ArrayId::Read);

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_math::Budget;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::Native;
@@ -10,7 +11,7 @@ use camfort_syntax::StatementId;
 
 use crate::attach::AttachedSpecification;
 use crate::check::claim;
-use crate::check::conformance::specification_violation;
+use crate::check::conformance::{region_violation, weights_violation};
 use crate::check::input::CheckInput;
 use crate::check::interpret::interpretation;
 use crate::check::sets::{self, ComparedSets};
@@ -22,6 +23,8 @@ use crate::spec::Approximation;
 /// The maximum number of reads for which a repair is tried at every read, when the reads disagree on their loop
 /// variables. Above this number, only the reads that the specification disallows are tried.
 const MAX_SUSPECTS: usize = 32;
+/// The number of steps that it costs to copy one subscript of a read, or to measure it from its origin.
+const STEPS_PER_SUBSCRIPT: usize = 8;
 
 /// An array of a computation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -130,11 +133,17 @@ pub(crate) struct ChangedComputation {
     pub reads: BTreeMap<ArrayId, Vec<ClassifiedRead>>,
 }
 
-/// Returns whether all claims on a computation hold after a change.
+/// Returns the number of steps that it costs to copy some reads, or to measure them from their origins.
+pub(super) fn cost_of(reads: &[ClassifiedRead]) -> usize {
+    STEPS_PER_SUBSCRIPT * reads.iter().map(|read| read.coordinates.len()).sum::<usize>()
+}
+
+/// Returns whether all claims on a computation hold after a change. The answer is `false` if the budget is exhausted.
 pub(super) fn conforms(
     input: CheckInput<'_>,
     statement: &CheckedStatement<'_>,
     changed_computation: &ChangedComputation,
+    budget: &mut Budget,
 ) -> bool {
     let left = changed_computation.left.as_ref().unwrap_or(&statement.computation.left);
     (0..statement.groups.len()).all(|number| {
@@ -145,20 +154,28 @@ pub(super) fn conforms(
             None if changed_computation.left.is_some() => statement.reads(array),
             None => return !statement.needs_repair(group),
         };
-        statement.is_changeable(array) && specifications_hold(input, statement.computation, left, &group.claims, reads)
+        statement.is_changeable(array)
+            && specifications_hold(input, statement.computation, left, &group.claims, reads, budget)
     })
 }
 
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
 /// that the specification disallows, or two identical reads that must differ, or all reads if the only fault is a
 /// missing read. The set is empty if one change cannot be enough.
-pub(super) fn suspect_spans(input: CheckInput<'_>, statement: &CheckedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
+pub(super) fn suspect_spans(
+    input: CheckInput<'_>,
+    statement: &CheckedStatement<'_>,
+    array: ArrayId,
+    budget: &mut Budget,
+) -> BTreeSet<Span> {
     let reads = statement.reads(array);
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
     let groups = (0..statement.groups.len()).filter(|&group| statement.array_of(group) == array);
     let claims: Vec<&AttachedSpecification> =
         groups.flat_map(|group| &statement.groups[group].claims).copied().collect();
-    let Some(relation) = relative_reads(input, &statement.computation.left, &claims, reads) else { return suspects };
+    let Some(relation) = relative_reads(input, &statement.computation.left, &claims, reads, budget) else {
+        return suspects;
+    };
     // The origin and the default loop variable of a dimension depend on all reads, so one mistake can make the
     // others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
@@ -172,7 +189,7 @@ pub(super) fn suspect_spans(input: CheckInput<'_>, statement: &CheckedStatement<
         let specification = &attachment.specification;
         if specification.approximation != Approximation::AtLeast
             && let Ok(denotation) =
-                claim::evaluate_region(input, attachment, relation.default_dimensions.len(), Some(&relation))
+                claim::evaluate_region(input, attachment, relation.default_dimensions.len(), Some(&relation), budget)
         {
             let outside_indices = ComparedSets::new(&relation.reads, &denotation.union).reads_outside();
             let offending_spans: BTreeSet<Span> =
@@ -201,13 +218,15 @@ fn relative_reads(
     left: &LeftSide,
     claims: &[&AttachedSpecification],
     reads: &[ClassifiedRead],
+    budget: &mut Budget,
 ) -> Option<ArrayAccess> {
+    budget.spend(cost_of(reads) * claims.len()).ok()?;
     let (array, rank) =
         (ArrayKey { symbol: SymbolId::new(0), components: Vec::new() }, reads.first()?.coordinates.len());
     if input.paper {
         return relate_as_in_paper(&array, "", left, reads).ok();
     }
-    relate(&array, "", &[(left, reads)], &interpretation(input, claims, rank)).ok()
+    relate(&array, "", &[(left, reads)], &interpretation(input, claims, rank, budget)).ok()
 }
 
 /// Whether specifications hold for the given reads of an array.
@@ -217,20 +236,17 @@ fn specifications_hold(
     left: &LeftSide,
     claims: &[&AttachedSpecification],
     reads: &[ClassifiedRead],
+    budget: &mut Budget,
 ) -> bool {
-    let Some(relation) = relative_reads(input, left, claims, reads) else { return false };
+    let Some(relation) = relative_reads(input, left, claims, reads, budget) else { return false };
     let rank = relation.default_dimensions.len();
     claims.iter().all(|attachment| {
-        claim::evaluate_region(input, attachment, rank, Some(&relation)).is_ok_and(|denotation| {
-            let solver = &mut Native::default();
-            specification_violation(
-                computation.formula.as_deref(),
-                &relation,
-                &attachment.specification,
-                &denotation.union,
-                solver,
-            )
-            .is_none()
-        })
+        let specification = &attachment.specification;
+        let Ok(region) = claim::evaluate_region(input, attachment, rank, Some(&relation), budget) else { return false };
+        let has_reads =
+            region_violation(&relation, specification, &region.union, &mut Native::within(budget)).is_none();
+        let has_weights =
+            |operator| weights_violation(computation.formula.as_deref(), &relation, operator, budget).is_none();
+        has_reads && specification.operator().is_none_or(has_weights)
     })
 }
