@@ -2,9 +2,10 @@
 //! turned off or already known, and apply fixes.
 
 use camfort_diagnostics::counts::{Additive, counted};
-use camfort_diagnostics::{Contents, Finding, Report, Severity, edit};
+use camfort_diagnostics::{Contents, Finding, Report, Severity, edit, rules};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::FileView;
+use camfort_stencil::attach::may_have_checked_comments;
 use camfort_stencil::check::Require;
 use camfort_stencil::{Check, CheckCounts, CheckOptions, CheckOutcome};
 use clap::Args;
@@ -90,6 +91,10 @@ pub(super) trait FindingCommand: Sync {
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Lets the command change the default output settings.
     fn adjust_output(&self, settings: &mut OutputSettings, options: &OutputArguments);
+    /// Returns whether a file has inactive preprocessor branches, but nothing that the command examines in any branch.
+    fn ignores_branches(&self, _view: &FileView<'_>) -> bool {
+        false
+    }
     /// Returns the findings and the counts of a file.
     fn analyse(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> (Vec<Finding>, Self::Counts);
     /// Prepares the findings of a file for printing. The findings that were filtered out or fixed have already been
@@ -118,6 +123,11 @@ impl FindingCommand for CheckOptions {
 
     fn adjust_output(&self, settings: &mut OutputSettings, options: &OutputArguments) {
         settings.summarise_reading_problems(options);
+    }
+
+    fn ignores_branches(&self, view: &FileView<'_>) -> bool {
+        let needs_comments = self.require == Require::Nothing && !self.finds_slips;
+        needs_comments && !view.tree().source.inactive_spans.is_empty() && !may_have_checked_comments(view)
     }
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
@@ -152,6 +162,8 @@ struct CheckTask<C> {
     mode: CheckMode,
     fix_scope: FixScope,
     checker: C,
+    /// Whether the user has asked to see the problems in reading every file.
+    lists_reading_problems: bool,
     output_settings: OutputSettings,
 }
 
@@ -173,7 +185,17 @@ impl<C: FindingCommand> CheckTask<C> {
         output_settings.syntax.take_if(|_| mode == CheckMode::Edit(FixDestination::Filter));
         checker.adjust_output(&mut output_settings, options);
         let fix_scope = if arguments.fix_code { FixScope::Code } else { FixScope::Safe };
-        Ok(CheckTask { mode, fix_scope, checker, output_settings })
+        let lists_reading_problems = output_settings.output.gaps.is_listed || !options.select.is_empty();
+        Ok(CheckTask { mode, fix_scope, checker, lists_reading_problems, output_settings })
+    }
+
+    /// Returns whether parsing the inactive branches of a file could not add a finding that the user would see.
+    fn can_omit_branches(&self, view: &FileView<'_>) -> bool {
+        let levels = &self.output_settings.output.levels;
+        !self.lists_reading_problems
+            && view.project().options().max_configurations > 0
+            && !rules::ALL.iter().any(|rule| levels.is_configured(rule, view.path()))
+            && self.checker.ignores_branches(view)
     }
 
     /// Returns the findings to report for a file.
@@ -183,6 +205,9 @@ impl<C: FindingCommand> CheckTask<C> {
         view: &FileView<'_>,
         filter: &FindingFilter<'_, C::Analysis>,
     ) -> CheckedFile<C::Counts> {
+        if self.can_omit_branches(view) {
+            view.omit_further_configurations();
+        }
         let (findings, counts) = self.checker.analyse(session, view);
         let mut result = CheckedFile { findings, counts };
         let output = &self.output_settings.output;

@@ -253,7 +253,7 @@ pub(super) fn run<T: Task>(
         settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
     }
     task.inspect_files(&discovery.files)?;
-    settings.source.omits_unused_declarations = !T::Analysis::NEEDS_UNUSED_DECLARATIONS;
+    settings.source.omission = T::Analysis::OMISSION;
     let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
     let rest = LazyCell::new(|| discovery::other_project_files(&discovery.files, &exclusions));
     let is_repeatable = task.is_replayable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
@@ -326,10 +326,8 @@ impl RunSources<'_> {
             (false, true) => OtherFiles::Always(&rest),
             (false, false) => OtherFiles::ForMissingModules(&rest),
         };
-        let mut options = SourceOptions {
-            omits_unused_declarations: options.omits_unused_declarations,
-            ..base.map_or(options, |base| &base.source).clone()
-        };
+        let mut options =
+            SourceOptions { omission: options.omission, ..base.map_or(options, |base| &base.source).clone() };
         let cache = cache.filter(|_| base.is_none_or(|base| base.has_same_settings));
         let cache = cache.map(|cache| if base.is_some() { cache.results_for(&mut options) } else { cache.results() });
         let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), on_indexed);

@@ -15,7 +15,7 @@ use camfort_project::program::FailureOptions;
 use camfort_project::program::data::StatedFact;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::revision::Revision;
-use camfort_project::workspace::{Files, HeaderSearch, SourceOptions};
+use camfort_project::workspace::{HeaderSearch, SourceOptions};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
 use camfort_solve::DecisionProcedure;
@@ -163,9 +163,8 @@ impl Settings {
             build: Arc::new(build),
             headers,
             max_configurations,
-            omits_unused_declarations: false,
             roots,
-            files: Files::default(),
+            ..SourceOptions::default()
         };
         Ok(Settings {
             source,

@@ -140,6 +140,11 @@ impl Suppressions {
         }
     }
 
+    /// Returns whether a text, from its comment sign on, begins like an `allow` comment.
+    pub fn is_allow_comment(comment: &[u8]) -> bool {
+        allowed_rule_names(comment).is_some()
+    }
+
     /// Adds the `allow` comments of another file.
     pub fn merge(&mut self, other: Suppressions) {
         self.suppressions.extend(other.suppressions);

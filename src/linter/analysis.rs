@@ -18,6 +18,7 @@ use camfort_shapes::{ShapeOptions, Shapes};
 use camfort_source::Configuration;
 use camfort_source::dependencies::untraced;
 use camfort_stencil::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
+use camfort_syntax::nesting::Omission;
 use serde::{Deserialize, Serialize};
 
 use super::Reporter;
@@ -67,7 +68,7 @@ impl Analysis for Lint {
     const RULES: &'static [&'static Rule] = &[];
     const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
-    const NEEDS_UNUSED_DECLARATIONS: bool = false;
+    const OMISSION: Omission = Omission::RepeatedCopies;
     type Options = LintOptions;
     /// Empty, because the families store their own summaries.
     type Summary = ();

@@ -11,6 +11,7 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::Rule;
 use camfort_source::Configuration;
+use camfort_syntax::nesting::Omission;
 
 use crate::program::Collector;
 use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, SummaryLookup};
@@ -27,8 +28,8 @@ pub trait Analysis: Sync {
     /// Whether [`Analysis::prepare`] collects facts from all files of the project, including files that the user did
     /// not name.
     const NEEDS_WHOLE_PROGRAM: bool = false;
-    /// Whether the analysis reads the declarations of variables that a procedure includes but never mentions.
-    const NEEDS_UNUSED_DECLARATIONS: bool = true;
+    /// The declarations that the analysis does not need if a procedure includes them but never mentions their names.
+    const OMISSION: Omission = Omission::Nothing;
     type Options;
     /// The facts about a file that are needed to analyse other files.
     type Summary: Send + Sync;

@@ -11,6 +11,7 @@ use camfort_project::program::{Collector, ProgramModel};
 use camfort_project::workspace::{FileView, ResultCache, SummaryLookup, analyse_branches};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::SharedAnswers;
+use camfort_syntax::nesting::Omission;
 
 use super::file::{FileRequest, FileShapes};
 use super::kept::{DescribeReads, FileShapeSummary};
@@ -93,7 +94,7 @@ impl Analysis for Shapes {
     const RULES: &'static [&'static Rule] = rules::ALL;
     const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
-    const NEEDS_UNUSED_DECLARATIONS: bool = false;
+    const OMISSION: Omission = Omission::RepeatedCopies;
     type Options = ShapeOptions;
     type Summary = FileShapeSummary;
     type Outcome = ShapesOutcome;

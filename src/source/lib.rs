@@ -22,6 +22,7 @@ pub mod dump;
 mod fixed;
 pub mod form;
 mod free;
+mod headers;
 pub mod limits;
 mod lookback;
 mod notes;
@@ -36,6 +37,7 @@ pub use classes::indentation;
 pub use comments::is_conditional_line;
 pub use configuration::{Configuration, MacroOverride, MacroSetting};
 pub use dump::dump;
+pub use headers::HeaderCache;
 pub use lookback::hollerith_length;
 pub use preprocess::{
     BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, UNKNOWN_STATEMENT, VaryingMacro,
@@ -43,6 +45,7 @@ pub use preprocess::{
 };
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{
-    Comment, Directive, IncludeObstacle, LogicalStatement, Prescanned, SourceForm, SourceNote, is_name_byte, words,
+    Comment, Directive, IncludeObstacle, LogicalStatement, Prescanned, SourceForm, SourceNote, contains_word,
+    is_name_byte, words,
 };
 pub use span::{LineColumn, SourceText, SourceTexts, Span, line_end};

@@ -10,20 +10,19 @@
 //!
 //! The prescanner never fails. It records a [note](SourceNote) for invalid text and continues with the next line.
 
-use std::collections::HashMap;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 use std::sync::Arc;
 
 use super::comments::{is_conditional_line, is_directive};
 use super::configuration::Configuration;
 use super::cook::{Cooker, CookingEnd};
 use super::directives::split_sentinel;
-use super::form::{form_compatibility, form_of_extension, guess_form, is_written_for_both_forms};
+use super::form::{form_of_extension, guess_form};
+use super::headers::{Header, HeaderCache};
 use super::notes::Notes;
-use super::preprocess::Preprocessor;
-use super::prescanned::{Comment, Directive, IncludeObstacle, Prescanned, SourceForm, SourceNote};
+use super::preprocess::{IncludeCache, Preprocessor};
+use super::prescanned::{Comment, Directive, Prescanned, SourceForm, SourceNote};
 use super::span::{SourceTexts, Span, line_end};
 
 /// The way in which the source form of a file is chosen.
@@ -75,6 +74,8 @@ pub struct PrescanOptions {
     pub may_include: MayInclude,
     /// The search for included files that are in none of the include directories.
     pub find_header: FindHeader,
+    /// The facts about included files that earlier calls have derived.
+    pub header_cache: HeaderCache,
     /// The preprocessor configuration, which lists the macros to override.
     pub configuration: Configuration,
 }
@@ -90,6 +91,7 @@ impl Default for PrescanOptions {
             read_file: Arc::new(|path: &Path| std::fs::read(path)),
             may_include: Arc::new(|_: &Path| true),
             find_header: Arc::new(|_: &str| None),
+            header_cache: HeaderCache::default(),
             configuration: Configuration::default(),
         }
     }
@@ -113,7 +115,7 @@ pub fn prescan(path: impl Into<PathBuf>, bytes: Vec<u8>, options: &PrescanOption
         prescanner.notes.add(Span::default(), SourceNote::FormGuessed { used: form });
     }
     prescanner.preprocessor.prepare(&path, &bytes, options);
-    prescanner.open(path, bytes);
+    prescanner.open(path, Arc::new(bytes), None, false);
     prescanner.run();
     prescanner.into_result()
 }
@@ -121,16 +123,19 @@ pub fn prescan(path: impl Into<PathBuf>, bytes: Vec<u8>, options: &PrescanOption
 /// A file that the prescanner has opened: the main file or an included file.
 pub(super) struct OpenedText {
     pub path: PathBuf,
-    pub bytes: Rc<Vec<u8>>,
+    pub bytes: Arc<Vec<u8>>,
     /// The offset of the file's first byte in the translation unit's offset space.
     pub base: u32,
 }
 
 /// The reading position in one open file.
+#[derive(Clone)]
 pub(super) struct ScanFrame {
     /// The file's index in [`Prescanner::texts`].
     pub text_index: usize,
-    pub bytes: Rc<Vec<u8>>,
+    /// The shared facts about the file, if it is an included one.
+    pub header: Option<Arc<Header>>,
+    pub bytes: Arc<Vec<u8>>,
     pub base: u32,
     pub position: usize,
     /// Number of the line at `position`, from 1.
@@ -203,8 +208,7 @@ pub(super) struct Prescanner<'o> {
     pub preprocessor: Preprocessor,
     pub texts: Vec<OpenedText>,
     pub frames: Vec<ScanFrame>,
-    /// A cache of included files by path: the contents, or the reason why the file cannot be included.
-    pub include_cache: HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>,
+    pub include_cache: IncludeCache,
     /// The files that `#include` lines have requested, each with the span of its line.
     pub included_by_directive: Vec<(Vec<u8>, Span)>,
     /// The number of conditionals that were open when the current file was entered.
@@ -233,7 +237,7 @@ impl<'o> Prescanner<'o> {
             preprocessor: Preprocessor::default(),
             texts: Vec::new(),
             frames: Vec::new(),
-            include_cache: HashMap::new(),
+            include_cache: IncludeCache::default(),
             included_by_directive: Vec::new(),
             conditionals_before: 0,
             included_bytes: 0,
@@ -245,30 +249,22 @@ impl<'o> Prescanner<'o> {
     }
 
     /// Pushes a file on the stack of open files. The caller has checked that the file fits into the offset space.
-    pub(super) fn open(&mut self, path: PathBuf, bytes: Vec<u8>) {
-        self.open_shared(path, Rc::new(bytes), false);
-    }
-
-    /// Like [`Prescanner::open`], for shared bytes.
-    pub(super) fn open_shared(&mut self, path: PathBuf, bytes: Rc<Vec<u8>>, by_include_line: bool) {
+    pub(super) fn open(
+        &mut self,
+        path: PathBuf,
+        bytes: Arc<Vec<u8>>,
+        header: Option<Arc<Header>>,
+        by_include_line: bool,
+    ) {
         let base = self.texts.last().map_or(0, |last| last.base + last.bytes.len() as u32 + 1);
         let byte_order_mark = if bytes.starts_with(b"\xef\xbb\xbf") { 3 } else { 0 };
         let line_end = line_end(&bytes);
-        let is_included = !self.texts.is_empty();
-        let other_form = match self.form {
-            SourceForm::Fixed => SourceForm::Free,
-            SourceForm::Free => SourceForm::Fixed,
-        };
-        // In a text for both forms, a line that only fixed form accepts is a mistake and not evidence.
-        let has_other_form = is_included
-            && form_compatibility(other_form, &bytes) == (true, true)
-            && !(other_form == SourceForm::Fixed && is_written_for_both_forms(&bytes));
-        let form = if has_other_form { other_form } else { self.form };
         self.frames.push(ScanFrame {
-            form,
+            form: header.as_ref().map_or(self.form, |header| header.form(self.form)),
+            header,
             text_index: self.texts.len(),
             has_c_comments: memchr::memmem::find(&bytes, b"/*").is_some(),
-            bytes: Rc::clone(&bytes),
+            bytes: Arc::clone(&bytes),
             base,
             position: byte_order_mark,
             line: 0,
@@ -286,7 +282,7 @@ impl<'o> Prescanner<'o> {
     /// Reads all files on the stack to their ends.
     fn run(&mut self) {
         while let Some(mut frame) = self.frames.pop() {
-            let bytes = Rc::clone(&frame.bytes);
+            let bytes = Arc::clone(&frame.bytes);
             self.preprocessor.enter_file(&self.texts[frame.text_index].path);
             self.change_form(frame.form);
             self.conditionals_before = frame.conditionals_before;
@@ -411,11 +407,8 @@ impl<'o> Prescanner<'o> {
     }
 
     fn into_result(self) -> Prescanned {
-        let Prescanner {
-            cooker, options, notes, preprocessor, texts, include_cache: known_texts, root_form: form, ..
-        } = self;
-        drop(known_texts);
-        let mut files = texts.into_iter().map(|text| (text.path, Rc::unwrap_or_clone(text.bytes)));
+        let Prescanner { cooker, options, notes, preprocessor, texts, root_form: form, .. } = self;
+        let mut files = texts.into_iter().map(|text| (text.path, Arc::unwrap_or_clone(text.bytes)));
         let mut texts = match files.next() {
             Some((path, bytes)) => SourceTexts::new(path, bytes),
             None => SourceTexts::default(),

@@ -30,6 +30,7 @@ pub enum SourceForm {
 }
 
 /// Returns whether a byte can be part of a name or number in some dialect: a letter, a digit, `_`, `$` or `@`.
+#[inline]
 pub fn is_name_byte(byte: u8) -> bool {
     NAME_BYTES[byte as usize]
 }
@@ -37,6 +38,14 @@ pub fn is_name_byte(byte: u8) -> bool {
 /// Splits raw source text into its names and numbers.
 pub fn words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     text.split(|&byte| !is_name_byte(byte)).filter(|word| !word.is_empty())
+}
+
+/// Returns whether a text contains a lower-case word, in any letter case, and perhaps as part of a longer word.
+pub fn contains_word(text: &[u8], word: &[u8]) -> bool {
+    let begins_with_word =
+        |start| text.get(start..start + word.len()).is_some_and(|part: &[u8]| part.eq_ignore_ascii_case(word));
+    word.first()
+        .is_none_or(|first| memchr::memchr2_iter(*first, first.to_ascii_uppercase(), text).any(begins_with_word))
 }
 
 /// [`is_name_byte`] as a table, because names make up most of the input and each is scanned several times.
@@ -270,6 +279,12 @@ impl Prescanned {
             return Span::new(start, start);
         }
         let origins = &self.origins[cooked_start as usize..cooked_end as usize];
-        self.texts.clamp_to_text(Span::new(start, origins[origins.len() - 1] + 1), origins)
+        let span = Span::new(start, origins[origins.len() - 1] + 1);
+        // Nearly all ranges are contiguous in one file, which saves the search for that file.
+        if span.end.checked_sub(start) == Some(cooked_end - cooked_start) {
+            span
+        } else {
+            self.texts.clamp_to_text(span, origins)
+        }
     }
 }

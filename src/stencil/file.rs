@@ -5,7 +5,7 @@ use std::path::Path;
 
 use camfort_diagnostics::{Levels, Registry};
 use camfort_project::analysis::Context;
-use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
+use camfort_project::workspace::{FileView, PerFile, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 use camfort_source::SourceText;
 
@@ -232,8 +232,17 @@ impl Stencils {
         }
     }
 
-    /// Returns whether a file that includes `path` compiles the comment in a line of it, in any configuration.
-    fn is_compiled_by_includer(&self, project: &Project, path: &Path, line: u32) -> bool {
+    /// Returns whether `path` is an included file, and the comment in a line of it is compiled in any configuration of
+    /// the file in `view` or of an includer.
+    fn is_compiled_by_includer(&self, view: &FileView<'_>, path: &Path, line: u32) -> bool {
+        let project = view.project();
+        if project.includers(path).is_empty() {
+            return false;
+        }
+        // These configurations are parsed anyway, unlike those of other files.
+        if view.primary().configurations().iter().any(|view| view.is_active(path, line)) {
+            return true;
+        }
         let find = |path: &Path| Some(attach::comment_lines_in_includers(project, path));
         self.compiled_comments.get_or_compute(path, find).is_some_and(|lines| lines.contains(&line))
     }
@@ -254,7 +263,7 @@ impl Stencils {
             options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),
             is_compiled_elsewhere: &|path, line| {
-                file.view.is_active(path, line) || self.is_compiled_by_includer(context.project, path, line)
+                file.view.is_active(path, line) || self.is_compiled_by_includer(file.configured_view, path, line)
             },
             has_all_branches: context.project.options().max_configurations > 0,
             filter,

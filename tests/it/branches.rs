@@ -178,6 +178,53 @@ fn infer_annotates_the_statements_on_which_all_configurations_agree() {
 }
 
 #[test]
+fn check_finds_a_specification_wherever_a_branch_may_include_it() {
+    let wrong = "do i = 1, n\n  ! = STENCIL pointed(dim=1) :: a\n  b(i) = a(i-1)\nend do\n";
+    let by_macro = "#ifdef A\nx = 1\n#define F \"wrong.h\"\n#else\n#define F \"empty.h\"\n#endif\n#include F\n";
+    for body in [&format!("#ifdef A\n{wrong}#endif\n"), "#ifdef A\n#include \"wrong.h\"\n#endif\n", by_macro] {
+        let text = format!("subroutine s(n, a, b)\nreal :: a(0:n), b(n)\n{body}end\n");
+        let outcome = Folder::with(&[("s.F90", &text), ("wrong.h", wrong), ("empty.h", "x = 2\n")]).run(&["check"]);
+        assert!(outcome.output.contains("S010"), "{body}{}{}", outcome.output, outcome.notes);
+    }
+}
+
+#[test]
+fn check_parses_the_branches_of_a_file_without_specifications_only_to_list_their_problems() {
+    let folder = Folder::with(&[("s.F90", "subroutine s\n#ifdef A\nx = = 1\n#endif\nend\n")]);
+    let parses_branch = |arguments: &[&str]| folder.run(arguments).notes.contains("could not be parsed");
+    assert!(!parses_branch(&["check"]));
+    // These runs share a cache with the first one.
+    assert!(parses_branch(&["infer"]) && parses_branch(&["check", "-v"]) && parses_branch(&["check", "--select", "F"]));
+}
+
+#[test]
+fn a_callee_may_read_an_included_array_that_its_caller_never_mentions() {
+    let text = "subroutine get(i)\ninclude 'c.h'\nt = a(i+1) + a(i)\nend\n\
+                subroutine s(b)\ninclude 'c.h'\nreal b(9)\ndo i = 1, 8\ncall get(i)\nb(i) = t + b(i+1)\nend do\nend\n";
+    let header = "common /ca/ a(9)\ncommon /ct/ t\n";
+    let report = |text: &str| Folder::with(&[("s.f90", text), ("c.h", header)]).run(&["infer", "--report", "--why"]);
+    for text in [text, &text.replace("include 'c.h'\n", header)] {
+        assert!(report(text).output.contains("'a': procedure-in-flow"), "{}", report(text).output);
+    }
+}
+
+#[test]
+fn a_header_gets_the_comment_that_only_its_second_includer_infers() {
+    let includer = |name: &str, body: &str| {
+        format!("subroutine {name}(n, a, b)\nreal :: a(n), b(n-1)\n{body}#include \"shared.h\"\nend\n")
+    };
+    let difference = "b = a(2:n) - a(1:n-1)\n";
+    let folder = Folder::with(&[
+        ("a.F90", &includer("first", "#undef X\n#include \"own.h\"\n")),
+        ("b.F90", &includer("second", "#define X\n")),
+        ("own.h", difference),
+        ("shared.h", &format!("x = 0\n#ifdef X\n{difference}#endif\n")),
+    ]);
+    folder.run(&["infer"]);
+    assert!(folder.text("shared.h").contains("!= stencil"), "{}", folder.text("shared.h"));
+}
+
+#[test]
 fn a_specification_is_not_rewritten_for_one_configuration() {
     let comment = "    != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     let text = SCHEMES.replace("    b(i)", &format!("{comment}    b(i)"));

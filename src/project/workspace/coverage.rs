@@ -81,7 +81,11 @@ impl Coverage {
         }
         Coverage {
             lines: best_coverage.len(),
-            unreached_lines: unreached_lines(view, &best_coverage),
+            unreached_lines: if view.omits_further_configurations() {
+                0
+            } else {
+                unreached_lines(view, &best_coverage)
+            },
             unparsed_lines: best_coverage.iter().filter(|&&line| line == LineCoverage::Unparsed).count(),
             ..coverage
         }

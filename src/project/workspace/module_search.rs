@@ -10,11 +10,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_semantics::names::{self, ModuleSummary};
 use camfort_source::dependencies::record_file;
-use camfort_source::{BranchScope, Configuration, Prescanned, include_candidates};
+use camfort_source::{BranchScope, Configuration, Prescanned, contains_word, include_candidates};
 use memchr::memmem;
 use serde::{Deserialize, Serialize};
 
-use super::openings::{MODULE, QuickScan, contains_word};
+use super::openings::{MODULE, QuickScan};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
 
@@ -68,8 +68,11 @@ impl<'o> ModuleSearch<'o> {
         let tree = parse_declarations(path, bytes, self.options);
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
-        let scope =
-            if scan.may_have_function && !scan.may_have_module { BranchScope::Code } else { BranchScope::Declarations };
+        let scope = if scan.may_have_function && !scan.may_have_module {
+            BranchScope::Functions
+        } else {
+            BranchScope::Declarations
+        };
         let mut variants = Vec::new();
         // A build may replace the default of a macro, so a constant that uses it has no common value.
         let defaults = tree.source.defaulted_macros.iter().filter(|_| self.options.max_configurations > 0);

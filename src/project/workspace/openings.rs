@@ -1,6 +1,6 @@
 //! A quick scan of line beginnings for statements that may matter to other files.
 
-use camfort_source::{indentation, is_name_byte};
+use camfort_source::{contains_word, indentation, is_name_byte};
 use memchr::memmem;
 
 pub(super) const MODULE: &[u8] = b"module";
@@ -138,12 +138,6 @@ fn leading_name(text: &[u8]) -> Option<String> {
 
 fn begins_with(text: &[u8], prefix: &[u8]) -> bool {
     text.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix))
-}
-
-/// Returns whether a text contains a lower-case word, ignoring case.
-pub(super) fn contains_word(text: &[u8], word: &[u8]) -> bool {
-    let first = word[0];
-    memchr::memchr2_iter(first, first.to_ascii_uppercase(), text).any(|offset| begins_with(&text[offset..], word))
 }
 
 /// Returns whether the macros in `text` use token pasting.

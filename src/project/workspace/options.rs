@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::paths;
-use camfort_source::prescan::FormChoice;
+use camfort_source::{FormChoice, HeaderCache};
+use camfort_syntax::nesting::{DeclarationCache, Omission};
 
 use super::build_description::BuildDescription;
 use super::files::Files;
@@ -38,12 +39,15 @@ pub struct SourceOptions {
     /// The maximum number of preprocessor configurations per file in addition to the primary one. With 0, only the
     /// primary configuration is analysed.
     pub max_configurations: usize,
-    /// Whether a procedure [omits](camfort_syntax::nesting::parse_without_unused_declarations) the included
-    /// declarations that it does not use.
-    pub omits_unused_declarations: bool,
+    /// The included declarations that are not parsed if their procedure does not use them.
+    pub omission: Omission,
     /// The directories from which files may be included.
     pub roots: SourceRoots,
     pub files: Files,
+    /// The facts about included files. A [`Project`](super::Project) starts with an empty cache.
+    pub header_cache: HeaderCache,
+    /// The names in included declarations.
+    pub declaration_cache: DeclarationCache,
 }
 
 impl Default for SourceOptions {
@@ -58,9 +62,11 @@ impl Default for SourceOptions {
             build: Arc::default(),
             headers: HeaderSearch::default(),
             max_configurations: DEFAULT_MAX_CONFIGURATIONS,
-            omits_unused_declarations: false,
+            omission: Omission::Nothing,
             roots: SourceRoots::default(),
             files: Files::default(),
+            header_cache: HeaderCache::default(),
+            declaration_cache: DeclarationCache::default(),
         }
     }
 }

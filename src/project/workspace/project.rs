@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use camfort_semantics::names::{BuildTarget, BuildTargets, ModuleIndex, ModuleSummary};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
 use camfort_source::form::guess_form;
-use camfort_source::{Configuration, Prescanned, SourceForm};
+use camfort_source::{Configuration, HeaderCache, Prescanned, SourceForm};
 use camfort_syntax::Tree;
 use rustc_hash::{FxHashSet, FxHasher};
 use serde::{Deserialize, Serialize};
@@ -71,6 +71,8 @@ impl Project {
     /// Creates the project of these files from the modules that a [`ModuleSearch`] found, in file order.
     pub fn new(paths: &[PathBuf], modules: Vec<ModuleSummary>, mut options: SourceOptions) -> Project {
         options.files = options.files.with_missing_file_cache();
+        // The options may have been copied from a project with other roots.
+        options.header_cache = HeaderCache::default();
         let (merged_modules, primary_modules): (Vec<_>, Vec<_>) =
             modules.into_iter().partition(|module| module.is_merged);
         // The files of one directory belong to the same programs, so a small run need not look at the whole tree.

@@ -183,6 +183,7 @@ impl<'f> PendingFile<'f> {
             read_file: files.read_function(),
             may_include: roots.to_predicate(),
             find_header: Arc::new(move |name: &str| headers.find(&source, name)),
+            header_cache: self.options.header_cache.clone(),
             configuration: self.configuration.clone(),
         }
     }
@@ -200,11 +201,7 @@ impl<'f> PendingFile<'f> {
     }
 
     fn parse(&self, source: Prescanned) -> Tree {
-        if self.options.omits_unused_declarations {
-            nesting::parse_without_unused_declarations(source)
-        } else {
-            nesting::parse(source)
-        }
+        nesting::parse_omitting(self.options.omission, source, &self.options.declaration_cache)
     }
 
     /// Reparses in free form a file that looks like fixed form, if the file or an included file has free-form
@@ -260,7 +257,8 @@ impl<'f> PendingFile<'f> {
         let (is_fixed, mut layouts) = (tree.source.form == SourceForm::Fixed, Vec::new());
         let is_extended = is_fixed && tree.source.columns != Some(STANDARD_COLUMNS);
         let has_tails = || tree.source.texts.all().iter().any(|text| !Tails::new(&text.bytes).is_empty());
-        if self.line_length == FixedLineLength::Auto && (is_fixed || self.form == FormChoice::Auto) && has_tails() {
+        let may_help = if is_fixed { may_depend_on_line_length(tree) } else { self.form == FormChoice::Auto };
+        if self.line_length == FixedLineLength::Auto && may_help && has_tails() {
             let columns = if is_extended { STANDARD_COLUMNS } else { self.tails().extended_columns() };
             layouts.push(LineLayout { form: FormChoice::Fixed, columns: Some(columns) });
         }
@@ -314,17 +312,33 @@ fn may_change_form(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
 /// compiler.
 fn may_be_in_other_form(tree: &Tree) -> bool {
     let texts = &tree.source.texts;
-    let malformed_notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
-    let mut spans = tree.unparsed_statements().map(|(span, _)| span).chain(malformed_notes.map(|(span, _)| *span));
     let has_own_statements = tree.statements.iter().any(|statement| texts.is_in_root(statement.span));
-    spans.any(|span| texts.is_in_root(span) || !has_own_statements)
+    failures(tree).any(|span| texts.is_in_root(span) || !has_own_statements)
 }
 
-/// Counts the statements that could not be parsed, including text that does not form a statement.
+/// Returns whether another line length may remove a fault of a tree in fixed form. If only statements with short lines
+/// fail, it cannot.
+fn may_depend_on_line_length(tree: &Tree) -> bool {
+    let has_long_line = |span: Span| {
+        let text = tree.source.texts.text_at(span.start);
+        let lines = text.line_at(span.start - text.base)..=text.line_at(span.end - text.base) + 1;
+        // A tab counts as up to six columns, and a Hollerith constant is padded to the line length.
+        lines.map(|line| text.line(line)).any(|line| {
+            let has_hollerith = || line.windows(2).any(|pair| matches!(pair, [b'0'..=b'9', b'h' | b'H']));
+            line.len() > STANDARD_COLUMNS as usize || line.contains(&b'\t') || has_hollerith()
+        })
+    };
+    !tree.nesting_errors.is_empty() || failures(tree).any(has_long_line)
+}
+
+/// Returns the statements that could not be parsed, including text that does not form a statement.
+fn failures(tree: &Tree) -> impl Iterator<Item = Span> {
+    let malformed_notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
+    tree.unparsed_statements().map(|(span, _)| span).chain(malformed_notes.map(|(span, _)| *span))
+}
+
 fn failure_count(tree: &Tree) -> usize {
-    let malformed_count =
-        tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. })).count();
-    tree.unparsed_statements().count() + malformed_count
+    failures(tree).count()
 }
 
 fn fault_count(tree: &Tree) -> usize {

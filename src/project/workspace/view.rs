@@ -137,6 +137,19 @@ impl<'p> FileView<'p> {
         views.map(|data| FileView { project: self.project, data: Arc::clone(data) }).collect()
     }
 
+    /// Declares that the inactive branches of this primary view have nothing that concerns the analysis. They are then
+    /// not parsed, and count as analysed. This has no effect if the configurations have already been chosen.
+    pub fn omit_further_configurations(&self) {
+        self.data.further_configurations.get_or_init(|| {
+            self.data.omits_further_configurations.get_or_init(|| ());
+            Vec::new()
+        });
+    }
+
+    pub(super) fn omits_further_configurations(&self) -> bool {
+        self.data.omits_further_configurations.get().is_some()
+    }
+
     /// Returns additional views that also activate the preprocessor branches of headers that contain only declarations.
     /// A view is omitted if it includes a file that is not among [`FileView::all_texts`], because findings could not
     /// quote that file.
@@ -224,14 +237,20 @@ impl<'p> FileView<'p> {
     }
 
     /// Returns the view of the same text in the primary configuration.
-    pub(super) fn primary(&self) -> FileView<'p> {
-        let existing_view = self.data.primary.upgrade().map(|data| FileView { project: self.project, data });
+    pub fn primary(&self) -> FileView<'p> {
+        let is_primary = *self.configuration() == Configuration::default();
+        let existing_data = self.data.primary.upgrade().or_else(|| is_primary.then(|| Arc::clone(&self.data)));
+        let existing_view = existing_data.map(|data| FileView { project: self.project, data });
         existing_view.unwrap_or_else(|| self.in_configuration(Configuration::default()))
     }
 
     /// Returns what a report needs to know about the file, without parsing the file if the cache knows it.
     pub fn outline(&self) -> &FileOutline {
-        self.data.outline.get_or_init(|| self.cached(&|| FileOutline::new(self)))
+        let compute = || FileOutline::new(self);
+        // Other analyses share the cache, and need the outline of all configurations.
+        self.data
+            .outline
+            .get_or_init(|| if self.omits_further_configurations() { compute() } else { self.cached(&compute) })
     }
 
     /// Returns whether the project has files of this name with different contents. A build may use any of these files,

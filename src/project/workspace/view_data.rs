@@ -33,6 +33,8 @@ pub(super) struct ViewData {
     pub branch_model: TracedCell<BranchModel>,
     pub varying_macros: TracedCell<Arc<VaryingMacros>>,
     pub further_configurations: TracedCell<Vec<Arc<ViewData>>>,
+    /// Whether the further configurations were omitted, because they cannot change the result of the analysis.
+    pub omits_further_configurations: OnceLock<()>,
     pub all_texts: TracedCell<SourceTexts>,
     pub procedure_texts: TracedCell<ProcedureTexts>,
     pub is_repeated: TracedCell<Vec<bool>>,

@@ -30,6 +30,11 @@ impl Conditional {
     pub(crate) fn is_active(&self) -> bool {
         self.active
     }
+
+    /// Returns whether the lines around the conditional are active.
+    pub(super) fn is_reachable(&self) -> bool {
+        self.parent_active
+    }
 }
 
 /// Returns whether a line is meant to stop the compiler, like `#error`: it starts a statement, but holds only a
@@ -61,10 +66,11 @@ fn is_prose(text: &[u8]) -> bool {
             && !words.any(is_keyword)
     };
     // What follows these characters may be a string, a Hollerith constant or a comment.
-    let code = text.split(|byte| b"'\"!/(=".contains(byte)).next().unwrap_or_default();
-    code.first().is_some_and(u8::is_ascii_alphabetic)
+    let code =
+        || text.split(|byte| matches!(byte, b'\'' | b'"' | b'!' | b'/' | b'(' | b'=')).next().unwrap_or_default();
+    text.first().is_some_and(u8::is_ascii_alphabetic)
         && !text.contains(&b'=')
-        && code.split(|byte| b",.:;".contains(byte)).any(is_sentence)
+        && code().split(|byte| matches!(byte, b',' | b'.' | b':' | b';')).any(is_sentence)
 }
 
 /// Returns whether a line holds nothing but one character constant.

@@ -2,10 +2,11 @@
 
 use std::collections::HashMap;
 use std::path::{Component, Path, PathBuf};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use super::expand::unquoted_name;
 use super::identifier::split_word;
+use crate::headers::Header;
 use crate::prescan::{HeaderChoice, PrescanOptions, Prescanner};
 use crate::prescanned::{IncludeObstacle, SourceNote};
 use crate::span::Span;
@@ -58,7 +59,7 @@ impl Prescanner<'_> {
         let name = String::from_utf8_lossy(name).trim().to_owned();
         let includer = self.frames.last().and_then(|frame| self.texts.get(frame.text_index));
         let includer = includer.map_or(Path::new(""), |text| &text.path);
-        let IncludedText { path, bytes, alternatives } =
+        let IncludedText { path, header, alternatives } =
             match find_included(includer, &name, self.options, &mut self.include_cache) {
                 Ok(included_text) => included_text,
                 Err(obstacle) => return self.report_not_included(name, span, obstacle),
@@ -71,16 +72,16 @@ impl Prescanner<'_> {
             return self.report_not_included(name, span, IncludeObstacle::IncludesItself);
         }
         let base = self.texts.last().map_or(0, |last| last.base as usize + last.bytes.len());
-        let fits = base + bytes.len() + 2 < u32::MAX as usize;
+        let fits = base + header.bytes.len() + 2 < u32::MAX as usize;
         if self.frames.len() >= MAX_INCLUDE_DEPTH || self.texts.len() >= MAX_INCLUDED_FILES || !fits {
             return self.report_not_included(name, span, IncludeObstacle::TooManyIncluded);
         }
-        self.included_bytes += bytes.len();
+        self.included_bytes += header.bytes.len();
         if self.included_bytes > MAX_INCLUDED_BYTES {
             return self.report_not_included(name, span, IncludeObstacle::TooMuchText);
         }
         let is_template = path.file_name() != Path::new(&name).file_name();
-        self.open_shared(path, bytes, by_include_line);
+        self.open(path, Arc::clone(&header.bytes), Some(header), by_include_line);
         if (is_template || !alternatives.is_empty()) && self.preprocessor.reported_files.insert(name.clone()) {
             let start = self.texts.last().map_or(0, |text| text.base);
             self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, alternatives });
@@ -98,13 +99,13 @@ impl Prescanner<'_> {
     }
 }
 
-/// A cache of included files by path: the contents, or the reason why the file cannot be included.
-pub(super) type IncludeCache = HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>;
+/// The files that one translation unit has tried to include, so that each is read once.
+pub(crate) type IncludeCache = HashMap<PathBuf, Result<Arc<Header>, IncludeObstacle>>;
 
 /// An included file.
 pub(super) struct IncludedText {
     pub path: PathBuf,
-    pub bytes: Rc<Vec<u8>>,
+    pub header: Arc<Header>,
     /// The other files with the same name but different contents. See [`HeaderChoice::alternatives`].
     pub alternatives: Vec<PathBuf>,
 }
@@ -136,13 +137,8 @@ pub(super) fn find_included(
     });
     let in_project = std::iter::once(name).filter_map(&*options.find_header);
     for HeaderChoice { path, alternatives } in on_path.chain(in_project) {
-        let read = || match (options.read_file)(&path) {
-            Ok(bytes) if (options.may_include)(&path) => Ok(Rc::new(bytes)),
-            Ok(_) => Err(IncludeObstacle::Forbidden),
-            Err(_) => Err(IncludeObstacle::NotFound),
-        };
-        match known_texts.entry(path.clone()).or_insert_with(read) {
-            Ok(bytes) => return Ok(IncludedText { path, bytes: Rc::clone(bytes), alternatives }),
+        match known_texts.entry(path.clone()).or_insert_with(|| Header::read(&path, options)) {
+            Ok(header) => return Ok(IncludedText { path, header: Arc::clone(header), alternatives }),
             Err(IncludeObstacle::NotFound) => {}
             Err(error) => obstacle = *error,
         }

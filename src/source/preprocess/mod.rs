@@ -13,15 +13,19 @@ mod expand;
 mod expression;
 mod fypp;
 mod identifier;
+mod inactive;
 mod includes;
 mod kinds;
 mod macros;
 mod uses;
 
+pub(crate) use super::preprocess::branches::TextOutline;
 pub use super::preprocess::branches::{
     BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, VaryingMacro, VaryingMacros,
     line_role,
 };
+pub(crate) use super::preprocess::inactive::InactiveText;
+pub(crate) use super::preprocess::includes::IncludeCache;
 pub use super::preprocess::includes::include_candidates;
 pub use super::preprocess::kinds::{UNKNOWN_STATEMENT, is_preprocessed};
 
@@ -164,19 +168,20 @@ impl Prescanner<'_> {
     fn process_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
         let span = Span::new(offset, offset + line.len() as u32);
         let text = join_lines(line, bytes, frame);
-        let without_sign = first_nonblank(&text).map_or(&b""[..], |sign| &text[sign + 1..]);
-        let (name, rest) = split_word(without_sign);
-        let is_definition = name == b"define";
-        let (rest, is_unclosed) = without_c_comments(rest, is_definition);
-        if is_unclosed {
-            frame.begin_c_comment(bytes);
-        }
+        let (name, rest) = directive_parts(&text, bytes, frame);
         let rest = trim_end(&rest);
         let rest = &rest[first_nonblank(rest).unwrap_or(rest.len())..];
         let next_line = frame.base + frame.position.min(bytes.len()) as u32;
         self.preprocessor.macros.set_line(frame.line);
         self.preprocessor.macros.enable_location_macros();
-        if self.process_conditional(name, rest, span, next_line) || self.preprocessor.is_skipping() {
+        if self.process_conditional(name, rest, span, next_line) {
+            // Trying again at each nested conditional could take quadratic time.
+            if name != b"endif" && self.preprocessor.conditionals.last().is_some_and(Conditional::is_reachable) {
+                self.skip_inactive_text(bytes, frame);
+            }
+            return;
+        }
+        if self.preprocessor.is_skipping() {
             return;
         }
         let unexpanded = &self.options.configuration.unexpanded;
@@ -237,6 +242,17 @@ const DIRECTIVES: [&[u8]; 13] = [
     b"pragma", b"line",
 ];
 
+/// Returns the name of a directive, and the text after it without C comments. An unclosed comment is recorded in
+/// `frame`.
+fn directive_parts<'t>(text: &'t [u8], bytes: &[u8], frame: &mut ScanFrame) -> (&'t [u8], Cow<'t, [u8]>) {
+    let (name, rest) = split_word(first_nonblank(text).map_or(&b""[..], |sign| &text[sign + 1..]));
+    let (rest, is_unclosed) = without_c_comments(rest, name == b"define");
+    if is_unclosed {
+        frame.begin_c_comment(bytes);
+    }
+    (name, rest)
+}
+
 /// Joins a directive line with the lines that trailing backslashes add to it.
 fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow<'b, [u8]> {
     let Some(head) = trim_end(line).strip_suffix(b"\\") else { return Cow::Borrowed(line) };
@@ -258,7 +274,7 @@ fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow
 /// Removes C comments from `text`, and returns whether the last comment is unclosed. With `keep_empty`, the empty
 /// comment `/**/` is preserved, because it pastes two tokens together in a macro's body.
 fn without_c_comments(text: &[u8], keep_empty: bool) -> (Cow<'_, [u8]>, bool) {
-    if memmem::find(text, b"/*").is_none() {
+    if !text.contains(&b'*') {
         return (Cow::Borrowed(text), false);
     }
     let mut output = Vec::with_capacity(text.len());

@@ -3,28 +3,48 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use camfort_project::workspace::Project;
+use camfort_diagnostics::Suppressions;
+use camfort_project::workspace::{FileView, Project};
 use camfort_source::{SourceForm, Span, line_end};
 use camfort_syntax::Tree;
 
-use crate::spec::{is_intended_specification, recognise};
+use crate::spec::{is_intended_specification, misspelt_keyword, recognise};
 
 /// Returns the spans of the specification comments in inactive branches, which are not checked.
 pub fn inactive_specifications(tree: &Tree) -> Vec<Span> {
     let texts = &tree.source.texts;
     let mut spans = Vec::new();
     for &branch in &tree.source.inactive_spans {
-        let mut start = branch.start;
-        let line_end = line_end(&texts.text_at(branch.start).bytes);
-        for line in texts.bytes(branch).split_inclusive(|&byte| byte == line_end) {
+        let (bytes, mut start) = (texts.bytes(branch), 0);
+        for end in memchr::memchr_iter(line_end(&texts.text_at(branch.start).bytes), bytes).chain([bytes.len()]) {
+            let line = &bytes[start..end];
             if let Some(offset) = specification_offset(tree.source.form, line) {
-                let end = line.trim_ascii_end().len();
-                spans.push(Span::new(start + offset as u32, start + end.max(offset) as u32));
+                let (line_start, length) = (branch.start + start as u32, line.trim_ascii_end().len().max(offset));
+                spans.push(Span::new(line_start + offset as u32, line_start + length as u32));
             }
-            start += line.len() as u32;
+            start = end + 1;
         }
     }
     spans
+}
+
+/// Returns whether any branch of a file, or of a file that it may include, may have a comment that `check` examines: a
+/// specification, a misspelt one, or an `allow` comment. No branch is parsed for this.
+pub fn may_have_checked_comments(view: &FileView<'_>) -> bool {
+    let is_checked = |comment: &[u8]| {
+        recognise(&comment[1..]).is_some()
+            || misspelt_keyword(&comment[1..]).is_some()
+            || Suppressions::is_allow_comment(comment)
+    };
+    let has_checked_comment = |text: &[u8]| {
+        let after_line_ends = memchr::memchr_iter(line_end(text), text).map(|end| end + 1);
+        let is_fixed_form_sign = |&start: &usize| matches!(text.get(start), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
+        let fixed_form_signs = [0].into_iter().chain(after_line_ends).filter(is_fixed_form_sign);
+        let mut signs = memchr::memchr_iter(b'!', text).chain(fixed_form_signs);
+        signs.any(|sign| is_checked(&text[sign..]))
+    };
+    has_checked_comment(view.bytes())
+        || view.branch_model().included_texts().is_none_or(|mut texts| texts.any(has_checked_comment))
 }
 
 /// Returns the lines of the comments in an included file that some includer compiles in some configuration.

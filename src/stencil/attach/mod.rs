@@ -14,7 +14,7 @@ mod stranded;
 mod tests;
 
 pub(crate) use inactive::comment_sign_offset;
-pub use inactive::{comment_lines_in_includers, inactive_specifications};
+pub use inactive::{comment_lines_in_includers, inactive_specifications, may_have_checked_comments};
 pub use lines::CommentLines;
 pub use position::{denote_finding, finding, name_span, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};

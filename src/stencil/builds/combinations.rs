@@ -70,7 +70,11 @@ fn definitions(view: &FileView<'_>, views: &[FileView<'_>]) -> Definitions {
     for configured_view in views {
         let (tree, translate) = (configured_view.tree(), view.all_texts().span_converter(configured_view.texts()));
         for (id, statement) in tree.statements.iter_enumerated() {
-            for name in assigned_names(configured_view.texts().bytes(statement.span)) {
+            let text = configured_view.texts().bytes(statement.span);
+            if !text.contains(&b'=') {
+                continue;
+            }
+            for name in assigned_names(text) {
                 let scope = scope(tree, id).map_or(Span::new(0, u32::MAX), &translate);
                 definitions.entry(name).or_default().insert((translate(statement.span), scope));
             }

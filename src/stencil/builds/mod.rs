@@ -49,9 +49,14 @@ fn lower_case(word: &[u8]) -> String {
     String::from_utf8_lossy(word).to_ascii_lowercase()
 }
 
-/// Returns the lower-case names that source text gives a value, as in `name = …` or `name => …`.
-fn assigned_names(text: &[u8]) -> impl Iterator<Item = String> {
+/// Returns the words that source text gives a value, as in `name = …` or `name => …`.
+fn assigned_words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     let is_assigned =
         |word: &Range<usize>| matches!(text[word.end..].trim_ascii_start(), [b'=', next, ..] if *next != b'=');
-    word_ranges(text).filter(is_assigned).map(|word| lower_case(&text[word]))
+    word_ranges(text).filter(is_assigned).map(|word| &text[word])
+}
+
+/// Returns the [`assigned_words`] of source text in lower case.
+fn assigned_names(text: &[u8]) -> impl Iterator<Item = String> {
+    assigned_words(text).map(lower_case)
 }

@@ -17,7 +17,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use super::combinations::scope;
-use super::{assigned_names, lower_case, word_ranges};
+use super::{assigned_names, assigned_words, lower_case, word_ranges};
 use crate::computations::{ArrayAccess, Computation, Reason, RelativeRead, statements_on_line};
 use crate::formula::{Formula, Obstacle};
 
@@ -119,8 +119,11 @@ impl<'v> Variations<'v> {
             return (statements, mentions);
         }
         for id in tree.statements.indices() {
-            let text = tree.source.texts.bytes(written_span(tree, id));
             // A declaration matters only if it defines a value.
+            if matches!(tree.statements[id].kind, StatementKind::Common(_)) {
+                continue;
+            }
+            let text = tree.source.texts.bytes(written_span(tree, id));
             if matches!(tree.statements[id].kind, StatementKind::TypeDeclaration(_)) && !text.contains(&b'=') {
                 continue;
             }
@@ -176,7 +179,10 @@ impl<'v> Variations<'v> {
             later_texts.first().is_some_and(|&text| overlap(text, Span::new(span.start, span.end.max(span.start + 1))))
         };
         let right_sides = formula.used_nodes().filter(|(_, node)| node.is_term).map(|(_, node)| node.span);
-        right_sides.clone().any(varies) || branches.any(|branch| right_sides.clone().any(|span| overlap(*branch, span)))
+        let included_sides: Vec<Span> = right_sides.clone().filter(|&span| !source.texts.is_in_root(span)).collect();
+        right_sides.clone().any(varies)
+            || !included_sides.is_empty()
+                && branches.any(|branch| included_sides.iter().any(|&span| overlap(*branch, span)))
     }
 
     /// Finds a branch of an included file on which the reads of a statement in that file depend. The configurations of
@@ -347,9 +353,7 @@ impl<'v> Variations<'v> {
 fn constants_with_alternatives(tree: &Tree, resolved: &Resolved) -> impl Iterator<Item = SymbolId> {
     let texts = &tree.source.texts;
     let branches = tree.source.inactive_spans.iter().filter(|&&span| !texts.is_in_root(span));
-    let lines = branches.flat_map(|&span| texts.bytes(span).split(|&byte| byte == b'\n'));
-    let code_lines = lines.filter(|line| line_role(line, tree.source.form) == LineRole::Code);
-    let names: FxHashSet<Name> = code_lines.flat_map(assigned_names).filter_map(|name| tree.names.get(&name)).collect();
+    let names: FxHashSet<Name> = branches.flat_map(|&span| names_assigned_in(tree, span)).collect();
     let constants = resolved.symbols().enumerate().filter(move |(_, symbol)| {
         // Without its branch, the constant has no declaration.
         let is_declared = symbol.declaration_span.is_some();
@@ -362,16 +366,16 @@ fn constants_with_alternatives(tree: &Tree, resolved: &Resolved) -> impl Iterato
 /// a varying macro that stands for a statement.
 fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros) -> impl Iterator<Item = SymbolId> {
     let (source, texts) = (&tree.source, &tree.source.texts);
-    let code_lines = |bytes| {
-        <[u8]>::split(bytes, |&byte| byte == b'\n').filter(|line| line_role(line, source.form) == LineRole::Code)
-    };
     let unit_texts = tree.units.iter().map(|unit| texts.index_at(tree.statements[unit.first].span.start));
     let unit_texts: FxHashSet<_> = unit_texts.chain([texts.index_at(0)]).collect();
     let branches = source.conditionals.iter().filter(|span| !unit_texts.contains(&texts.index_at(span.start)));
-    let mut names: Vec<String> =
-        branches.flat_map(|&span| code_lines(texts.bytes(span))).flat_map(assigned_names).collect();
+    // A conditional is listed after those that are nested in it.
+    let mut branches: Vec<Span> = branches.rev().copied().collect();
+    branches.dedup_by(|inner, outer| outer.encloses(*inner));
+    let mut names: FxHashSet<Name> = branches.into_iter().flat_map(|span| names_assigned_in(tree, span)).collect();
     let has_statement_macro = macros.values().any(|varying_macro| varying_macro.form == MacroForm::Other);
-    for line in code_lines(&texts.root().bytes).take_while(|_| has_statement_macro) {
+    let lines = texts.root().bytes.split(|&byte| byte == b'\n').take_while(|_| has_statement_macro);
+    for line in lines.filter(|line| line_role(line, source.form) == LineRole::Code) {
         let Some(first) = word_ranges(line).next() else { continue };
         let (name, rest) = (String::from_utf8_lossy(&line[first.clone()]), &line[first.end..]);
         let (arguments, rest) = rest.split_at(list_length(rest));
@@ -380,16 +384,30 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
             && varying_macro.form == MacroForm::Other
         {
             let arguments = word_ranges(arguments).map(|word| lower_case(&arguments[word]));
-            names.extend(arguments.chain(varying_macro.inner_names.iter().cloned()));
+            let words = arguments.chain(varying_macro.inner_names.iter().cloned());
+            names.extend(words.filter_map(|word| tree.names.get(&word)));
         }
     }
-    let names: FxHashSet<Name> = names.iter().filter_map(|name| tree.names.get(name)).collect();
     let scalars = resolved.symbols().enumerate().filter(move |(_, symbol)| {
         names.contains(&symbol.name)
             && symbol.is_scalar_variable()
             && symbol.type_.is_some_and(|type_| type_.is_integer())
     });
     scalars.map(|(index, _)| SymbolId::from_usize(index))
+}
+
+/// Returns the names of a tree that the lines of code in a span give a value, whether or not they are compiled.
+fn names_assigned_in(tree: &Tree, span: Span) -> impl Iterator<Item = Name> {
+    let mut rest = tree.source.texts.bytes(span);
+    // Few lines of a header have an equals sign.
+    let lines = std::iter::from_fn(move || {
+        let sign = memchr::memchr(b'=', rest)?;
+        let start = memchr::memrchr(b'\n', &rest[..sign]).map_or(0, |previous_end| previous_end + 1);
+        let end = memchr::memchr(b'\n', &rest[sign..]).map_or(rest.len(), |length| sign + length);
+        Some(&rest.split_off(..end)?[start..])
+    });
+    let code_lines = lines.filter(|line| line_role(line, tree.source.form) == LineRole::Code);
+    code_lines.flat_map(|line| assigned_words(line).filter_map(|word| name_of(tree, word)))
 }
 
 /// Returns the name that a word of source text spells, if the tree has it.

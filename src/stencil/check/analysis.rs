@@ -6,6 +6,7 @@ use camfort_diagnostics::{Finding, Rule, sort_findings};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with_condition};
 use camfort_solve::Solver;
+use camfort_syntax::nesting::Omission;
 
 use super::input::{CheckInput, CheckedFile, ClaimFilter, Require, SlipSearch};
 use super::verdict::{SpecificationVerdicts, Verdict};
@@ -85,6 +86,7 @@ impl Analysis for Check {
     const NAME: &'static str = "check";
     /// Empty, because `infer` lists the rules of all stencil analyses.
     const RULES: &'static [&'static Rule] = &[];
+    const OMISSION: Omission = Omission::AllCopies;
     type Options = CheckOptions;
     type Summary = FileReadSummaries;
     type Outcome = CheckOutcome;

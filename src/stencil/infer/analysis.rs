@@ -2,12 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use camfort_diagnostics::{Finding, Rule, Severity};
 use camfort_project::analysis::{Analysis, Context};
-use camfort_project::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
-use camfort_source::SourceNote;
+use camfort_project::workspace::{FileView, PerFile, SummaryLookup, analyse_branches, digest};
+use camfort_source::dependencies::Traced;
+use camfort_source::{Configuration, SourceNote};
+use camfort_syntax::nesting::Omission;
 use camfort_syntax::{StatementId, Tree};
+use rustc_hash::FxHashMap;
 
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
 use super::outcome::InferOutcome;
@@ -35,6 +39,14 @@ pub struct InferOptions {
 /// Arrays by the resolved path of a file, each as the first line of a statement and a lower-case name.
 pub type RequestedArrays = BTreeMap<PathBuf, BTreeSet<(u32, String)>>;
 
+/// The identity of a view: its path, its configuration, and a hash of its texts, into which a run may insert comments.
+type ViewKey = (PathBuf, Configuration, u128);
+
+fn view_key(view: &FileView<'_>) -> ViewKey {
+    let texts: Vec<&[u8]> = view.texts().all().iter().map(|text| &text.bytes[..]).collect();
+    (view.path().to_path_buf(), view.configuration().clone(), digest(&texts))
+}
+
 /// Infers specifications.
 #[derive(Debug)]
 pub struct Infer {
@@ -44,6 +56,8 @@ pub struct Infer {
     omits_pointwise: bool,
     requested_arrays: RequestedArrays,
     inclusions: PerFile<Vec<Inclusion>>,
+    /// The results that were computed for `inclusions`, until the analysis of their own file takes them.
+    early_results: Mutex<FxHashMap<ViewKey, Traced<(Inference, CheckedFile)>>>,
     /// The program units in which the primary configuration of each file infers a specification.
     annotated_units: PerFile<BTreeSet<String>>,
 }
@@ -52,6 +66,7 @@ impl Analysis for Infer {
     const NAME: &'static str = "infer";
     /// The rules of all stencil analyses.
     const RULES: &'static [&'static Rule] = rules::ALL;
+    const OMISSION: Omission = Omission::AllCopies;
     type Options = InferOptions;
     type Summary = FileReadSummaries;
     type Outcome = InferOutcome;
@@ -59,7 +74,7 @@ impl Analysis for Infer {
     fn new(options: InferOptions) -> Self {
         let InferOptions { stencils, filter, neighbours_only, omits_pointwise, requested_arrays } = options;
         let omits_pointwise = omits_pointwise && neighbours_only && requested_arrays.is_empty();
-        let (inclusions, annotated_units) = Default::default();
+        let (inclusions, early_results, annotated_units) = Default::default();
         Infer {
             stencils: Stencils::new(stencils),
             filter,
@@ -67,6 +82,7 @@ impl Analysis for Infer {
             omits_pointwise,
             requested_arrays,
             inclusions,
+            early_results,
             annotated_units,
         }
     }
@@ -76,7 +92,9 @@ impl Analysis for Infer {
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
-        let (mut inference, mut checked_file) = self.infer_and_check(view, context);
+        let early_result = self.inclusions.get(view.path()).and_then(|_| self.early_results().remove(&view_key(view)));
+        let (mut inference, mut checked_file) =
+            early_result.map_or_else(|| self.infer_and_check(view, context), Traced::into_inner);
         let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
         self.filter.apply(view.texts(), &mut inference);
         let style = CommentStyle::new(view.tree(), &self.stencils.options);
@@ -197,7 +215,13 @@ impl Infer {
         context: &Context<'_, FileReadSummaries>,
     ) -> (Inference, CheckedFile) {
         let summaries = context.summaries.in_configuration(view.configuration());
-        self.infer_and_check(view, &Context { summaries, ..*context })
+        let result = Traced::new(|| self.infer_and_check(view, &Context { summaries, ..*context }));
+        self.early_results().insert(view_key(view), result.clone());
+        result.into_inner()
+    }
+
+    fn early_results(&self) -> MutexGuard<'_, FxHashMap<ViewKey, Traced<(Inference, CheckedFile)>>> {
+        self.early_results.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn configuration_inclusions(
@@ -243,7 +267,7 @@ impl Infer {
         };
         agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
         let mut included_files =
-            own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(tree, view.path(), &inclusions));
+            own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
         if self.filter != InferenceFilter::default() {
             included_files.clear();
         }

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::edit::LineInsertion;
-use camfort_project::workspace::Project;
-use camfort_source::{SourceTexts, Span};
+use camfort_project::workspace::{FileView, Project};
+use camfort_source::{SourceTexts, Span, contains_word, is_name_byte};
 use camfort_syntax::{StatementId, Tree};
 
 use super::insertions::{CommentStyle, CoveredArrays, NewComment, NewComments, laid_out};
@@ -64,6 +64,15 @@ pub(super) fn inclusions(
     starts.into_iter().filter_map(inclusion).collect()
 }
 
+/// Returns whether a text has a line that may assign sections or shifted arrays to a whole array.
+fn may_assign_sections(text: &[u8]) -> bool {
+    text.split(|&byte| byte == b'\n').any(|line| {
+        let line = line.trim_ascii_start();
+        let after_name = &line[line.iter().take_while(|&&byte| is_name_byte(byte)).count()..];
+        after_name.trim_ascii_start().starts_with(b"=") && (line.contains(&b':') || contains_word(line, b"shift"))
+    })
+}
+
 /// The insertions for an included file.
 #[derive(Clone, Debug)]
 pub struct IncludedInsertions {
@@ -114,25 +123,41 @@ impl InclusionAgreement<'_> {
         let Ok(real_path) = path.canonicalize() else { return false };
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
         let own_path = self.project.contains_file(path).then_some(path);
-        let mut proposals: Vec<NewComment> = Vec::new();
+        let mut first_proposal = None;
+        // Each includer costs a whole inference, so the first disagreement ends the search.
         for file in includers.chain(own_path) {
             let Some(inclusions) = (self.inclusions)(file) else { return false };
             let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real_path);
-            proposals.extend(path_inclusions.filter_map(|inclusion| inclusion.lines.get(&line).cloned()));
+            // The indentation and the comment sign depend on the source form of the includer.
+            for NewComment { specifications, .. } in path_inclusions.filter_map(|inclusion| inclusion.lines.get(&line))
+            {
+                if first_proposal.get_or_insert_with(|| specifications.clone()) != specifications {
+                    return false;
+                }
+            }
         }
-        // The indentation and the comment sign depend on the source form of the includer.
-        proposals
-            .first()
-            .is_some_and(|first| proposals.iter().all(|other| other.specifications == first.specifications))
+        first_proposal.is_some()
     }
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
     /// files include the same file, the lines are returned only for the first of them.
-    pub(super) fn insertions(&self, tree: &Tree, includer: &Path, inclusions: &[Inclusion]) -> Vec<IncludedInsertions> {
+    pub(super) fn insertions(&self, view: &FileView<'_>, inclusions: &[Inclusion]) -> Vec<IncludedInsertions> {
+        let (tree, includer) = (view.tree(), view.path());
         let mut included_files: Vec<IncludedInsertions> = Vec::new();
         for Inclusion { path, real_path, .. } in inclusions {
             let is_first = self.project.includers(path).first().is_some_and(|first| first == includer);
             if !is_first || self.project.contains_file(path) || included_files.iter().any(|file| file.path == *path) {
+                continue;
+            }
+            // A header of declarations may have hundreds of includers, none of which has a comment for it.
+            let has_comment = |inclusion: &Inclusion| {
+                inclusion.path == *path && inclusion.lines.values().any(|line| !line.specifications.is_empty())
+            };
+            let may_have_computation = || {
+                view.primary().branch_model().has_code_in(path)
+                    || tree.source.texts.find_by_path(path).is_some_and(|text| may_assign_sections(&text.bytes))
+            };
+            if !inclusions.iter().any(has_comment) && !may_have_computation() {
                 continue;
             }
             // Each includer, each configuration and each inclusion may compile other lines of the file.

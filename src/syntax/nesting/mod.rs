@@ -20,7 +20,7 @@ mod tests;
 pub(super) mod unbalanced;
 mod units;
 
-pub use omission::parse_without_unused_declarations;
+pub use omission::{DeclarationCache, Omission, parse_omitting};
 
 use camfort_source::Prescanned;
 use oxc_index::IndexVec;

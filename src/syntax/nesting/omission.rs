@@ -1,16 +1,17 @@
 //! Parses only those included declarations that a procedure needs.
 //!
-//! In FORTRAN 77 codes, every procedure includes the same headers, which may declare thousands of variables. The
-//! first copy of each declaration in a file is always parsed. A later copy is parsed only if it declares a name that
+//! In FORTRAN 77 codes, every procedure includes the same headers, which may declare thousands of variables. Each such
+//! declaration is parsed once in a run, to learn its names. After that, it is parsed only if it declares a name that
 //! the procedure mentions, directly or through other declarations. Otherwise it becomes an empty COMMON statement, so
 //! every statement keeps its id.
 
-use std::rc::Rc;
+use std::hash::BuildHasher;
+use std::sync::{Arc, PoisonError, RwLock};
 
-use camfort_source::Prescanned;
+use camfort_source::{LogicalStatement, Prescanned, SourceForm, words};
 use memchr::memmem;
 use oxc_index::IndexVec;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use super::nest;
@@ -25,24 +26,65 @@ use crate::{
 /// The maximum length of a name (C601).
 const MAX_NAME_LENGTH: usize = 63;
 
-/// The names in a declaration that may be omitted.
-struct DeclarationNames {
-    /// The variables, constants and COMMON blocks that it declares.
-    declared: Vec<Name>,
-    /// All its names, including those in bounds.
-    mentioned: Vec<Name>,
+/// The included declarations that a tree omits if their procedure does not use them.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub enum Omission {
+    /// The tree is complete.
+    #[default]
+    Nothing,
+    /// The first copy of each declaration in a file remains, so that the declaration itself can be examined. A
+    /// procedure with directives keeps all its declarations.
+    RepeatedCopies,
+    /// All copies are omitted, unless any part of the file mentions the name: a callee may use a variable in COMMON,
+    /// and a specification comment may name a constant.
+    AllCopies,
 }
 
-/// A later copy of a declaration, which has not been parsed yet.
-type DeferredDeclaration = (StatementId, Rc<DeclarationNames>);
+/// The hash of a name, which is the same in every tree. If two names share it, a declaration is parsed needlessly.
+type NameHash = u64;
 
-/// Like [`parse`](super::parse()), but omits the repeated declarations from included files that a procedure does not
-/// use. Every name that a remaining statement mentions keeps its meaning.
-pub fn parse_without_unused_declarations(source: Prescanned) -> Tree {
-    let (mut tree, deferred) = parse_first_copies(source);
-    let by_unit = deferred.chunk_by(|(previous, _), (next, _)| tree.unit_of[*previous] == tree.unit_of[*next]);
-    let needed_statements: Vec<StatementId> =
-        by_unit.flat_map(|deferred| needed_declarations(&tree, deferred)).collect();
+fn name_hash(name: &[u8]) -> NameHash {
+    FxBuildHasher.hash_one(name)
+}
+
+/// The names in a declaration that may be omitted.
+#[derive(Debug)]
+struct DeclarationNames {
+    /// The variables, constants and COMMON blocks that it declares.
+    declared: Vec<NameHash>,
+    /// All its names, including those in bounds.
+    mentioned: Vec<NameHash>,
+}
+
+/// The names in included declarations, by source form and statement text.
+type NamesByText = [FxHashMap<Box<[u8]>, Arc<DeclarationNames>>; 2];
+
+/// The included declarations that have been parsed so far. Clones share the entries, which never change a result.
+#[derive(Clone, Debug, Default)]
+pub struct DeclarationCache(Arc<RwLock<NamesByText>>);
+
+/// A declaration that has not been parsed into the tree yet.
+type DeferredDeclaration = (StatementId, Arc<DeclarationNames>);
+
+/// Like [`parse`](super::parse()), but omits declarations from included files that a procedure does not use. Every name
+/// that a remaining statement mentions keeps its meaning.
+pub fn parse_omitting(omission: Omission, source: Prescanned, cache: &DeclarationCache) -> Tree {
+    if omission == Omission::Nothing || source.texts.all().len() == 1 {
+        return super::parse(source);
+    }
+    // Type macros change the meaning of a text.
+    let cache = if source.type_macros.is_empty() { cache } else { &DeclarationCache::default() };
+    let (mut tree, deferred) = parse_other_statements(omission, source, cache);
+    let mut file_names = (omission == Omission::AllCopies).then(|| names_in_file(&tree));
+    let mut needed_statements = Vec::new();
+    for deferred in deferred.chunk_by(|(previous, _), (next, _)| tree.unit_of[*previous] == tree.unit_of[*next]) {
+        let unit = tree.unit_of[deferred[0].0].filter(|&unit| has_private_declarations(&tree, unit));
+        let needed = unit.and_then(|unit| match &mut file_names {
+            Some(names) => Some(needed_declarations(&tree, deferred, names)),
+            None => Some(needed_declarations(&tree, deferred, &mut names_in_unit(&tree, unit)?)),
+        });
+        needed_statements.extend(needed.unwrap_or_else(|| deferred.iter().map(|&(id, _)| id).collect()));
+    }
     let context = ParseContext::new(&tree.source, ParsedStatements::All);
     context.names.replace(std::mem::take(&mut tree.names));
     for id in needed_statements {
@@ -52,31 +94,72 @@ pub fn parse_without_unused_declarations(source: Prescanned) -> Tree {
     tree
 }
 
-/// Returns a tree without the later copies of included declarations, and these copies in order.
-fn parse_first_copies(source: Prescanned) -> (Tree, Vec<DeferredDeclaration>) {
-    let context = ParseContext::new(&source, ParsedStatements::All);
+/// Returns a tree without the included declarations that may be omitted, and these declarations in order.
+fn parse_other_statements(
+    omission: Omission,
+    source: Prescanned,
+    cache: &DeclarationCache,
+) -> (Tree, Vec<DeferredDeclaration>) {
+    let (context, declarations) = (ParseContext::new(&source, ParsedStatements::All), cache.declarations(&source));
     let (mut statements, mut deferred) = (IndexVec::with_capacity(source.statements.len()), Vec::new());
-    let mut names_by_text: FxHashMap<&[u8], Rc<DeclarationNames>> = FxHashMap::default();
-    for logical in &source.statements {
-        let included_text = (!source.texts.is_in_root(logical.span)).then(|| source.text(logical));
-        if let Some(names) = included_text.and_then(|text| names_by_text.get(text)) {
-            let kind = StatementKind::Common(Vec::new());
-            let placeholder = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
-            deferred.push((statements.push(placeholder), Rc::clone(names)));
-            continue;
+    let mut parsed_texts = FxHashSet::default();
+    for (logical, names) in source.statements.iter().zip(declarations) {
+        match names.filter(|_| omission == Omission::AllCopies || !parsed_texts.insert(source.text(logical))) {
+            Some(names) => {
+                let kind = StatementKind::Common(Vec::new());
+                let placeholder = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
+                deferred.push((statements.push(placeholder), names));
+            }
+            None => _ = statements.push(statement(&context, logical)),
         }
-        let parsed = statement(&context, logical);
-        if let Some(text) = included_text
-            && let Some(declared) = declared_names(&parsed.kind, text)
-            && let Some(mentioned) = mentioned_names(&context.names.borrow(), std::slice::from_ref(&parsed))
-        {
-            names_by_text
-                .insert(text, Rc::new(DeclarationNames { declared, mentioned: mentioned.into_iter().collect() }));
-        }
-        statements.push(parsed);
     }
     let names = context.names.into_inner();
     (nest(source, statements, names), deferred)
+}
+
+impl DeclarationCache {
+    /// Returns the names of each statement of a file that is an included declaration and may be omitted.
+    fn declarations(&self, source: &Prescanned) -> Vec<Option<Arc<DeclarationNames>>> {
+        let form_index = |logical: &LogicalStatement| usize::from(logical.form == SourceForm::Fixed);
+        let is_candidate = |logical: &LogicalStatement| {
+            !source.texts.is_in_root(logical.span) && may_be_declaration(source.text(logical))
+        };
+        let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let look_up = |logical| known[form_index(logical)].get(source.text(logical)).cloned();
+        let mut declarations: Vec<_> =
+            source.statements.iter().map(|logical| is_candidate(logical).then(|| look_up(logical)).flatten()).collect();
+        drop(known);
+        // The names go into a table of their own, so that the tree does not depend on what was known before.
+        let context = ParseContext::new(source, ParsedStatements::All);
+        for (logical, entry) in source.statements.iter().zip(&mut declarations) {
+            if entry.is_none() && is_candidate(logical) {
+                let (text, parsed) = (source.text(logical), statement(&context, logical));
+                *entry = DeclarationNames::new(&context.names.borrow(), &parsed, text).map(Arc::new);
+                if let Some(names) = entry {
+                    let mut known = self.0.write().unwrap_or_else(PoisonError::into_inner);
+                    known[form_index(logical)].insert(text.into(), Arc::clone(names));
+                }
+            }
+        }
+        declarations
+    }
+}
+
+/// Returns whether the text of a statement begins like one that has [`declared_names`].
+fn may_be_declaration(text: &[u8]) -> bool {
+    const KEYWORDS: [&[u8]; 9] =
+        [b"real", b"common", b"integer", b"parameter", b"logical", b"character", b"double", b"complex", b"byte"];
+    KEYWORDS.iter().any(|keyword| text.starts_with(keyword))
+}
+
+impl DeclarationNames {
+    fn new(names: &NameTable, statement: &Statement, text: &[u8]) -> Option<Self> {
+        let declared = declared_names(&statement.kind, text)?.into_iter();
+        let declared = declared.map(|name| name_hash(names.text(name).as_bytes())).collect();
+        let mut mentioned = FxHashSet::default();
+        add_names(names, statement, &mut mentioned)
+            .then(|| DeclarationNames { declared, mentioned: Vec::from_iter(mentioned) })
+    }
 }
 
 /// Returns the names that a statement declares, if it matters only to code that mentions one of them.
@@ -97,12 +180,14 @@ fn declared_names(kind: &StatementKind, text: &[u8]) -> Option<Vec<Name>> {
     is_plain_declaration.then(|| declaration.entities.iter().map(|entity| entity.name.name).collect())
 }
 
-/// Returns those deferred declarations of one unit that must be parsed.
-fn needed_declarations(tree: &Tree, deferred: &[DeferredDeclaration]) -> Vec<StatementId> {
-    let Some(mut live_names) = tree.unit_of[deferred[0].0].and_then(|unit| used_names(tree, unit)) else {
-        return deferred.iter().map(|&(id, _)| id).collect();
-    };
-    let mut declarations: FxHashMap<Name, SmallVec<[usize; 2]>> = FxHashMap::default();
+/// Returns those deferred declarations of one unit that must be parsed, given the names that are used. Adds the names
+/// in these declarations.
+fn needed_declarations(
+    tree: &Tree,
+    deferred: &[DeferredDeclaration],
+    live_names: &mut FxHashSet<NameHash>,
+) -> Vec<StatementId> {
+    let mut declarations: FxHashMap<NameHash, SmallVec<[usize; 2]>> = FxHashMap::default();
     let mut pending = Vec::new();
     for (index, (id, names)) in deferred.iter().enumerate() {
         // A declaration in a construct may define a component.
@@ -122,37 +207,70 @@ fn needed_declarations(tree: &Tree, deferred: &[DeferredDeclaration]) -> Vec<Sta
     deferred.iter().zip(is_needed).filter_map(|(&(id, _), is_needed)| is_needed.then_some(id)).collect()
 }
 
-/// Returns the names in the parsed statements of a unit, or `None` if other code may use its declarations too.
-fn used_names(tree: &Tree, id: UnitId) -> Option<FxHashSet<Name>> {
-    let (unit, directives) = (&tree.units[id], &tree.source.directives);
+/// Returns whether a unit is a procedure whose declarations no other unit sees.
+fn has_private_declarations(tree: &Tree, id: UnitId) -> bool {
+    matches!(tree.units[id].kind, UnitKind::Subroutine | UnitKind::Function)
+        && tree.units.get(id + 1).is_none_or(|next| next.parent != Some(id))
+}
+
+/// Returns the names in the parsed statements of a unit, or `None` if it has a directive or a syntax error.
+fn names_in_unit(tree: &Tree, id: UnitId) -> Option<FxHashSet<NameHash>> {
+    let (unit, directives, mut names) = (&tree.units[id], &tree.source.directives, FxHashSet::default());
     let directives_before =
         |id: StatementId| directives.partition_point(|directive| directive.statements_before <= id.raw());
-    let is_closed = matches!(unit.kind, UnitKind::Subroutine | UnitKind::Function)
-        && tree.units.get(id + 1).is_none_or(|next| next.parent != Some(id))
-        && directives_before(unit.first) == directives_before(unit.last);
-    mentioned_names(&tree.names, is_closed.then(|| &tree.statements.raw[unit.first.index()..=unit.last.index()])?)
+    let statements = &tree.statements.raw[unit.first.index()..=unit.last.index()];
+    let is_complete = directives_before(unit.first) == directives_before(unit.last)
+        && statements.iter().all(|statement| add_names(&tree.names, statement, &mut names));
+    is_complete.then_some(names)
 }
 
-/// Returns the names in some statements, or `None` if one of them could not be parsed.
-fn mentioned_names(names: &NameTable, statements: &[Statement]) -> Option<FxHashSet<Name>> {
-    let mut collector = NameCollector { names, found: FxHashSet::default(), is_complete: true };
-    statements.iter().for_each(|statement| collector.action(statement));
-    collector.is_complete.then_some(collector.found)
+/// Returns the names in the parsed statements of a file, and the words in its directives, in its statements with a
+/// syntax error, and in the comments that may be specifications.
+fn names_in_file(tree: &Tree) -> FxHashSet<NameHash> {
+    let (source, mut names) = (&tree.source, FxHashSet::default());
+    for (statement, logical) in tree.statements.iter().zip(&source.statements) {
+        if !add_names(&tree.names, statement, &mut names) {
+            // The source has the blanks between words, and the statement's text has the expansions of macros.
+            names.extend([source.texts.bytes(statement.span), source.text(logical)].into_iter().flat_map(word_hashes));
+        }
+    }
+    let comments = source.comments.iter().filter_map(|comment| source.texts.bytes(comment.span).get(1..));
+    let marked_comments = comments.filter(|text| matches!(text.trim_ascii_start(), [b'=' | b'!' | b'<' | b'>', ..]));
+    let directives = source.directives.iter().map(|directive| source.texts.bytes(directive.span));
+    names.extend(marked_comments.chain(directives).flat_map(word_hashes));
+    names
 }
 
-struct NameCollector<'t> {
+/// Adds the names in a statement to a set. Returns false if the statement could not be parsed.
+fn add_names(names: &NameTable, statement: &Statement, found: &mut FxHashSet<NameHash>) -> bool {
+    let mut collector = NameCollector { names, found, is_complete: true };
+    collector.action(statement);
+    collector.is_complete
+}
+
+fn word_hashes(text: &[u8]) -> impl Iterator<Item = NameHash> {
+    words(text).map(|word| name_hash(&word.to_ascii_lowercase()))
+}
+
+struct NameCollector<'t, 'f> {
     names: &'t NameTable,
-    found: FxHashSet<Name>,
+    found: &'f mut FxHashSet<NameHash>,
     is_complete: bool,
 }
 
-impl<'t> Visitor<'t> for NameCollector<'t> {
+impl NameCollector<'_, '_> {
+    fn add(&mut self, name: Name) {
+        self.found.insert(name_hash(self.names.text(name).as_bytes()));
+    }
+}
+
+impl<'t> Visitor<'t> for NameCollector<'t, '_> {
     fn name(&mut self, name: Identifier, _: Access) {
-        self.found.insert(name.name);
+        self.add(name.name);
     }
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
-        self.found.extend(reference.parts.first().map(|part| part.name.name));
+        reference.parts.iter().take(1).for_each(|part| self.add(part.name.name));
         walk_reference(self, reference, access);
     }
 
@@ -161,15 +279,14 @@ impl<'t> Visitor<'t> for NameCollector<'t> {
         if let ExpressionKind::Literal(literal) = &expression.kind {
             let text = self.names.text(literal.text);
             let kind_names = text.match_indices('_').flat_map(|(offset, _)| [&text[..offset], &text[offset + 1..]]);
-            self.found.extend(
-                kind_names.filter(|part| part.len() <= MAX_NAME_LENGTH).filter_map(|part| self.names.get(part)),
-            );
+            self.found
+                .extend(kind_names.filter(|part| part.len() <= MAX_NAME_LENGTH).map(|part| name_hash(part.as_bytes())));
         }
         walk_expression(self, expression, access);
     }
 }
 
-impl<'t> StatementVisitor<'t> for NameCollector<'t> {
+impl<'t> StatementVisitor<'t> for NameCollector<'t, '_> {
     fn names(&self) -> &'t NameTable {
         self.names
     }
@@ -196,9 +313,14 @@ mod tests {
 
     /// Returns the lines of [`HEADER`] that are omitted when a second procedure with this body includes it.
     fn omitted_lines(body: &str) -> Vec<u32> {
+        lines_omitted_by(Omission::RepeatedCopies, body, &DeclarationCache::default())
+    }
+
+    /// Returns the lines that are omitted from an empty procedure, and then from one with this body.
+    fn lines_omitted_by(omission: Omission, body: &str, cache: &DeclarationCache) -> Vec<u32> {
         let text = format!("subroutine s\ninclude 'h'\nend\nsubroutine t\ninclude 'h'\n{body}\nend\n");
         let options = PrescanOptions { read_file: Arc::new(|_: &Path| Ok(HEADER.into())), ..PrescanOptions::default() };
-        let tree = parse_without_unused_declarations(prescan("a.f90", text.into_bytes(), &options));
+        let tree = parse_omitting(omission, prescan("a.f90", text.into_bytes(), &options), cache);
         let placeholders =
             tree.statements.iter().filter(|statement| statement.kind == StatementKind::Common(Vec::new()));
         placeholders.map(|statement| tree.source.texts.locate(statement.span).1.line).collect()
@@ -210,6 +332,19 @@ mod tests {
         assert_eq!(omitted_lines("if (x > 0) x = f(a(1))"), [3, 4, 5, 6]);
         assert_eq!(omitted_lines("x = 1.0_n"), [2, 3, 4, 5, 6]);
         assert_eq!(omitted_lines("x = c"), [1, 2]);
+    }
+
+    #[test]
+    fn first_copies_are_omitted_unless_the_file_mentions_them() {
+        let cache = DeclarationCache::default();
+        // The first round fills the cache.
+        for _ in 0..2 {
+            let omitted_lines = |body| lines_omitted_by(Omission::AllCopies, body, &cache);
+            assert_eq!(omitted_lines("! c\nx = 1.0_n"), [2, 3, 4, 5, 6, 2, 3, 4, 5, 6]);
+            assert_eq!(omitted_lines("! = stencil fixed(at=N, dim=1) :: x\nx = 1"), [2, 3, 4, 5, 6, 2, 3, 4, 5, 6]);
+            assert_eq!(omitted_lines("!$omp flush(b)\nx = 1"), [1, 2, 1, 2]);
+            assert_eq!(omitted_lines("x = = B"), [1, 2, 1, 2]);
+        }
     }
 
     #[test]

@@ -4,9 +4,10 @@ use std::path::Path;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::circuit::{CircuitSearch, Gate};
+use super::circuit::Gate;
 use super::model::{BranchModel, BranchScope, GuardedLines};
 use super::plan::MAX_SEARCH_STEPS;
+use super::search::CircuitSearch;
 use crate::configuration::Configuration;
 use crate::limits;
 
@@ -98,7 +99,10 @@ impl NamedCombinations<'_> {
     fn branches_by_distance(&self, locations: &[(&Path, u32)]) -> Vec<Gate> {
         let mut runs = self.active_lines.clone();
         runs.sort_by_cached_key(|run| {
-            (locations.iter().map(|location| self.model.distance(run, location)).min(), run.scope)
+            (
+                locations.iter().map(|location| self.model.distance(run, location)).min(),
+                run.scope == BranchScope::Declarations,
+            )
         });
         runs.iter().rev().map(|run| run.is_active).collect()
     }

@@ -4,7 +4,8 @@
 //! 2. `unit` puts the outlines of a file and of everything that it may include into one sequence.
 //! 3. `macro_states` and `model` run the preprocessor symbolically on that sequence. Each run of lines gets a *presence
 //!    condition*: a gate of a Boolean `circuit` whose inputs are the possible overrides of macros.
-//! 4. `plan` greedily packs the presence conditions into a few configurations.
+//! 4. `plan` greedily packs the presence conditions into a few configurations. `search` finds the inputs that satisfy
+//!    them.
 //! 5. `varying` finds the macros whose expansion depends on the configuration.
 //!
 //! The model only proposes configurations. The prescanner decides which lines each of them really activates.
@@ -12,15 +13,18 @@
 mod circuit;
 mod combinations;
 mod condition;
+mod implications;
 mod macro_states;
 mod model;
 mod outline;
 mod plan;
+mod search;
 mod unit;
 mod varying;
 
 pub use combinations::NamedCombinations;
 pub use model::{BranchModel, BranchScope};
+pub(crate) use outline::TextOutline;
 pub use outline::{LineRole, line_role};
 pub use plan::DependentLines;
 pub use varying::{MacroForm, VaryingMacro, VaryingMacros};

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
@@ -17,6 +18,8 @@ use crate::prescanned::SourceForm;
 /// The preprocessor branches that a set of configurations should activate. Each variant includes the previous variant.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum BranchScope {
+    /// The branches that may hold a FUNCTION statement.
+    Functions,
     /// The branches in the file itself and in included files that hold procedures. Headers with only declarations are
     /// excluded. Otherwise every file that includes such a header would be analysed again for each branch of the
     /// header.
@@ -45,6 +48,7 @@ pub struct BranchModel {
     pub(super) circuit: Circuit,
     pub(super) inputs: Vec<(Gate, MacroOverride)>,
     pub(super) paths: Vec<PathBuf>,
+    included_texts: Option<Vec<Arc<Vec<u8>>>>,
     pub(super) runs: Vec<GuardedLines>,
     /// The conditions under which an `#error` is reached.
     pub(super) errors: Vec<Gate>,
@@ -117,9 +121,13 @@ impl BranchModel {
                         });
                     }
                 }
-                OutlineItem::Text { lines, code_lines, has_specification } => {
+                OutlineItem::Text { lines, code_lines, has_specification, may_begin_function } => {
                     let is_code = text == 0 || outline.has_procedures;
-                    let scope = if is_code { BranchScope::Code } else { BranchScope::Declarations };
+                    let scope = match (is_code, may_begin_function) {
+                        (true, true) => BranchScope::Functions,
+                        (true, false) => BranchScope::Code,
+                        (false, _) => BranchScope::Declarations,
+                    };
                     runs.push(GuardedLines {
                         text_index: text,
                         lines: lines.clone(),
@@ -132,7 +140,18 @@ impl BranchModel {
             }
         }
         let paths = unit.texts.iter().map(|(path, _)| path.clone()).collect();
-        BranchModel { circuit: macros.circuit, inputs: macros.inputs, paths, runs, errors, directives, form }
+        let (circuit, inputs, included_texts) = (macros.circuit, macros.inputs, unit.included_texts);
+        BranchModel { circuit, inputs, paths, included_texts, runs, errors, directives, form }
+    }
+
+    /// Returns whether some branch of the file at `path`, which this file may include, has more than declarations.
+    pub fn has_code_in(&self, path: &Path) -> bool {
+        self.runs.iter().any(|run| run.scope <= BranchScope::Code && self.paths[run.text_index] == path)
+    }
+
+    /// Returns the contents of the files that any branch includes, or `None` if a macro names an included file.
+    pub fn included_texts(&self) -> Option<impl Iterator<Item = &[u8]>> {
+        Some(self.included_texts.as_ref()?.iter().map(|bytes| &bytes[..]))
     }
 }
 

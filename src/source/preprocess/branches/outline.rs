@@ -9,7 +9,7 @@ use super::condition::BranchCondition;
 use crate::preprocess::conditionals::stops_compiler;
 use crate::preprocess::identifier::split_word;
 use crate::preprocess::{is_directive_line, without_c_comments};
-use crate::prescanned::SourceForm;
+use crate::prescanned::{SourceForm, contains_word};
 use crate::span::line_end;
 
 /// The keywords that, at the start of a line, show that an included file holds more than declarations.
@@ -79,18 +79,21 @@ pub(super) enum OutlineItem {
         lines: RangeInclusive<u32>,
         code_lines: usize,
         has_specification: bool,
+        /// Whether the code has the word FUNCTION.
+        may_begin_function: bool,
     },
 }
 
+/// The directives of a file, and the runs of lines between them.
 #[derive(Debug, Default)]
-pub(super) struct TextOutline {
-    pub items: Vec<OutlineItem>,
+pub(crate) struct TextOutline {
+    pub(super) items: Vec<OutlineItem>,
     /// Whether the file holds executable code, and not only declarations.
-    pub has_procedures: bool,
+    pub(super) has_procedures: bool,
 }
 
 impl TextOutline {
-    pub(super) fn new(bytes: &[u8], form: SourceForm) -> Self {
+    pub(crate) fn new(bytes: &[u8], form: SourceForm) -> Self {
         let mut outline = TextOutline::default();
         let line_end = line_end(bytes);
         let (mut offset, mut in_c_comment, mut is_continued) = (0, false, false);
@@ -145,7 +148,7 @@ impl TextOutline {
 
     fn add_text(&mut self, number: u32, code: usize, is_specification: bool) {
         match self.items.last_mut() {
-            Some(OutlineItem::Text { lines, code_lines, has_specification }) => {
+            Some(OutlineItem::Text { lines, code_lines, has_specification, .. }) => {
                 *has_specification |= is_specification;
                 *lines = *lines.start()..=number;
                 *code_lines += code;
@@ -154,6 +157,7 @@ impl TextOutline {
                 lines: number..=number,
                 code_lines: code,
                 has_specification: is_specification,
+                may_begin_function: false,
             }),
         }
     }
@@ -163,6 +167,9 @@ impl TextOutline {
             return self.items.push(OutlineItem::Error);
         }
         self.add_text(number, 1, false);
+        if let Some(OutlineItem::Text { may_begin_function, .. }) = self.items.last_mut() {
+            *may_begin_function |= contains_word(line, b"function");
+        }
         let (word, rest) = split_word(line);
         self.has_procedures = self.has_procedures
             || PROCEDURE_KEYWORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(word))

@@ -6,8 +6,9 @@ use std::path::Path;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::circuit::{CircuitSearch, Gate};
+use super::circuit::Gate;
 use super::model::{BranchModel, BranchScope, GuardedLines};
+use super::search::CircuitSearch;
 use crate::configuration::{Configuration, MacroOverride};
 use crate::limits;
 
@@ -145,10 +146,10 @@ impl BranchModel {
 
     /// Returns the macros on which the code or the declarations of the file may depend.
     pub fn controlling_macros(&self) -> FxHashSet<String> {
-        let search = CircuitSearch::new(&self.circuit, &self.goals(BranchScope::Declarations));
+        let nodes = self.circuit.dependencies(&self.goals(BranchScope::Declarations));
         self.inputs
             .iter()
-            .filter(|(input, _)| search.depends_on(*input))
+            .filter(|(input, _)| nodes.contains(input.node()))
             .map(|(_, macro_override)| macro_override.name.clone())
             .collect()
     }

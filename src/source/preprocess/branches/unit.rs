@@ -1,7 +1,7 @@
 //! The outlines of a file and of all the files that it includes in any branch.
 
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
@@ -34,17 +34,19 @@ pub(super) enum UnitStep {
 #[derive(Debug)]
 pub(super) struct UnitOutline {
     /// The outline of the main file, then the outline of each included file, once.
-    pub texts: Vec<(PathBuf, Rc<TextOutline>)>,
+    pub texts: Vec<(PathBuf, Arc<TextOutline>)>,
+    /// The contents of the included files, or `None` if a macro names one, so that other branches may include others.
+    pub included_texts: Option<Vec<Arc<Vec<u8>>>>,
     /// The items in the order in which the preprocessor would see them if all branches were active.
     pub steps: Vec<UnitStep>,
 }
 
 impl UnitOutline {
     pub(super) fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &PrescanOptions) -> Self {
-        let texts = vec![(path.to_path_buf(), Rc::new(TextOutline::new(bytes, form)))];
+        let texts = vec![(path.to_path_buf(), Arc::new(TextOutline::new(bytes, form)))];
         let defines = options.defines.iter().filter_map(|define| define.split_once('='));
         let mut reader = OutlineReader {
-            unit: UnitOutline { texts, steps: Vec::new() },
+            unit: UnitOutline { texts, included_texts: Some(Vec::new()), steps: Vec::new() },
             form,
             options,
             include_cache: IncludeCache::default(),
@@ -78,7 +80,7 @@ struct OutlineReader<'o> {
 impl OutlineReader<'_> {
     fn read(&mut self, text: usize) {
         self.open_files.push(text);
-        let outline = Rc::clone(&self.unit.texts[text].1);
+        let outline = Arc::clone(&self.unit.texts[text].1);
         for (index, item) in outline.items.iter().enumerate() {
             self.unit.steps.push(UnitStep::Item(text, index));
             if let OutlineItem::Macro(directive) = item
@@ -102,12 +104,14 @@ impl OutlineReader<'_> {
 
     /// Returns the index of the file that an include line refers to.
     fn find_included(&mut self, includer: usize, operand: &[u8]) -> Option<usize> {
+        self.unit.included_texts.take_if(|_| unquoted_name(operand).is_none());
         let name = unquoted_name(self.file_macros.get(operand).map_or(operand, Vec::as_slice))?;
         let (name, texts) = (String::from_utf8_lossy(name), &mut self.unit.texts);
         let included_text =
             find_included(&texts[includer].0, name.trim(), self.options, &mut self.include_cache).ok()?;
         texts.iter().position(|(path, _)| *path == included_text.path).or_else(|| {
-            texts.push((included_text.path, Rc::new(TextOutline::new(&included_text.bytes, self.form))));
+            self.unit.included_texts.iter_mut().for_each(|all| all.push(Arc::clone(&included_text.header.bytes)));
+            texts.push((included_text.path, included_text.header.outline(self.form)));
             Some(texts.len() - 1)
         })
     }

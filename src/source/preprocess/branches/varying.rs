@@ -87,7 +87,7 @@ impl BranchModel {
     /// Returns the macros that occur in lines of code, each with the conditions under which these lines are compiled.
     fn macro_uses<'m>(&self, texts: &SourceTexts, directives: &Directives<'m>) -> FxHashMap<&'m [u8], FxHashSet<Gate>> {
         let mut uses: FxHashMap<_, FxHashSet<Gate>> = FxHashMap::default();
-        for run in self.runs.iter().filter(|run| run.scope == BranchScope::Code && run.is_active != Gate::FALSE) {
+        for run in self.runs.iter().filter(|run| run.scope <= BranchScope::Code && run.is_active != Gate::FALSE) {
             let Some(text) = texts.find_by_path(&self.paths[run.text_index]) else { continue };
             let lines = run.lines.clone().map(|number| text.line(number));
             for word in lines.filter(|line| line_role(line, self.form) == LineRole::Code).flat_map(words) {

@@ -1,0 +1,80 @@
+//! The facts about included files that all their includers share.
+//!
+//! A model with a header of build options reads that header once for each file and configuration, which can be
+//! thousands of times in a run. The header is still read from its source each time, so an entry cannot be out of date.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
+
+use rustc_hash::FxHashMap;
+
+use super::form::{form_compatibility, is_written_for_both_forms};
+use super::preprocess::{InactiveText, TextOutline};
+use super::prescan::PrescanOptions;
+use super::prescanned::{IncludeObstacle, SourceForm};
+
+/// The included files that have been read so far, by path. Clones share the entries, and must be used with the same
+/// [`PrescanOptions::may_include`].
+#[derive(Clone, Debug, Default)]
+pub struct HeaderCache(Arc<RwLock<FxHashMap<PathBuf, Arc<Header>>>>);
+
+/// An included file. Each fact is computed on first use, for the source form of the including file.
+#[derive(Debug)]
+pub(crate) struct Header {
+    pub bytes: Arc<Vec<u8>>,
+    forms: [OnceLock<SourceForm>; 2],
+    outlines: [OnceLock<Arc<TextOutline>>; 2],
+    /// The inactive texts that have been skipped, by their offset and the form in which they were read.
+    inactive_texts: [RwLock<FxHashMap<usize, Option<Arc<InactiveText>>>>; 2],
+}
+
+impl Header {
+    /// Reads an included file, and reuses the facts about it if its contents are the same as before.
+    pub(crate) fn read(path: &Path, options: &PrescanOptions) -> Result<Arc<Header>, IncludeObstacle> {
+        let bytes = (options.read_file)(path).map_err(|_| IncludeObstacle::NotFound)?;
+        let headers = &options.header_cache.0;
+        let known_header = headers.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
+        if let Some(header) = known_header.filter(|header| *header.bytes == bytes) {
+            return Ok(header);
+        }
+        if !(options.may_include)(path) {
+            return Err(IncludeObstacle::Forbidden);
+        }
+        let (forms, outlines, inactive_texts) = Default::default();
+        let header = Arc::new(Header { bytes: Arc::new(bytes), forms, outlines, inactive_texts });
+        headers.write().unwrap_or_else(PoisonError::into_inner).insert(path.to_path_buf(), Arc::clone(&header));
+        Ok(header)
+    }
+
+    /// Returns the source form in which the file is read: that of its includer, unless its lines rule that form out.
+    pub(crate) fn form(&self, includer_form: SourceForm) -> SourceForm {
+        *self.forms[includer_form as usize].get_or_init(|| {
+            let other_form = match includer_form {
+                SourceForm::Fixed => SourceForm::Free,
+                SourceForm::Free => SourceForm::Fixed,
+            };
+            // In a text for both forms, a line that only fixed form accepts is a mistake and not evidence.
+            let has_other_form = form_compatibility(other_form, &self.bytes) == (true, true)
+                && !(other_form == SourceForm::Fixed && is_written_for_both_forms(&self.bytes));
+            if has_other_form { other_form } else { includer_form }
+        })
+    }
+
+    /// Returns the inactive text that begins at an offset. `find` is called the first time only.
+    pub(crate) fn inactive_text(
+        &self,
+        offset: usize,
+        form: SourceForm,
+        find: impl FnOnce() -> Option<Arc<InactiveText>>,
+    ) -> Option<Arc<InactiveText>> {
+        let texts = &self.inactive_texts[form as usize];
+        let known_text = texts.read().unwrap_or_else(PoisonError::into_inner).get(&offset).cloned();
+        known_text.unwrap_or_else(|| {
+            texts.write().unwrap_or_else(PoisonError::into_inner).entry(offset).or_insert_with(find).clone()
+        })
+    }
+
+    pub(crate) fn outline(&self, form: SourceForm) -> Arc<TextOutline> {
+        Arc::clone(self.outlines[form as usize].get_or_init(|| Arc::new(TextOutline::new(&self.bytes, form))))
+    }
+}
