@@ -2,8 +2,9 @@
 """Compare the speed of two builds of camfort-rs on real code, and print the results as Markdown tables.
 
 Times are CPU seconds, user and system. Each code is copied to a temporary git repository, so the checkout is not
-changed. OLD and NEW take turns to run `lint` and `infer --report`, each time with an empty cache. NEW then runs `lint`
-and `lint --since HEAD` after each of these edits, each time with the cache that its first `lint` left:
+changed. OLD and NEW take turns to run `lint`, `infer --report`, `check` on a copy that OLD has annotated, and `guard`
+after the first edit below, each time with an empty cache. NEW then runs `lint` and `lint --since HEAD` after each of
+these edits, each time with the cache that its first `lint` left:
 
   formula    one digit of a real constant changes in an assignment to an array element
   variable   a module gets a new variable
@@ -11,11 +12,12 @@ and `lint --since HEAD` after each of these edits, each time with the cache that
 
 The edited file has a typical size: among the files in which the edit is possible, half of the lines are in smaller
 files. The edit is made at the middle one of the possible places in that file. If `fortitude` is on the PATH, the time
-of `fortitude check` is shown too.
+of `fortitude check` on the same files is shown too.
 """
 
 import argparse
 import collections
+import contextlib
 import itertools
 import os
 import re
@@ -28,6 +30,7 @@ from pathlib import Path
 
 FORTRAN_SUFFIXES = {".f", ".for", ".ftn", ".f77", ".f90", ".f95", ".f03", ".f08", ".f18"}
 LINT, SINCE, INFER = ("lint",), ("lint", "--since", "HEAD"), ("infer", "--report")
+CHECK, GUARD = ("check",), ("guard",)
 
 # An assignment to an array element on one line. The group is the last digit of its first real constant.
 FORMULA = re.compile(r"^ +[a-z]\w*\([^=!&\n]*\) *=[^!&'\"\n]*?\b\d+\.\d*(\d)[^!&'\"\n]*\n(?! {5}[^ \n])", re.I | re.M)
@@ -105,22 +108,34 @@ def commit_copy(checkout, root):
         subprocess.run([*git, *command], cwd=root, check=True, capture_output=True)
 
 
-def measure_round(options, root, sources, edits):
+@contextlib.contextmanager
+def edited(sources, path, text):
+    """Gives a file another text for the duration of a `with` block."""
+    path.write_bytes(text.encode("latin-1"))
+    yield
+    path.write_bytes(sources[path].encode("latin-1"))
+
+
+def measure_round(options, root, annotated, sources, edits):
     """Yields the name and the value of each figure of one code."""
     with tempfile.TemporaryDirectory() as folder:
         caches = Path(folder)
         (caches / "new-lint").mkdir()
-        for command, label in itertools.product((LINT, INFER), ("old", "new")):
-            seconds, memory = run(getattr(options, label), command, root, caches / f"{label}-{command[0]}")
+        for command, label in itertools.product((LINT, INFER, CHECK), ("old", "new")):
+            code = annotated if command == CHECK else root
+            seconds, memory = run(getattr(options, label), command, code, caches / f"{label}-{command[0]}")
             yield (label, command), seconds
             yield (label, command, "memory"), memory
-        for (name, (path, text)), command in itertools.product(edits.items(), (LINT, SINCE)):
+        for label in ("old", "new") if "formula" in edits else ():
+            with edited(sources, *edits["formula"]):
+                yield (label, GUARD), run(getattr(options, label), GUARD, root, caches / f"{label}-guard")[0]
+        for (name, edit), command in itertools.product(edits.items(), (LINT, SINCE)):
             cache = shutil.copytree(caches / "new-lint", caches / "-".join([name, *command]))
-            path.write_bytes(text.encode("latin-1"))
-            yield (name, command), run(options.new, command, root, cache)[0]
-            path.write_bytes(sources[path].encode("latin-1"))
+            with edited(sources, *edit):
+                yield (name, command), run(options.new, command, root, cache)[0]
         if options.fortitude:
-            yield "fortitude", run(options.fortitude, ["check"], root, caches)[0]
+            extensions = ",".join(sorted({path.suffix[1:] for path in sources}))
+            yield "fortitude", run(options.fortitude, ["check", f"--file-extensions={extensions}"], root, caches)[0]
 
 
 def measure(options, name, checkout):
@@ -128,13 +143,15 @@ def measure(options, name, checkout):
     with tempfile.TemporaryDirectory() as folder:
         root = Path(folder) / "code"
         commit_copy(checkout, root)
+        annotated = shutil.copytree(root, Path(folder) / "annotated", symlinks=True)
+        run(options.old, ["infer"], annotated, Path(folder) / "cache")
         sources = read_sources(root)
         edits = {kind: edit for kind, rule in EDITS.items() if (edit := choose_edit(sources, *rule))}
         for kind, (path, _) in edits.items():
             print(f"{name}: the edit '{kind}' is made in {path.relative_to(root)}", file=sys.stderr)
         values = collections.defaultdict(list, lines=[sum(text.count("\n") for text in sources.values())])
         for _ in range(options.runs):
-            for figure, value in measure_round(options, root, sources, edits):
+            for figure, value in measure_round(options, root, annotated, sources, edits):
                 values[figure].append(value)
     return {figure: statistics.median(measured) for figure, measured in values.items()}
 
@@ -167,7 +184,7 @@ def print_results(results):
     first = {"lines": amount(codes, "lines", "{:,}")}
     if "fortitude" in codes[0]:
         first["fortitude"] = amount(codes, "fortitude", "{:.1f}")
-    for command in (LINT, INFER):
+    for command in (LINT, INFER, CHECK, GUARD):
         title = f"`{' '.join(command)}`"
         first[f"{title}, old"] = amount(codes, ("old", command), "{:.1f}")
         first[f"{title}, new"] = amount(codes, ("new", command), "{:.1f}")
@@ -176,12 +193,12 @@ def print_results(results):
         first[f"MB of `lint`, {label}"] = amount(codes, (label, LINT, "memory"), "{:,.0f}")
     print("CPU seconds and peak memory with an empty cache:\n")
     print_table(results, first)
-    edited = {
+    after_edits = {
         f"{edit}, `{' '.join(command)}`": ratio(codes, (edit, command), ("new", LINT), "{ratio:.2f} ({seconds:.1f} s)")
         for edit, command in itertools.product(EDITS, (LINT, SINCE))
     }
     print("\nCPU time of the new build after an edit, as a share of its first `lint`:\n")
-    print_table(results, edited)
+    print_table(results, after_edits)
 
 
 # ---- the command line ------------------------------------------------------------------------------------------------

@@ -191,7 +191,9 @@ class Bench(ToolTest):
         self.expect(command, 0, "| demo | 12 | ", "| geometric mean | **")
         edits = ["a(11) = 0.1", "integer :: bench_variable", "call bench_callee subroutine bench_callee end subroutine"]
         after_edits = [f"{command} .: {edit}" for edit in edits for command in ("lint", "lint --since HEAD")]
-        self.assertEqual(log.read_text().splitlines(), ["lint .:", "infer --report .:", *after_edits])
+        runs = log.read_text().splitlines()
+        self.assertEqual(runs[:2] + runs[3:], ["lint .:", "infer --report .:", f"guard .: {edits[0]}", *after_edits])
+        self.assertTrue(runs[2].startswith("check .:"), runs[2])
         self.assertEqual(source.read_text(), self.MODULE)
 
     def test_a_run_that_fails_gives_no_table(self):
