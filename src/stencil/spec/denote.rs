@@ -199,7 +199,7 @@ pub fn denote_declaration(
                 let next = denote_declaration(operand, rank, environment, budget)?;
                 budget.spend(product.size() * next.count())?;
                 product.product_count = product.product_count.saturating_mul(next.product_count);
-                product.open_products = open_intersection(&product, &next, budget)?;
+                product.open_products = open_intersection(&product, &next)?;
                 product.names.extend(next.names);
                 product.is_reduced |= next.is_reduced;
                 product.union = intersect(&product.union, &next.union, &mut product.is_reduced, budget)?;
@@ -229,11 +229,7 @@ fn points_of(
 }
 
 /// Returns the products of two regions that have `pointed` without arguments as a factor.
-fn open_intersection(
-    left: &Denotation,
-    right: &Denotation,
-    budget: &mut Budget,
-) -> Result<Vec<IntervalScheme>, DenoteError> {
+fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<IntervalScheme>, DenoteError> {
     if left.is_reduced && !right.open_products.is_empty() || right.is_reduced && !left.open_products.is_empty() {
         return Err(DenoteError::TooLarge);
     }
@@ -242,11 +238,12 @@ fn open_intersection(
     for (lefts, rights) in [(&left.open_products[..], &all_right), (left.union.schemes(), &right.open_products)] {
         for left in lefts.iter().filter(|_| !rights.is_empty()) {
             products.extend(rights.iter().filter_map(|right| left.intersection(right)));
-            budget.spend(products.len())?;
-            products = distinct_products(products)?;
+            if products.len() > 2 * MAX_PRODUCTS {
+                products = distinct_products(products)?;
+            }
         }
     }
-    Ok(products)
+    distinct_products(products)
 }
 
 /// Removes duplicates from open products. One of them cannot absorb another, because it will get more factors.
