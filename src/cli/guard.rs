@@ -10,7 +10,7 @@ use camfort_diagnostics::edit::{self, LineChange, refuse_escaping_links};
 use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
 use camfort_guard::base;
 use camfort_guard::{
-    ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, fixes,
+    ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, comments,
 };
 use camfort_project::workspace::discovery;
 use camfort_project::workspace::program::Versions;
@@ -264,10 +264,10 @@ impl EditedFiles {
 
     /// Applies the fixes of the findings about specification comments.
     fn update_comments(&mut self, driver: &Driver, project: &Project, findings: &[Finding]) {
-        let changes = fixes::changes_by_file(findings);
+        let changes = comments::changes_by_file(findings);
         let rewrite = |(path, changes): &(PathBuf, Vec<LineChange>)| {
             let view = project.read(path)?;
-            Ok(EditedText { old: view.bytes().to_vec(), new: fixes::rewritten_text(&view, changes)? })
+            Ok(EditedText { old: view.bytes().to_vec(), new: comments::rewritten_text(&view, changes)? })
         };
         for ((path, _), text) in changes.iter().zip(driver.map(&changes, rewrite)) {
             match text {

@@ -4,18 +4,18 @@ use std::cell::LazyCell;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affine::SumText;
-use super::aligned::{AlignedVersions, StatementPairs};
-use super::calls::ProceduresByName;
-use super::changes::{ChangedArrays, allocations};
-use super::disambiguate;
-use super::edits::EditedValues;
-use super::footprint::{self, FootprintComparison};
-use super::matching;
-use super::mentions::report_mentions;
-use super::report::{ArrayReport, ComparedUse, UseClass};
-use super::snapshot::{ArrayUse, Snapshot, UnitSnapshot, unqualified_name};
-use super::statement::{ComparedStatement, UnitLoops};
+use crate::align::disambiguate;
+use crate::align::matching;
+use crate::align::{AlignedVersions, StatementPairs};
+use crate::footprint::{self, FootprintComparison};
+use crate::layout::array_report::{ArrayReport, ComparedUse, UseClass};
+use crate::layout::calls::ProceduresByName;
+use crate::layout::edited_values::EditedValues;
+use crate::layout::mentions::report_mentions;
+use crate::layout::statement::{ComparedStatement, UnitLoops};
+use crate::layout::{ChangedArrays, allocations};
+use crate::snapshot::affine::SumText;
+use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, unqualified_name};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]

@@ -12,59 +12,45 @@
 //!
 //! Entry point: [`compare_versions`]; result: [`GuardOutcome`].
 //!
-//! A use is up to date only if three checks show it: the values of its subscripts follow the layout (`verdict`), no
-//! other edit may have changed these values (`edits`), and its consumer accepts its new shape (`shape`). Any other use
-//! is reported, and so is every mention of the array that is not a use that can be compared (`mentions`).
+//! Each step is a module, and imports only the modules before it in this list:
+//!
+//! 1. [`rules`] and [`base`]: the G rules, and the directory or git revision that holds the old version.
+//! 2. [`snapshot`]: the recorded data and its algebra.
+//! 3. `record`: builds the snapshots from files.
+//! 4. `align`: matches the units, statements, names and dimensions of the two versions.
+//! 5. `layout`: finds the changed arrays, and classifies and repairs their uses (G001 to G006).
+//! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
+//! 7. `compare`: runs steps 4 to 6 on two snapshots.
+//! 8. [`comments`]: finds and updates the specification comments that are out of date (G007).
+//! 9. `findings`: runs steps 7 and 8, turns the results into findings, and adds the new suspect stencils.
 
-pub mod affected;
-mod affine;
-mod aligned;
+mod align;
 pub mod base;
-mod branches;
-mod calls;
-mod changes;
-mod collect;
-mod comments;
+pub mod comments;
 mod compare;
-mod disambiguate;
-mod edits;
 mod findings;
-pub mod fixes;
 mod footprint;
 mod layout;
-mod matching;
-mod mentions;
-mod out_of_date;
-mod outcome;
 mod record;
-mod recording;
-mod repair;
-mod report;
 pub mod rules;
-#[cfg(all(test, feature = "schema"))]
-mod schema_tests;
-mod shape;
 pub mod snapshot;
-mod spelling;
-mod statement;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 #[path = "../../tests/common/timeout.rs"]
 mod timeout;
-mod variables;
-mod verdict;
 
-pub use comments::{CommentLocation, FileComments, RegionVariableId};
+pub use align::dimensions::LayoutChange;
+pub use comments::file_comments::{CommentLocation, FileComments, RegionVariableId};
+pub use comments::out_of_date::UseOutcomes;
+pub use comments::region_variables::{CommentUpdate, RegionUpdate, region_updates};
 pub use compare::{ProgramComparison, compare};
-pub use findings::{ArrayFindings, closing_text, findings_by_array};
-pub use footprint::{FootprintChange, FootprintComparison, UnitFootprints};
-pub use layout::LayoutChange;
-pub use out_of_date::UseOutcomes;
-pub use outcome::{GuardOutcome, compare_versions};
-pub use recording::{Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions};
-pub use repair::{NewSubscript, UseRepair};
-pub use report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+pub use findings::by_array::{ArrayFindings, closing_text, findings_by_array};
+pub use findings::{GuardOutcome, compare_versions};
+pub use footprint::{FootprintChange, FootprintComparison};
+pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+pub use layout::repair::{NewSubscript, UseRepair};
+pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};
+pub use record::{Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions, affected};
 pub use snapshot::Snapshot;
-pub use spelling::{NameSpelling, ProgramSpellings, Speller};
-pub use variables::{CommentUpdate, RegionUpdate, region_updates};
+pub use snapshot::footprints::UnitFootprints;

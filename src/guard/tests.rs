@@ -5,7 +5,7 @@ use std::path::Path;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Project, SourceOptions};
 
-use super::affected::{FileWords, retain_affected_uses};
+use super::record::affected::{FileWords, retain_affected_uses};
 use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {

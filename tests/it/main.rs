@@ -32,6 +32,7 @@ mod guard_command;
 mod guard_fix;
 mod guard_refactorings;
 mod guard_spelling;
+mod guard_steps;
 mod hardening;
 mod hints;
 mod included;

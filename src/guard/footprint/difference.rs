@@ -6,12 +6,12 @@ use camfort_diagnostics::{Finding, Rule};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::formula::compare_formulas;
-use super::model::{
+use super::pairing::{TargetFootprints, adjacent_union};
+use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
+use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, inquiry_atom, is_shifted_origin, range_ends, swept_over_origins,
 };
-use super::pairing::{TargetFootprints, adjacent_union};
-use crate::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
-use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
 use crate::snapshot::{Provenance, subscripts_text};
 
 /// The number of items that a message lists before it only counts them.

@@ -1,56 +1,25 @@
 //! G010: compares the arithmetic of two assignments that read the same elements.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Point, Rational, number_text};
 use camfort_stencil::formula::{
-    ArrayWeights, ElementId, Formula, GridRead, MAX_WEIGHT_STEPS, Node, NodeId, Operation, Sample, text_hash,
+    ArrayWeights, ElementId, Formula, GridRead, MAX_WEIGHT_STEPS, Node, NodeId, Operation, Sample,
 };
 use oxc_index::IndexVec;
-use rustc_hash::FxHashMap;
 
 use super::difference::{FootprintChange, quoted_list};
-use super::model::{ElementRead, Footprint, has_origin};
-use crate::affine::{SymbolicSubscript, renamed_text};
 use crate::rules::FORMULA_CHANGED;
-use crate::snapshot::Provenance;
+use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::footprints::{ElementRead, Footprint, FootprintFormula, has_origin};
 
 /// The maximum number of replacements of one name or number by another that are tried.
 const MAX_REPLACEMENTS: usize = 64;
 /// The maximum number of arrays whose operators a finding shows.
 const MAX_OPERATORS: usize = 2;
 
-/// The formula of an assignment, with its elements in terms of the origins.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct FootprintFormula {
-    pub formula: Arc<Formula>,
-    pub elements: IndexVec<ElementId, ElementRead>,
-    pub locations: Arc<IndexVec<NodeId, Provenance>>,
-}
-
 impl FootprintFormula {
-    /// Returns a number that is equal for formulas that compute the same function of the same elements.
-    pub(super) fn fingerprint(&self) -> u64 {
-        self.fingerprint_of(&self.formula)
-    }
-
-    fn fingerprint_of(&self, formula: &Formula) -> u64 {
-        let hashes: IndexVec<ElementId, u64> = self.elements.iter().map(|element| text_hash(&element.text())).collect();
-        formula.fingerprint(&|element| hashes[element])
-    }
-
-    /// Renames the arrays and the scalars.
-    pub(super) fn rename(&mut self, names: &FxHashMap<String, String>) {
-        self.elements.iter_mut().for_each(|element| element.name = renamed_text(&element.name, names));
-        for node in Arc::make_mut(&mut self.formula).nodes.iter_mut() {
-            if let Operation::Symbol(name) | Operation::Opaque(name, _) = &mut node.operation {
-                *name = renamed_text(name, names).into();
-            }
-        }
-    }
-
     /// Returns the text of a number, a scalar, an array or a function.
     fn label(&self, node: &Node) -> Option<String> {
         match &node.operation {

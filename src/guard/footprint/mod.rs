@@ -1,31 +1,262 @@
-//! G008 to G010: shows what a change did to the reads, ranges and formulas of each procedure.
+//! G008 to G011: shows what a change did to the reads, ranges and formulas of each procedure.
 //!
 //! - *footprint*: the range of elements that one assignment writes, and the elements that it reads for each of them;
 //! - *origin*: the index of the written element in one dimension. Reads are relative to the origins, so a footprint
 //!   depends on neither the names nor the order of the loops, and a section equals the corresponding loop;
 //! - *region*: the IF and CASE branches around a statement.
 //!
-//! Entry points: [`record_footprints()`] for each version of a changed file, and then [`compare`].
+//! Entry point: [`compare`], which brings both versions of a unit into the same terms and compares each target.
 //!
 //! Reads are followed through scalars but not through temporary arrays, because the union of several stencils hides a
 //! slip in one of them. Indices are sums over text, since two versions share no symbols and a module may be missing.
 //! Conditions, pointwise formulas and the order of statements are ignored, so equal footprints do not imply equal
 //! results.
 
-mod assignment;
 mod difference;
 mod formula;
-mod model;
 mod pairing;
-mod record;
-mod region;
-mod values;
-mod versions;
 
-pub use difference::FootprintChange;
-pub use model::UnitFootprints;
-pub(super) use model::{range_ends, swept_range};
-pub(super) use record::{bound_dummies, record_footprints};
-pub(super) use values::UnitValues;
-pub use versions::FootprintComparison;
-pub(super) use versions::compare;
+use std::collections::BTreeMap;
+
+use camfort_diagnostics::edit::differences;
+use rustc_hash::{FxHashMap, FxHashSet};
+use similar::Algorithm;
+
+pub use self::difference::FootprintChange;
+use self::pairing::TargetFootprints;
+use crate::align::AlignedVersions;
+use crate::layout::ChangedArrays;
+use crate::layout::calls::{ProceduresByName, dummy_name};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in, plus_scaled, renamed_text, shifted};
+use crate::snapshot::footprints::{
+    ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
+};
+use crate::snapshot::{Provenance, UnitSnapshot, subscripts_text, unqualified_name};
+
+/// The differences between the footprints of two programs.
+#[derive(Clone, Debug, Default)]
+pub struct FootprintComparison {
+    /// The differences in each unit that exists in both versions with different statements.
+    pub changes: Vec<Vec<FootprintChange>>,
+    /// One sentence for each unit in which variables are assumed to be renamed.
+    pub renamings: Vec<String>,
+}
+
+/// Compares the footprints of the units that changed.
+pub(crate) fn compare(
+    versions: &AlignedVersions<'_>,
+    arrays: &ChangedArrays<'_>,
+    calls: &ProceduresByName<'_, '_>,
+) -> FootprintComparison {
+    let mut result = FootprintComparison::default();
+    for units in versions.units.iter().map(|&(old, new)| [&versions.old.units[old], &versions.new.units[new]]) {
+        let [Some(old), Some(new)] = units.map(|unit| unit.footprints.as_deref()) else { continue };
+        if old.text_hashes == new.text_hashes {
+            continue;
+        }
+        let mut names = renamed_dummies(units);
+        for (name, array) in arrays_of(units[0]) {
+            let current_name = arrays.renamings.current_name(array);
+            if name == unqualified_name(array) && name != unqualified_name(&current_name) {
+                names.entry(name.to_owned()).or_insert_with(|| unqualified_name(&current_name).to_owned());
+            }
+        }
+        let mut assumptions: Vec<String> = names.iter().map(|(old, new)| format!("'{old}' is now '{new}'")).collect();
+        if !assumptions.is_empty() {
+            assumptions.sort_unstable();
+            result.renamings.push(format!("assumed in '{}': {}", units[1].name, assumptions.join(", ")));
+        }
+        let reshaped_arrays =
+            arrays_of(units[1]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();
+        let old = &renamed_footprints(old, &names);
+        result.changes.push(UnitVersions { units, old, new, reshaped_arrays, calls }.changes());
+    }
+    result
+}
+
+/// Returns the local and the qualified name of each array that a unit declares or uses.
+fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
+    let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
+    let used_arrays = uses.map(|array_use| (&*array_use.name, &*array_use.array));
+    unit.arrays
+        .iter()
+        .map(|declaration| (unqualified_name(&declaration.array), declaration.array.as_str()))
+        .chain(used_arrays)
+}
+
+/// Maps each dummy argument that disappeared to the new dummy argument in its position.
+fn renamed_dummies(units: [&UnitSnapshot; 2]) -> FxHashMap<String, String> {
+    let [old, new] = units.map(|unit| &unit.dummies);
+    let runs =
+        differences(Algorithm::Myers, old, new).into_iter().map(|run| (&old[run.old_range()], &new[run.new_range()]));
+    let pairs = runs
+        .filter(|(old_run, new_run)| old_run.len() == new_run.len())
+        .flat_map(|(old_run, new_run)| old_run.iter().zip(new_run));
+    pairs
+        .filter(|(old_name, new_name)| !new.contains(old_name) && !old.contains(new_name))
+        .map(|(old_name, new_name)| (old_name.clone(), new_name.clone()))
+        .collect()
+}
+
+fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
+    let value = |name: &str| names.get(name).cloned().map(TextualSum::atom);
+    let rename = |(array, bounds): (&String, &Vec<SymbolicSubscript>)| {
+        (renamed_text(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
+    };
+    let mut unit = UnitFootprints { bounds: unit.bounds.iter().map(rename).collect(), ..unit.clone() };
+    for footprint in &mut unit.footprints {
+        footprint.substitute(&value);
+        footprint.target = renamed_text(&footprint.target, names);
+        if footprint.kind == FootprintKind::Assignment {
+            rename_reads(footprint, |name| Some(renamed_text(name, names)));
+            footprint.formula.iter_mut().filter(|_| !names.is_empty()).for_each(|formula| formula.rename(names));
+        }
+    }
+    unit
+}
+
+/// Renames the reads of a footprint, and removes the reads that get no name.
+fn rename_reads(footprint: &mut Footprint, name: impl Fn(&str) -> Option<String>) {
+    let rename = |(read, provenance): (ElementRead, Provenance)| {
+        Some((ElementRead { name: name(&read.name)?, ..read }, provenance))
+    };
+    footprint.reads = std::mem::take(&mut footprint.reads).into_iter().filter_map(rename).collect();
+}
+
+/// Both versions of a unit, with the new names in both.
+struct UnitVersions<'a, 's> {
+    units: [&'a UnitSnapshot; 2],
+    old: &'a UnitFootprints,
+    new: &'a UnitFootprints,
+    /// The arrays whose subscripts have to change. The rules G001 to G006 compare their uses.
+    reshaped_arrays: FxHashSet<&'a str>,
+    calls: &'a ProceduresByName<'a, 's>,
+}
+
+impl UnitVersions<'_, '_> {
+    fn changes(&self) -> Vec<FootprintChange> {
+        let inquiries = self.inquiry_values();
+        let old = self.comparable_footprints(self.old, self.new, &inquiries);
+        let new = self.comparable_footprints(self.new, self.old, &inquiries);
+        let new_temporaries = self.new.temporaries.iter().filter(|array| !self.old.bounds.contains_key(*array));
+        let mut changes: Vec<_> =
+            new_temporaries.filter_map(|array| difference::check_temporary(array, &new)).collect();
+        let mut targets: BTreeMap<_, TargetFootprints> = BTreeMap::new();
+        for footprint in old {
+            targets.entry((footprint.kind, footprint.target.clone())).or_default().old.push(footprint);
+        }
+        for footprint in new {
+            targets.entry((footprint.kind, footprint.target.clone())).or_default().new.push(footprint);
+        }
+        let mut unpaired = TargetFootprints::default();
+        for ((kind, target), mut rest) in targets {
+            if kind == FootprintKind::Call {
+                changes.extend(self.changed_arguments(&target, rest));
+                continue;
+            }
+            for (old, new) in self.pair_footprints(&mut rest) {
+                changes.extend(difference::compare_pair(&old, &new, &rest));
+            }
+            unpaired.old.append(&mut rest.old);
+            unpaired.new.append(&mut rest.new);
+        }
+        // A temporary that only one version has replaces nothing.
+        let is_lasting = |footprint: &Footprint, own: &UnitFootprints, other: &UnitFootprints| {
+            !own.temporaries.contains(&footprint.target) || other.bounds.contains_key(&footprint.target)
+        };
+        unpaired.old.retain(|footprint| is_lasting(footprint, self.old, self.new));
+        unpaired.new.retain(|footprint| is_lasting(footprint, self.new, self.old));
+        changes.extend(difference::changed_targets(&unpaired));
+        changes
+    }
+
+    fn changed_arguments(&self, procedure: &str, mut calls: TargetFootprints) -> Vec<FootprintChange> {
+        let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
+        let names = renamed_dummies([old_callee, new_callee]);
+        calls.old.iter_mut().for_each(|call| {
+            rename_reads(call, |position| Some(renamed_text(dummy_name(old_callee, position)?, &names)))
+        });
+        calls.new.iter_mut().for_each(|call| rename_reads(call, |position| dummy_name(new_callee, position).cloned()));
+        let pairs = self.pair_footprints(&mut calls);
+        pairs.iter().filter_map(|(old, new)| difference::compare_calls(old, new, &new_callee.bound_dummies)).collect()
+    }
+
+    /// Returns the values of LBOUND, UBOUND and SIZE. Both versions use the same values, so that new bounds are
+    /// reported at the declaration and not at every `a(:)`.
+    fn inquiry_values(&self) -> FxHashMap<String, TextualSum> {
+        let mut values = FxHashMap::default();
+        let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
+        arrays.sort_by_key(|(_, bounds)| bounds.iter().all(|dimension| dimension.upper().is_some()));
+        for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped_arrays.contains(array.as_str())) {
+            for (dimension, range) in bounds.iter().enumerate() {
+                let SymbolicSubscript::Section(Some(lower), upper, _) = range else { continue };
+                let [lbound, ubound, size] =
+                    ["lbound", "ubound", "size"].map(|name| inquiry_atom(name, array, dimension));
+                let upper = upper
+                    .clone()
+                    .unwrap_or_else(|| plus_scaled(&shifted(lower, -1), 1, &TextualSum::atom(size.clone())));
+                let extent = plus_scaled(&shifted(&upper, 1), -1, lower);
+                values.extend((bounds.len() == 1).then(|| (format!("size({array})"), extent.clone())));
+                values.extend([(lbound, lower.clone()), (ubound, upper), (size, extent)]);
+            }
+        }
+        values
+    }
+
+    /// Returns the footprints of one version, with values in place of the inquiries and of the constants that changed.
+    fn comparable_footprints(
+        &self,
+        version: &UnitFootprints,
+        other_version: &UnitFootprints,
+        inquiries: &FxHashMap<String, TextualSum>,
+    ) -> Vec<Footprint> {
+        let changed_value = |name: &str| {
+            let value = version.constants.get(name)?;
+            (value != other_version.constants.get(name)?).then(|| TextualSum::constant(*value))
+        };
+        let avoids_reshaped = |text: &str| !names_in(text).any(|name| self.reshaped_arrays.contains(name));
+        let mut footprints = version.footprints.clone();
+        footprints.retain(|footprint| {
+            avoids_reshaped(&footprint.target) && avoids_reshaped(&subscripts_text(Some(&footprint.range)))
+        });
+        for footprint in &mut footprints {
+            footprint.reads.retain(|read, _| avoids_reshaped(&read.text()));
+            // The elements of a reshaped array have other subscripts now, and are identified by their order.
+            let elements = footprint.formula.iter_mut().flat_map(|formula| &mut formula.elements);
+            for (element, number) in elements.filter(|element| !avoids_reshaped(&element.text())).zip(0..) {
+                element.indices = vec![SymbolicSubscript::Index(TextualSum::constant(number))];
+            }
+            footprint.substitute(&|atom| inquiries.get(atom).cloned());
+            footprint.substitute(&changed_value);
+        }
+        footprints
+    }
+
+    /// Pairs footprints, and replaces a named constant by its value if the counterpart has a number in its place. Two
+    /// constants stay distinct even if their values are equal, as `nx` and `ny` are on a square grid.
+    fn pair_footprints(&self, target: &mut TargetFootprints) -> Vec<(Footprint, Footprint)> {
+        let value = |name: &str| self.new.constants.get(name).or_else(|| self.old.constants.get(name)).copied();
+        let count_constants = |footprint: &Footprint| {
+            let mut counts: FxHashMap<String, usize> = FxHashMap::default();
+            for text in footprint.reads.keys().map(ElementRead::text).chain([subscripts_text(Some(&footprint.range))]) {
+                let names = names_in(&text).filter(|name| value(name).is_some());
+                names.for_each(|name| *counts.entry(name.to_owned()).or_default() += 1);
+            }
+            counts
+        };
+        let mut pairs = target.take_pairs();
+        for (old, new) in &mut pairs {
+            let (old_counts, new_counts) = (count_constants(old), count_constants(new));
+            if old_counts.keys().all(|name| old_counts.get(name) <= new_counts.get(name))
+                || new_counts.keys().all(|name| new_counts.get(name) <= old_counts.get(name))
+            {
+                let number = |name: &str| {
+                    value(name).filter(|_| old_counts.get(name) != new_counts.get(name)).map(TextualSum::constant)
+                };
+                old.substitute(&number);
+                new.substitute(&number);
+            }
+        }
+        pairs
+    }
+}

@@ -7,9 +7,8 @@ use std::hash::Hash;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::formula::FootprintFormula;
-use super::model::{Footprint, FootprintKind, contiguous_union};
-use crate::affine::SymbolicSubscript;
+use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::footprints::{Footprint, FootprintFormula, FootprintKind, contiguous_union};
 
 /// The maximum number of changed footprints of one target that are all compared with each other.
 const MAX_CANDIDATES: usize = 64;

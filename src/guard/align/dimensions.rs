@@ -1,0 +1,322 @@
+//! The change of an array's layout: the mapping from old to new dimensions, and the shift of their indices.
+//!
+//! Dimensions are matched by their extents. If that is ambiguous (`a(n,n)`, deferred shapes), the layout that most uses
+//! agree with is chosen. A lower bound that moves together with its upper bound (`1:n` to `0:n-1`) shifts all indices.
+//! Any other change of the bounds, such as a new halo, adds or removes elements and shifts nothing.
+
+use camfort_source::limits;
+
+use crate::snapshot::affine::{SumText, SymbolicSubscript, TextualSum, is_negative, is_zero, minus};
+
+/// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
+/// order-preserving mappings and single swaps are tried.
+const MAX_PERMUTED_RANK: usize = 4;
+
+/// The number of elements that a dimension or a section gained at its lower and at its upper end.
+pub(crate) type Growth = [TextualSum; 2];
+
+/// The change of the bounds of one dimension.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct BoundsChange {
+    /// The amount by which the indices increased.
+    pub(crate) shift: TextualSum,
+    pub(crate) growth: Growth,
+    /// Whether the bounds do not show if the indices shifted, as from `1:n` to `first:last`. They are assumed not to.
+    pub(crate) is_ambiguous: bool,
+}
+
+impl BoundsChange {
+    fn new(old: &SymbolicSubscript, new: &SymbolicSubscript) -> Self {
+        let gained_below = minus(&old.lower(), &new.lower());
+        let gained_above = old.upper().zip(new.upper()).map(|(old, new)| minus(new, old));
+        let shift = minus(&new.lower(), &old.lower());
+        let lacks_upper_bounds = old.upper().is_none() && new.upper().is_none();
+        if gained_above.as_ref() == Some(&shift) || lacks_upper_bounds && shift.as_constant().is_some() {
+            return BoundsChange { shift, ..BoundsChange::default() };
+        }
+        let sign = |sum: &TextualSum| sum.as_constant().map(i64::signum);
+        let is_halo = gained_above.as_ref().is_some_and(|above| {
+            is_zero(above) || *above == gained_below || sign(above).is_some() && sign(above) == sign(&gained_below)
+        });
+        BoundsChange {
+            shift: TextualSum::default(),
+            is_ambiguous: !is_zero(&gained_below) && !is_halo,
+            growth: [gained_below, gained_above.unwrap_or_default()],
+        }
+    }
+
+    pub(crate) fn is_resized(&self) -> bool {
+        !self.growth.iter().all(is_zero)
+    }
+
+    /// Describes the change of a dimension, counted from 1.
+    fn description(&self, dimension: usize) -> Option<String> {
+        let amount = |sum: &TextualSum, [more, less]: [&'static str; 2]| match is_negative(sum) {
+            true => (SumText(&minus(&TextualSum::default(), sum)).to_string(), less),
+            false => (SumText(sum).to_string(), more),
+        };
+        if !is_zero(&self.shift) {
+            let (number, direction) = amount(&self.shift, ["higher", "lower"]);
+            return Some(format!("indices of dimension {dimension} are {direction} by {number}"));
+        }
+        let end = |growth: &TextualSum, end: &str| {
+            let (number, comparative) = amount(growth, ["more", "fewer"]);
+            format!("dimension {dimension} has {number} {comparative} at {end}")
+        };
+        match &self.growth {
+            _ if !self.is_resized() => None,
+            [below, above] if below == above => Some(end(below, "each end")),
+            [below, above] if is_zero(above) && below.as_constant().is_some() => Some(end(below, "its lower end")),
+            [below, above] if is_zero(below) && above.as_constant().is_some() => Some(end(above, "its upper end")),
+            _ => Some(format!("dimension {dimension} has other bounds")),
+        }
+    }
+}
+
+/// The change of an array's dimensions.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LayoutChange {
+    /// For each current dimension, its index in the old array, or `None` if the dimension is new.
+    pub old_dimensions: Vec<Option<usize>>,
+    /// The change of the bounds of each current dimension.
+    pub bounds: Vec<BoundsChange>,
+    pub old_rank: usize,
+    /// Whether the extents or some use of the array support this mapping. If false, the rank changed and the dimensions
+    /// cannot be matched.
+    pub is_known: bool,
+}
+
+impl LayoutChange {
+    /// Returns the identity mapping, which describes an unchanged array of the given rank.
+    pub fn identity(rank: usize) -> Self {
+        LayoutChange {
+            old_dimensions: (0..rank).map(Some).collect(),
+            bounds: vec![BoundsChange::default(); rank],
+            old_rank: rank,
+            is_known: true,
+        }
+    }
+
+    pub fn rank(&self) -> usize {
+        self.old_dimensions.len()
+    }
+
+    pub fn is_identity(&self) -> bool {
+        !self.moves_indices() && !self.is_resized()
+    }
+
+    /// Returns whether an element has other subscripts than before.
+    pub fn moves_indices(&self) -> bool {
+        self.moves_dimensions() || self.shifts_indices()
+    }
+
+    /// Returns whether some dimension gained or lost elements.
+    pub fn is_resized(&self) -> bool {
+        self.bounds.iter().any(BoundsChange::is_resized)
+    }
+
+    /// Returns whether an element has another position in the array's storage. Elements that are added at the very end
+    /// move no other.
+    pub fn moves_storage(&self) -> bool {
+        let mut margins = self.bounds.iter().flat_map(|change| &change.growth);
+        self.moves_dimensions() || margins.next_back().is_some_and(is_negative) || !margins.all(is_zero)
+    }
+
+    /// Returns whether the rank or the order of the dimensions changed.
+    pub fn moves_dimensions(&self) -> bool {
+        self.rank() != self.old_rank
+            || self
+                .old_dimensions
+                .iter()
+                .enumerate()
+                .any(|(dimension, old_dimension)| *old_dimension != Some(dimension))
+    }
+
+    /// Returns whether the indices of some dimension are higher or lower than before.
+    pub fn shifts_indices(&self) -> bool {
+        self.bounds.iter().any(|change| !is_zero(&change.shift))
+    }
+
+    pub fn dropped_dimensions(&self) -> Vec<usize> {
+        (0..self.old_rank).filter(|&old| !self.old_dimensions.contains(&Some(old))).collect()
+    }
+
+    pub fn added_dimensions(&self) -> Vec<usize> {
+        (0..self.rank()).filter(|&new| self.old_dimensions[new].is_none()).collect()
+    }
+
+    /// Returns the new position of an old dimension, or `None` if it was removed.
+    pub fn new_dimension(&self, old: usize) -> Option<usize> {
+        self.old_dimensions.iter().position(|&old_dimension| old_dimension == Some(old))
+    }
+
+    /// Returns the dimensions that exist in both versions as (old index, new index), in their current order.
+    pub fn common_dimensions(&self) -> Vec<(usize, usize)> {
+        self.old_dimensions.iter().enumerate().filter_map(|(new, old)| old.map(|old| (old, new))).collect()
+    }
+
+    /// Describes the change in words: `rank changed from 2 to 3, dimension 3 is new`.
+    pub fn description(&self) -> String {
+        let mut phrases = Vec::new();
+        if self.rank() != self.old_rank {
+            phrases.push(format!("rank changed from {} to {}", self.old_rank, self.rank()));
+        }
+        if !self.is_known {
+            phrases.push("and the old dimensions cannot be matched to the new ones".to_owned());
+            return phrases.join(", ");
+        }
+        phrases.extend(self.added_dimensions().iter().map(|new| format!("dimension {} is new", new + 1)));
+        phrases.extend(self.dropped_dimensions().iter().map(|old| format!("dimension {} was removed", old + 1)));
+        let common_dimensions = self.common_dimensions();
+        let moved_dimensions: Vec<&(usize, usize)> = common_dimensions.iter().filter(|(old, new)| old != new).collect();
+        if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved_dimensions.as_slice()) {
+            phrases.push(format!("dimensions {} and {} were swapped", old.min(new) + 1, old.max(new) + 1));
+        } else if !common_dimensions.is_sorted() {
+            phrases.extend(
+                moved_dimensions.iter().map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)),
+            );
+        }
+        phrases.extend(self.bounds.iter().zip(1..).filter_map(|(change, dimension)| change.description(dimension)));
+        phrases.join(", ")
+    }
+}
+
+/// Returns the most likely mapping between the old and new dimensions of an array. `count_votes` counts the uses that
+/// agree with a candidate mapping.
+pub(crate) fn deduce_layout(
+    old: &[SymbolicSubscript],
+    new: &[SymbolicSubscript],
+    count_votes: &dyn Fn(&LayoutChange) -> usize,
+) -> LayoutChange {
+    let mut mappings = candidate_mappings(old.len(), new.len());
+    mappings.push(mapping_by_extents(old, new));
+    let candidates = mappings.into_iter().map(|mapping| {
+        let change = |(old_dimension, new): (&Option<usize>, _)| {
+            old_dimension.map(|dimension| BoundsChange::new(&old[dimension], new)).unwrap_or_default()
+        };
+        let bounds = mapping.iter().zip(new).map(change).collect();
+        LayoutChange { bounds, old_dimensions: mapping, old_rank: old.len(), is_known: true }
+    });
+    // With a new halo, an extent differs only by a constant.
+    let similar_extents = |layout: &LayoutChange| {
+        let is_similar = |&(old_dimension, new_dimension): &(usize, usize)| {
+            let extents = extent(&old[old_dimension]).zip(extent(&new[new_dimension]));
+            extents.is_some_and(|(old, new)| old.has_same_terms(&new))
+        };
+        layout.common_dimensions().into_iter().filter(is_similar).count()
+    };
+    let extents = |layout: &LayoutChange| {
+        layout
+            .common_dimensions()
+            .iter()
+            .filter(|&&(old_dimension, new_dimension)| has_same_extent(&old[old_dimension], &new[new_dimension]))
+            .count()
+    };
+    let disorder = |layout: &LayoutChange| {
+        let order: Vec<usize> = layout.old_dimensions.iter().flatten().copied().collect();
+        let inversions_at =
+            |position: usize| order[position..].iter().filter(|&&successor| successor < order[position]).count();
+        let inversions: usize = (0..order.len()).map(inversions_at).sum();
+        // In a tie, prefer the layout whose new dimension is the last.
+        let distance_from_end: usize = layout.added_dimensions().iter().map(|&new| layout.rank() - new).sum();
+        let dropped_from_end: usize = layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum();
+        (inversions, distance_from_end, dropped_from_end)
+    };
+    let best_layout = candidates.max_by_key(|layout| {
+        (similar_extents(layout), extents(layout), count_votes(layout), std::cmp::Reverse(disorder(layout)))
+    });
+    let unknown_layout = || LayoutChange {
+        old_dimensions: vec![None; new.len()],
+        old_rank: old.len(),
+        is_known: false,
+        ..LayoutChange::identity(new.len())
+    };
+    let mut best_layout = best_layout.unwrap_or_else(unknown_layout);
+    // Where the bounds are not written, they contradict nothing.
+    let is_likely = best_layout.common_dimensions().into_iter().all(|(old_dimension, new_dimension)| {
+        old[old_dimension].upper().is_none()
+            || new[new_dimension].upper().is_none()
+            || has_same_extent(&old[old_dimension], &new[new_dimension])
+    });
+    best_layout.is_known &= old.len() == new.len() || is_likely || count_votes(&best_layout) > 0;
+    best_layout
+}
+
+/// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
+/// the lower rank has a counterpart in the other version.
+fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
+    let in_any_order = old.max(new) <= MAX_PERMUTED_RANK;
+    let mut mappings = Vec::new();
+    complete_mappings(&mut vec![None; new], 0, old.min(new), old, in_any_order, &mut mappings);
+    // Swaps are tried only if the rank is unchanged.
+    if !in_any_order
+        && old == new
+        && let [in_order] = mappings.clone().as_slice()
+    {
+        for first in 0..new {
+            for second in first + 1..new {
+                let mut mapping = in_order.clone();
+                mapping.swap(first, second);
+                mappings.push(mapping);
+            }
+        }
+    }
+    mappings
+}
+
+/// Maps each new dimension to the first old dimension with the same extent. The remaining dimensions are matched in
+/// order.
+fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
+    let mut left: Vec<usize> = (0..old.len()).collect();
+    let mut mapping: Vec<Option<usize>> = new
+        .iter()
+        .map(|new_bounds| {
+            let position = left.iter().position(|&old_dimension| has_same_extent(&old[old_dimension], new_bounds))?;
+            Some(left.remove(position))
+        })
+        .collect();
+    let mut left = left.into_iter();
+    mapping.iter_mut().filter(|slot| slot.is_none()).for_each(|slot| *slot = left.next());
+    mapping
+}
+
+/// Appends to `mappings` every way to complete `mapping`, by placing `left` more old dimensions at positions from
+/// `position` onward.
+fn complete_mappings(
+    mapping: &mut Vec<Option<usize>>,
+    position: usize,
+    left: usize,
+    old: usize,
+    in_any_order: bool,
+    mappings: &mut Vec<Vec<Option<usize>>>,
+) {
+    // The number of mappings grows factorially with the rank.
+    const MAX_COUNT: usize = 4096;
+    if limits::reached!(MAX_COUNT, mappings.len() >= MAX_COUNT) || mapping.len() - position < left {
+        return;
+    }
+    if position == mapping.len() {
+        mappings.push(mapping.clone());
+        return;
+    }
+    let placed_dimensions: Vec<usize> = mapping[..position].iter().filter_map(|slot| *slot).collect();
+    for old_dimension in 0..old {
+        let is_next = in_any_order || placed_dimensions.last().is_none_or(|&last| last < old_dimension);
+        if left > 0 && is_next && !placed_dimensions.contains(&old_dimension) {
+            mapping[position] = Some(old_dimension);
+            complete_mappings(mapping, position + 1, left - 1, old, in_any_order, mappings);
+        }
+    }
+    mapping[position] = None;
+    complete_mappings(mapping, position + 1, left, old, in_any_order, mappings);
+}
+
+/// Returns the extent of a dimension, less 1.
+fn extent(bounds: &SymbolicSubscript) -> Option<TextualSum> {
+    Some(minus(bounds.upper()?, &bounds.lower()))
+}
+
+/// Returns whether two dimensions have the same extent, judging by the text of their bounds.
+pub(crate) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
+    extent(old).is_some_and(|old_extent| Some(old_extent) == extent(new))
+}

@@ -1,0 +1,199 @@
+//! Makes ambiguous names unique. A package often contains several programs, each with its own main program, its own
+//! `decode` and its own COMMON block `/data/`.
+//!
+//! Units with the same name in several files are renamed to `name (file)`. A reference from another file resolves to
+//! the unit in the nearest file. A COMMON block whose arrays had several different declarations is split into several
+//! blocks, named after their old declarations: `/data (4,n)/x`.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name, subscripts_text};
+
+/// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
+pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, target: &str) -> Option<&'f F> {
+    let shared_depth = |file: &str| {
+        let (file_components, target_components) = (Path::new(file).components(), Path::new(target).components());
+        file_components.zip(target_components).take_while(|(left, right)| left == right).count()
+    };
+    files.into_iter().min_by_key(|&file| std::cmp::Reverse(shared_depth(file.as_ref())))
+}
+
+/// Disambiguates the names of units that occur in several files, consistently in both programs.
+pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
+    let owners = [&*old, &*new].map(files_by_unit);
+    let in_several: FxHashSet<String> = owners
+        .iter()
+        .flat_map(|owners| owners.iter().filter(|(_, files)| files.len() > 1).map(|(name, _)| name.clone()))
+        .collect();
+    if in_several.is_empty() {
+        return;
+    }
+    let new_name = |version: ProgramVersion, unit: &UnitSnapshot, name: &str| -> Option<String> {
+        let outermost_unit = outermost_name(name);
+        if !in_several.contains(outermost_unit) {
+            return None;
+        }
+        let files = owners[version as usize].get(outermost_unit)?;
+        let owner = if files.contains(&unit.file) { &unit.file } else { nearest_file(files, &unit.file)? };
+        Some(format!("{outermost_unit} ({owner}){}", &name[outermost_unit.len()..]))
+    };
+    rename_arrays(old, new, &new_name);
+    for (version, snapshot) in [(ProgramVersion::Old, old), (ProgramVersion::New, new)] {
+        for unit in &mut snapshot.units {
+            if let Some(name) = new_name(version, unit, &unit.name) {
+                unit.name = name;
+            }
+        }
+    }
+}
+
+/// Maps the name of each top-level unit to the files that define such a unit.
+fn files_by_unit(snapshot: &Snapshot) -> FxHashMap<String, BTreeSet<String>> {
+    let mut owners: FxHashMap<String, BTreeSet<String>> = FxHashMap::default();
+    for unit in snapshot.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody && !unit.name.contains("::")) {
+        owners.entry(unit.name.clone()).or_default().insert(unit.file.clone());
+    }
+    owners
+}
+
+/// The old or the new version of a program.
+#[derive(Clone, Copy)]
+enum ProgramVersion {
+    Old,
+    New,
+}
+
+/// A callback that returns the replacement name for an array in a unit of one program version, or `None` to keep the
+/// name.
+type ArrayRenamer<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
+
+/// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
+/// renamings apply to both.
+fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<'_>) {
+    let names = |version: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
+        snapshot.units.iter().map(|unit| array_renamings(unit, version, new_name)).collect()
+    };
+    let (old_names, new_names) = (names(ProgramVersion::Old, old), names(ProgramVersion::New, new));
+    let by_statements: FxHashMap<*const Vec<StatementSnapshot>, usize> =
+        new.units.iter().enumerate().map(|(index, unit)| (Arc::as_ptr(&unit.statements), index)).collect();
+    let mut shared_units: Vec<(usize, usize)> = Vec::new();
+    for (old_index, unit) in old.units.iter_mut().enumerate() {
+        let new_index = by_statements.get(&Arc::as_ptr(&unit.statements)).copied();
+        if let Some(new_index) = new_index.filter(|&new_index| old_names[old_index] == new_names[new_index]) {
+            // Drop this reference for now, so that the new unit can rename the statements without copying them.
+            unit.statements = Arc::default();
+            shared_units.push((old_index, new_index));
+        }
+    }
+    for (version, snapshot, names) in
+        [(ProgramVersion::Old, &mut *old, old_names), (ProgramVersion::New, &mut *new, new_names)]
+    {
+        for (unit, names) in snapshot.units.iter_mut().zip(&names) {
+            rename_arrays_in(unit, names, &|unit, array| new_name(version, unit, array));
+        }
+    }
+    for (old_index, new_index) in shared_units {
+        old.units[old_index].statements = Arc::clone(&new.units[new_index].statements);
+    }
+}
+
+/// A map from array names to their replacements.
+type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
+
+/// Returns the replacement names of the arrays that a unit uses.
+fn array_renamings(unit: &UnitSnapshot, version: ProgramVersion, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
+    let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
+    let mut names = ArrayRenamings::default();
+    for array_use in unit.statements.iter().flat_map(|statement| &statement.uses) {
+        if seen_arrays.insert(&array_use.array)
+            && let Some(name) = new_name(version, unit, &array_use.array)
+        {
+            names.insert(Arc::clone(&array_use.array), name.into());
+        }
+    }
+    names
+}
+
+/// Renames the arrays that a unit declares, and applies the given renamings to the arrays that the unit uses.
+fn rename_arrays_in(
+    unit: &mut UnitSnapshot,
+    names: &ArrayRenamings,
+    new_name: &dyn Fn(&UnitSnapshot, &str) -> Option<String>,
+) {
+    let new_names: Vec<Option<String>> = unit.arrays.iter().map(|array| new_name(unit, &array.array)).collect();
+    for (array, name) in unit.arrays.iter_mut().zip(new_names) {
+        if let Some(name) = name {
+            array.array = name;
+        }
+    }
+    // The statements stay shared if none is renamed.
+    if names.is_empty() || unit.statements.is_empty() {
+        return;
+    }
+    for array_use in Arc::make_mut(&mut unit.statements).iter_mut().flat_map(|statement| &mut statement.uses) {
+        if let Some(name) = names.get(&array_use.array) {
+            array_use.array = Arc::clone(name);
+        }
+    }
+}
+
+/// Gives distinct names to COMMON blocks that share a name but were declared differently in the old version. `pairs`
+/// lists the matched units.
+pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
+    let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
+    let bounds = |unit: &UnitSnapshot, array: &str| {
+        let declaration = unit.arrays.iter().find(|declaration| declaration.array == array)?;
+        Some(subscripts_text(Some(&declaration.bounds)))
+    };
+    // Find the old declaration of each array, by its new declaration and for each unit.
+    let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
+    let mut group_by_new_bounds: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut new_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut old_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
+    for unit in &old.units {
+        for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
+            let old_bounds = subscripts_text(Some(&declaration.bounds));
+            groups.entry(declaration.array.clone()).or_default().insert(old_bounds.clone());
+            old_group_by_member.insert((unit.name.clone(), declaration.array.clone()), old_bounds);
+        }
+    }
+    for is_matched in [true, false] {
+        for (new_index, unit) in new.units.iter().enumerate() {
+            for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
+                let new_bounds = subscripts_text(Some(&declaration.bounds));
+                let old_bounds =
+                    old_of.get(&new_index).and_then(|&old_index| bounds(&old.units[old_index], &declaration.array));
+                if old_bounds.is_some() != is_matched {
+                    continue;
+                }
+                let key = (declaration.array.clone(), new_bounds.clone());
+                let group = old_bounds.unwrap_or_else(|| group_by_new_bounds.get(&key).cloned().unwrap_or(new_bounds));
+                group_by_new_bounds.entry(key).or_insert_with(|| group.clone());
+                groups.entry(declaration.array.clone()).or_default().insert(group.clone());
+                new_group_by_member.insert((unit.name.clone(), declaration.array.clone()), group);
+            }
+        }
+    }
+    groups.retain(|_, array_groups| array_groups.len() > 1);
+    if groups.is_empty() {
+        return;
+    }
+    let new_name = |version: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
+        groups.get(array)?;
+        let group_of = match version {
+            ProgramVersion::Old => &old_group_by_member,
+            ProgramVersion::New => &new_group_by_member,
+        };
+        // An internal procedure uses the declarations of its host.
+        let mut scopes = std::iter::successors(Some(unit.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
+        let group = scopes.find_map(|scope| group_of.get(&(scope.to_owned(), array.to_owned())))?;
+        let (block, array_name) = array.strip_prefix('/')?.rsplit_once('/')?;
+        Some(format!("/{block} {group}/{array_name}"))
+    };
+    rename_arrays(old, new, &new_name);
+}

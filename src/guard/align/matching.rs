@@ -1,0 +1,265 @@
+//! Matches the units and statements of the old program to the units and statements of the new program.
+//!
+//! Units match if their name, kind and file are equal. The remaining units are matched by name, and then by the share
+//! of statements that they have in common. Statements are aligned by their text without subscripts, which a refactoring
+//! leaves unchanged. Statements between two aligned statements are matched by a short description such as `call step`,
+//! and moved statements by their text.
+
+use std::collections::VecDeque;
+use std::hash::Hash;
+use std::ops::Range;
+use std::sync::Arc;
+
+use camfort_diagnostics::edit::differences;
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
+use similar::{Algorithm, DiffOp};
+
+use crate::snapshot::affine::renamed_text;
+use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, plain_name, unqualified_name};
+
+/// The minimum fraction of statements that two program units must have in common to be matched.
+const MIN_SHARED_FRACTION: f64 = 0.5;
+
+/// Returns the indices of the matching program units as (old, new), in the order of the new units.
+pub(crate) fn match_units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
+    let mut matching = UnitMatching {
+        old: &old.units,
+        new: &new.units,
+        old_unmatched: vec![true; old.units.len()],
+        new_unmatched: vec![true; new.units.len()],
+        pairs: Vec::new(),
+    };
+    matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
+    matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, String::new()));
+    matching.pair_by_contents();
+    matching.pair_by_key(|unit| (plain_name(&unit.name).to_owned(), unit.kind, unit.file.clone()));
+    matching.pairs.sort_unstable_by_key(|&(_, new)| new);
+    matching.pairs
+}
+
+struct UnitMatching<'s> {
+    old: &'s [UnitSnapshot],
+    new: &'s [UnitSnapshot],
+    old_unmatched: Vec<bool>,
+    new_unmatched: Vec<bool>,
+    pairs: Vec<(usize, usize)>,
+}
+
+impl UnitMatching<'_> {
+    fn pair(&mut self, old: usize, new: usize) {
+        self.old_unmatched[old] = false;
+        self.new_unmatched[new] = false;
+        self.pairs.push((old, new));
+    }
+
+    /// Pairs old and new program units that have equal keys, in order. A key is used only if both versions have the
+    /// same number of units with that key.
+    fn pair_by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
+        let by_key = |units: &[UnitSnapshot], is_unmatched: &[bool]| {
+            let mut by_key: FxHashMap<_, Vec<usize>> = FxHashMap::default();
+            for (index, unit) in units.iter().enumerate().filter(|(index, _)| is_unmatched[*index]) {
+                by_key.entry(key(unit)).or_default().push(index);
+            }
+            by_key
+        };
+        let old_by_key = by_key(self.old, &self.old_unmatched);
+        let new_by_key = by_key(self.new, &self.new_unmatched);
+        for (key, old_indices) in old_by_key {
+            if let Some(new_indices) = new_by_key.get(&key).filter(|indices| indices.len() == old_indices.len()) {
+                old_indices.iter().zip(new_indices).for_each(|(&old, &new)| self.pair(old, new));
+            }
+        }
+    }
+
+    /// Pairs the program units that were renamed, which are recognised by sharing most of their statements. The most
+    /// similar units are paired first.
+    fn pair_by_contents(&mut self) {
+        let mut units_by_hash: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
+        for (index, unit) in self.new.iter().enumerate().filter(|(index, _)| self.new_unmatched[*index]) {
+            for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
+                let units = units_by_hash.entry(statement.hash).or_default();
+                if units.last() != Some(&index) {
+                    units.push(index);
+                }
+            }
+        }
+        // A unit whose old name still exists was not renamed.
+        let names = |units: &[UnitSnapshot]| -> FxHashSet<String> {
+            units.iter().map(|unit| plain_name(&unit.name).to_owned()).collect()
+        };
+        let (old_names, new_names) = (names(self.old), names(self.new));
+        let may_be_renamed = |old: &UnitSnapshot, new: &UnitSnapshot| {
+            let (old, new) = (plain_name(&old.name), plain_name(&new.name));
+            old == new || !(new_names.contains(old) || old_names.contains(new))
+        };
+        let mut candidates = Vec::new();
+        for (old, unit) in self.old.iter().enumerate().filter(|(index, _)| self.old_unmatched[*index]) {
+            let mut shared_counts: FxHashMap<usize, usize> = FxHashMap::default();
+            for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
+                // A statement that occurs in many units does not help to distinguish them.
+                let units = units_by_hash.get(&statement.hash).filter(|units| units.len() < 64);
+                units.into_iter().flatten().for_each(|&new| *shared_counts.entry(new).or_default() += 1);
+            }
+            let size =
+                |unit: &UnitSnapshot| unit.statements.iter().filter(|statement| !statement.uses.is_empty()).count();
+            for (new, count) in shared_counts.into_iter().filter(|(new, _)| self.new[*new].kind == unit.kind) {
+                let share = count as f64 / size(unit).max(size(&self.new[new])) as f64;
+                if share >= MIN_SHARED_FRACTION
+                    && may_be_renamed(unit, &self.new[new])
+                    && shares_most_arrays(unit, &self.new[new])
+                {
+                    candidates.push((share, old, new));
+                }
+            }
+        }
+        candidates.sort_by(|left, right| right.0.total_cmp(&left.0).then((left.1, left.2).cmp(&(right.1, right.2))));
+        for (_, old, new) in candidates {
+            if self.old_unmatched[old] && self.new_unmatched[new] {
+                self.pair(old, new);
+            }
+        }
+    }
+}
+
+/// Returns whether at least half of the array names in each of two units also occur in the other unit. This test is
+/// needed because a short unit shares its statements with many unrelated units.
+fn shares_most_arrays(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
+    let names = |unit: &UnitSnapshot| -> FxHashSet<String> {
+        unit.arrays.iter().map(|declaration| unqualified_name(&declaration.array).to_owned()).collect()
+    };
+    let (old, new) = (names(old), names(new));
+    2 * old.intersection(&new).count() >= old.len().max(new.len())
+}
+
+/// The state of matching the statements of two units.
+struct StatementMatching<'s> {
+    old: &'s [StatementSnapshot],
+    new: &'s [StatementSnapshot],
+    /// The hashes of the old and new statements. Two hashes are equal if every array use in the statement was updated
+    /// correctly.
+    tokens: (&'s [u64], &'s [u64]),
+    /// The new name of each array that was renamed.
+    renamings: &'s FxHashMap<String, String>,
+    pairs: Vec<(usize, usize)>,
+    old_unmatched: Vec<usize>,
+    new_unmatched: Vec<usize>,
+}
+
+/// The key by which statements are aligned. Each level matches statements that the previous level left unmatched. The
+/// first level compares hashes that include the subscripts, the second compares the text without subscripts, and the
+/// third compares a short description such as `call step`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum AlignmentLevel {
+    Token,
+    Text,
+    Head,
+}
+
+/// Returns the indices of the matching statements of two units as (old, new), in the order of the new statements. The
+/// tokens are statement hashes, which are equal if every array use was updated correctly. `renamings` maps old
+/// array names to new ones.
+pub(super) fn match_statements(
+    (old, old_tokens): (&[StatementSnapshot], &[u64]),
+    (new, new_tokens): (&[StatementSnapshot], &[u64]),
+    renamings: &FxHashMap<String, String>,
+) -> Vec<(usize, usize)> {
+    let tokens = (old_tokens, new_tokens);
+    let (pairs, old_unmatched, new_unmatched) = (Vec::new(), Vec::new(), Vec::new());
+    let mut matching = StatementMatching { old, new, tokens, renamings, pairs, old_unmatched, new_unmatched };
+    matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
+    matching.pair_unmatched(|statement, _| statement.hash);
+    matching.pair_unmatched(|statement, names| {
+        let arrays: Vec<&str> = statement.uses.iter().map(|array_use| unqualified_name(&array_use.array)).collect();
+        let loops: Vec<&Arc<str>> = statement.loops.iter().map(|enclosing_loop| &enclosing_loop.variable).collect();
+        (renamed_text(&statement.head, names), arrays.join(","), loops)
+    });
+    matching.pairs.sort_unstable_by_key(|&(_, new)| new);
+    matching.pairs
+}
+
+impl<'s> StatementMatching<'s> {
+    /// Pairs the statements in two unmatched ranges by their keys at `level`, and then pairs the rest at the less
+    /// strict levels.
+    fn align(&mut self, level: AlignmentLevel, old_range: Range<usize>, new_range: Range<usize>) {
+        let no_names = FxHashMap::default();
+        let keys = |statements: &[StatementSnapshot], tokens: &[u64], range: &Range<usize>, names: &FxHashMap<_, _>| {
+            let key = |index: usize| match level {
+                AlignmentLevel::Token => tokens[index],
+                AlignmentLevel::Text => statements[index].hash,
+                AlignmentLevel::Head => fnv1a(renamed_text(&statements[index].head, names).as_bytes()) as u64,
+            };
+            range.clone().map(key).collect::<Vec<u64>>()
+        };
+        let old = keys(self.old, self.tokens.0, &old_range, self.renamings);
+        let new = keys(self.new, self.tokens.1, &new_range, &no_names);
+        let algorithm = if level == AlignmentLevel::Head { Algorithm::Myers } else { Algorithm::Patience };
+        for operation in differences(algorithm, &old, &new) {
+            let in_olds = old_range.start + operation.old_range().start..old_range.start + operation.old_range().end;
+            let in_news = new_range.start + operation.new_range().start..new_range.start + operation.new_range().end;
+            match (operation, level) {
+                (DiffOp::Equal { .. }, _) => {
+                    for (old, new) in in_olds.zip(in_news) {
+                        // A loop is identified by its variable, that is by its text.
+                        let is_loop = !(self.old[old].loops.is_empty() && self.new[new].loops.is_empty());
+                        if level == AlignmentLevel::Head && is_loop {
+                            self.old_unmatched.push(old);
+                            self.new_unmatched.push(new);
+                        } else {
+                            self.pairs.push((old, new));
+                        }
+                    }
+                }
+                (_, AlignmentLevel::Token) => self.align(AlignmentLevel::Text, in_olds, in_news),
+                (_, AlignmentLevel::Text) => self.align(AlignmentLevel::Head, in_olds, in_news),
+                (_, AlignmentLevel::Head) => {
+                    self.old_unmatched.extend(in_olds);
+                    self.new_unmatched.extend(in_news);
+                }
+            }
+        }
+    }
+
+    /// Pairs the old and new statements that are still unmatched and have equal keys, in order.
+    fn pair_unmatched<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &FxHashMap<String, String>) -> K) {
+        let mut by_key: FxHashMap<K, VecDeque<usize>> = FxHashMap::default();
+        for &old_index in &self.old_unmatched {
+            by_key.entry(key(&self.old[old_index], self.renamings)).or_default().push_back(old_index);
+        }
+        let (no_names, previous_count) = (FxHashMap::default(), self.pairs.len());
+        for new in std::mem::take(&mut self.new_unmatched) {
+            match by_key.get_mut(&key(&self.new[new], &no_names)).and_then(VecDeque::pop_front) {
+                Some(old) => self.pairs.push((old, new)),
+                None => self.new_unmatched.push(new),
+            }
+        }
+        let paired_indices: FxHashSet<usize> = self.pairs[previous_count..].iter().map(|&(old, _)| old).collect();
+        self.old_unmatched.retain(|old_index| !paired_indices.contains(old_index));
+    }
+}
+
+/// Pairs the array uses of two matched statements. The uses of each array are paired in source order.
+pub(crate) fn match_uses(
+    old: &StatementSnapshot,
+    new: &StatementSnapshot,
+    new_name: &dyn Fn(&str) -> String,
+) -> Vec<(usize, usize)> {
+    let old_keys: Vec<_> =
+        old.uses.iter().map(|array_use| (new_name(&array_use.array), kind_group(&array_use.role))).collect();
+    let new_keys: Vec<_> =
+        new.uses.iter().map(|array_use| (array_use.array.to_string(), kind_group(&array_use.role))).collect();
+    let operations = differences(Algorithm::Myers, &old_keys, &new_keys);
+    let equal_runs = operations.into_iter().filter(|operation| matches!(operation, DiffOp::Equal { .. }));
+    equal_runs.flat_map(|operation| operation.old_range().zip(operation.new_range())).collect()
+}
+
+/// Maps a `UseKind` to a coarser kind, which must be equal for two uses to match. For example, arguments and I/O items
+/// count as reads.
+fn kind_group(role: &UseKind) -> UseKind {
+    match role {
+        UseKind::Argument(..) | UseKind::InputOutput | UseKind::Sequence => UseKind::Read,
+        UseKind::Inquiry(..) => UseKind::Inquiry("".into(), 0),
+        other_kind => other_kind.clone(),
+    }
+}

@@ -1,0 +1,288 @@
+//! Matches the units, statements, uses, renamed arrays and dimensions of two versions of a program to each other.
+//!
+//! Entry point: [`AlignedVersions::new`], after [`disambiguate`] has made the names unique.
+
+pub(crate) mod dimensions;
+pub(crate) mod disambiguate;
+pub(crate) mod matching;
+
+use std::collections::hash_map::DefaultHasher;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::dimensions::LayoutChange;
+use crate::snapshot::affine::plus_scaled;
+use crate::snapshot::{
+    ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text, unqualified_name,
+};
+
+/// One use of an array, with its statement and program unit.
+#[derive(Clone, Copy)]
+pub(super) struct UseSite<'s> {
+    pub unit: &'s UnitSnapshot,
+    pub statement: usize,
+    pub use_index: usize,
+}
+
+impl<'s> UseSite<'s> {
+    pub(super) fn statement(self) -> &'s StatementSnapshot {
+        &self.unit.statements[self.statement]
+    }
+
+    pub(super) fn array_use(self) -> &'s ArrayUse {
+        &self.statement().uses[self.use_index]
+    }
+}
+
+/// For each statement in the new version of a program unit, the corresponding statement in the old version.
+pub(super) enum StatementPairs {
+    /// No statement was added or removed, so the indices are equal.
+    InOrder,
+    /// A map from the indices of new statements to the indices of old statements.
+    ByNew(FxHashMap<usize, usize>),
+}
+
+impl StatementPairs {
+    /// Returns the index of the old counterpart of a new statement.
+    pub(super) fn old_index(&self, new: usize) -> Option<usize> {
+        match self {
+            StatementPairs::InOrder => Some(new),
+            StatementPairs::ByNew(pairs) => pairs.get(&new).copied(),
+        }
+    }
+}
+
+/// The new version of a program unit, its old version, and the pairs of matching statements.
+type MatchedUnit<'a, 's> = (&'s UnitSnapshot, &'s UnitSnapshot, &'a StatementPairs);
+
+/// Two versions of a program, with their corresponding units, statements and arrays matched.
+pub(super) struct AlignedVersions<'s> {
+    pub old: &'s Snapshot,
+    pub new: &'s Snapshot,
+    /// The indices of the matched units, as (old, new).
+    pub units: Vec<(usize, usize)>,
+    /// For each unit of the new version, the corresponding old unit and the pairs of matching statements.
+    pub statements: Vec<Option<(&'s UnitSnapshot, StatementPairs)>>,
+    /// The new names of the units and arrays that were renamed.
+    pub renamings: Renamings,
+}
+
+/// The units and arrays that were renamed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Renamings {
+    /// A map from old unit names to new unit names.
+    units: FxHashMap<String, String>,
+    /// A map from old array names to new array names.
+    arrays: FxHashMap<String, String>,
+}
+
+impl Renamings {
+    fn is_empty(&self) -> bool {
+        self.units.is_empty() && self.arrays.is_empty()
+    }
+
+    /// Returns the current name of an array, given its name in the old version.
+    pub(super) fn current_name(&self, array: &str) -> String {
+        if let Some(new_name) = self.arrays.get(array) {
+            return new_name.clone();
+        }
+        let Some((unit, name)) = array.rsplit_once("::") else { return array.to_owned() };
+        self.units.get(unit).map_or_else(|| array.to_owned(), |new_unit| format!("{new_unit}::{name}"))
+    }
+}
+
+impl<'s> AlignedVersions<'s> {
+    /// Aligns the old and new versions of a program. `units` holds the indices of the matched units as (old, new).
+    pub(super) fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
+        let statements = new.units.iter().map(|_| None).collect();
+        let mut versions = AlignedVersions { old, new, statements, renamings: Renamings::default(), units };
+        for &(old_index, new_index) in &versions.units {
+            let (old_unit, new_unit) = (&old.units[old_index], &new.units[new_index]);
+            if old_unit.name != new_unit.name {
+                versions.renamings.units.insert(old_unit.name.clone(), new_unit.name.clone());
+            }
+        }
+        let unit_pairs =
+            versions.units.iter().map(|&(old_index, new_index)| (&old.units[old_index], &new.units[new_index]));
+        let renamings: Vec<_> = unit_pairs.flat_map(|(old, new)| versions.renamed_arrays(old, new)).collect();
+        versions.renamings.arrays.extend(renamings);
+        versions.align(None);
+        versions
+    }
+
+    /// Matches the old statements to the new statements. If the layout changes are known, statements whose array uses
+    /// were all updated correctly are matched first. This distinguishes statements that differ only in their
+    /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
+    /// `a(j,1)`.
+    pub(super) fn align(&mut self, layouts: Option<&FxHashMap<String, LayoutChange>>) {
+        for &(old_index, new_index) in &self.units {
+            let (old_unit, new_unit) = (&self.old.units[old_index], &self.new.units[new_index]);
+            // If no statement was added or removed, the order determines the pairs.
+            let hashes = |unit: &'s UnitSnapshot| unit.statements.iter().map(|statement| statement.hash);
+            if hashes(old_unit).eq(hashes(new_unit)) {
+                self.statements[new_index] = Some((old_unit, StatementPairs::InOrder));
+                continue;
+            }
+            let names = old_unit.statements.iter().flat_map(|statement| &statement.uses).filter_map(|array_use| {
+                let new_name = self.renamings.arrays.get(&*array_use.array)?;
+                Some((array_use.name.to_string(), unqualified_name(new_name).to_owned()))
+            });
+            let names: FxHashMap<String, String> = names.collect();
+            let layout_of = |array: &str| layouts.and_then(|layouts| layouts.get(array));
+            // If only unlike statements came or went, the order still determines the pairs of the others.
+            let is_in_order =
+                shared_statement_hashes(old_unit, new_unit) == shared_statement_hashes(new_unit, old_unit);
+            // Transform old subscripts to the new layout, and omit the new dimensions on both sides.
+            let token_of = |statement: &StatementSnapshot, is_old: bool| {
+                if layouts.is_none() || is_in_order && !statement.uses.is_empty() {
+                    return statement.hash;
+                }
+                statement_token(statement, &|array_use| {
+                    let array = if is_old {
+                        self.renamings.current_name(&array_use.array)
+                    } else {
+                        array_use.array.to_string()
+                    };
+                    let subscripts = array_use.subscripts.as_ref().map(|subscripts| match layout_of(&array) {
+                        Some(layout) if subscripts.len() == if is_old { layout.old_rank } else { layout.rank() } => {
+                            let dimension_text = |(new, old_dimension): (usize, &Option<usize>)| match old_dimension {
+                                Some(old_dimension) if is_old => subscripts[*old_dimension]
+                                    .map(&|sum| plus_scaled(sum, 1, &layout.bounds[new].shift))
+                                    .to_string(),
+                                Some(_) => subscripts[new].to_string(),
+                                None => String::new(),
+                            };
+                            layout.old_dimensions.iter().enumerate().map(dimension_text).collect::<Vec<_>>().join(",")
+                        }
+                        _ => subscripts_text(Some(subscripts)),
+                    });
+                    (array, subscripts)
+                })
+            };
+            let old_tokens: Vec<u64> = old_unit.statements.iter().map(|statement| token_of(statement, true)).collect();
+            let new_tokens: Vec<u64> = new_unit.statements.iter().map(|statement| token_of(statement, false)).collect();
+            let pairs = matching::match_statements(
+                (&old_unit.statements, &old_tokens),
+                (&new_unit.statements, &new_tokens),
+                &names,
+            );
+            let by_new = pairs.into_iter().map(|(old, new)| (new, old)).collect();
+            self.statements[new_index] = Some((old_unit, StatementPairs::ByNew(by_new)));
+        }
+    }
+
+    /// Finds the renamed arrays of a unit. A removed array and an added array are paired if they have the same type,
+    /// kind and bounds, and no other removed or added array does.
+    fn renamed_arrays(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
+        let current_name = |declaration: &ArrayDeclaration| self.renamings.current_name(&declaration.array);
+        let still_exists = |array: &str| new.arrays.iter().any(|declaration| declaration.array == array);
+        let is_new = |array: &str| old.arrays.iter().all(|declaration| current_name(declaration) != array);
+        let removed_arrays: Vec<_> =
+            old.arrays.iter().filter(|declaration| !still_exists(&current_name(declaration))).collect();
+        let added_arrays: Vec<_> = new.arrays.iter().filter(|declaration| is_new(&declaration.array)).collect();
+        let has_same_kind =
+            |left: &ArrayDeclaration, right: &ArrayDeclaration| left.type_ == right.type_ && left.kind == right.kind;
+        let is_identical = |left: &ArrayDeclaration, right: &ArrayDeclaration| {
+            has_same_kind(left, right) && left.bounds == right.bounds
+        };
+        let unique_match =
+            |declaration: &ArrayDeclaration,
+             candidates: &[&'s ArrayDeclaration],
+             is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
+                let mut matches = candidates.iter().copied().filter(|candidate| is_match(declaration, candidate));
+                matches.next().filter(|_| matches.next().is_none())
+            };
+        let find_renaming = |old_declaration: &&ArrayDeclaration| {
+            let pair_by = |is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
+                let new_declaration = unique_match(old_declaration, &added_arrays, is_match)?;
+                unique_match(new_declaration, &removed_arrays, is_match)
+                    .map(|_| (old_declaration.array.clone(), new_declaration.array.clone()))
+            };
+            pair_by(&is_identical).or_else(|| pair_by(&has_same_kind))
+        };
+        removed_arrays.iter().filter_map(find_renaming).collect()
+    }
+
+    /// Returns the current names of the arrays for which the subscripts of at least one use changed.
+    pub(super) fn arrays_with_changed_subscripts(&self) -> FxHashSet<&'s str> {
+        let mut moved_arrays = FxHashSet::default();
+        for (unit, old_unit, pairs) in self.matched_units() {
+            // Shared statements are equal. After a renaming, however, their uses may not pair by position.
+            if self.renamings.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
+                continue;
+            }
+            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |old_site, new_site| {
+                if old_site.array_use().subscripts != new_site.array_use().subscripts {
+                    moved_arrays.insert(&*new_site.array_use().array);
+                }
+            });
+        }
+        moved_arrays
+    }
+
+    /// Returns the matched uses as (old, new), grouped by array. Only the arrays that `is_wanted` accepts are included,
+    /// because the uses of all arrays would need too much memory.
+    pub(super) fn matched_uses(
+        &self,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> FxHashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
+        let mut uses: FxHashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = FxHashMap::default();
+        for matched_unit in self.matched_units() {
+            self.visit_uses(matched_unit, is_wanted, &mut |old_site, new_site| {
+                if is_wanted(&new_site.array_use().array) {
+                    uses.entry(&*new_site.array_use().array).or_default().push((old_site, new_site));
+                }
+            });
+        }
+        uses
+    }
+
+    /// Returns each new unit that has an old counterpart, together with that counterpart.
+    fn matched_units(&self) -> impl Iterator<Item = MatchedUnit<'_, 's>> {
+        let units = self.new.units.iter().zip(&self.statements);
+        units.filter_map(|(unit, statements)| statements.as_ref().map(|(old_unit, pairs)| (unit, *old_unit, pairs)))
+    }
+
+    /// Visits the matched array uses of a unit as (old, new). Only statements whose new version uses a wanted array are
+    /// visited.
+    fn visit_uses(
+        &self,
+        (unit, old_unit, pairs): MatchedUnit<'_, 's>,
+        is_wanted: &dyn Fn(&str) -> bool,
+        visit: &mut dyn FnMut(UseSite<'s>, UseSite<'s>),
+    ) {
+        for (new_index, new) in unit.statements.iter().enumerate() {
+            let uses_wanted_array = || new.uses.iter().any(|array_use| is_wanted(&array_use.array));
+            let Some(old_index) = pairs.old_index(new_index).filter(|_| uses_wanted_array()) else { continue };
+            let old = &old_unit.statements[old_index];
+            for (old_use, new_use) in matching::match_uses(old, new, &|array| self.renamings.current_name(array)) {
+                let old_site = UseSite { unit: old_unit, statement: old_index, use_index: old_use };
+                visit(old_site, UseSite { unit, statement: new_index, use_index: new_use });
+            }
+        }
+    }
+}
+
+/// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other_unit`, in
+/// order.
+fn shared_statement_hashes(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Vec<u64> {
+    let texts: FxHashSet<u64> = other_unit.statements.iter().map(|statement| statement.hash).collect();
+    let with_arrays = unit.statements.iter().filter(|statement| !statement.uses.is_empty());
+    with_arrays.map(|statement| statement.hash).filter(|hash| texts.contains(hash)).collect()
+}
+
+/// Hashes a statement with its loop bounds and array uses, for matching. `use_key` returns the array and the subscripts
+/// to hash for a use.
+fn statement_token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    (statement.hash, &statement.head).hash(&mut hasher);
+    for enclosing_loop in &statement.loops {
+        (&enclosing_loop.variable, enclosing_loop.bounds.to_string()).hash(&mut hasher);
+    }
+    for array_use in &statement.uses {
+        use_key(array_use).hash(&mut hasher);
+    }
+    hasher.finish()
+}

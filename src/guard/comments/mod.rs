@@ -1,0 +1,324 @@
+//! G007: finds the specification comments that a change of dimensions makes out of date, and computes their new text.
+//!
+//! Entry point: [`CommentChecker::out_of_date_findings`].
+//!
+//! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
+//! ([`region_updates`]) and all specifications hold afterwards. Any other specification whose uses are up to date is
+//! replaced by the inferred specification, as `check` would do. Comments on code from an included file or a macro are
+//! reported but not edited.
+
+pub(crate) mod file_comments;
+pub(crate) mod out_of_date;
+pub(crate) mod region_variables;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use camfort_diagnostics::edit::{self, LineChange};
+use camfort_diagnostics::{Finding, Fix, Location, Note};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::program::Program;
+use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
+use camfort_source::LineColumn;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::file_comments::{CommentLocation, FileComments};
+use self::out_of_date::UseOutcomes;
+use self::region_variables::{CommentUpdate, RegionUpdate, region_updates};
+use crate::compare::ProgramComparison;
+use crate::record::affected::FileWords;
+use crate::rules::SPECIFICATION_OUT_OF_DATE;
+use crate::snapshot::{Snapshot, UnitSnapshot};
+use camfort_stencil::{Check, CheckOptions, rules};
+
+/// The context for checking the comments of a program.
+pub struct CommentChecker<'c> {
+    /// The driver that analyses files in parallel.
+    pub driver: &'c Driver,
+    /// The current version of the program.
+    pub program: &'c Program,
+    pub options: CheckOptions,
+}
+
+impl CommentChecker<'_> {
+    /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
+    /// was updated. `project` contains the recorded files.
+    pub fn out_of_date_findings(
+        &self,
+        project: &Project,
+        new_snapshot: &Snapshot,
+        comparison: &ProgramComparison,
+    ) -> Vec<Finding> {
+        let session = Session::new(project, self.options.clone());
+        let outcomes = UseOutcomes::new(comparison);
+        let mut files = self.collect_comments(&session, &self.files_with_listed_uses(new_snapshot, comparison));
+        let listed_count = files.len();
+        self.add_files_sharing_regions(&mut files, &outcomes);
+        let updates = self.driver.install(|| region_updates(&files, &outcomes));
+        let (verified_updates, rejected_updates) = self.partition_verified(&files, updates);
+        let updated_comments: FxHashSet<(usize, usize)> =
+            verified_updates.iter().flat_map(|update| &update.comments).copied().collect();
+        let mut findings: Vec<Finding> = verified_updates.iter().flat_map(update_findings).collect();
+        findings.extend(rejected_updates.iter().flat_map(vanishing_region_findings));
+        let file_findings = |&(number, file): &(usize, &FileComments)| {
+            let is_updated = |comment: usize| updated_comments.contains(&(number, comment));
+            replacement_findings(&session, file, &outcomes, &is_updated)
+        };
+        let numbered_files: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
+        findings.extend(self.driver.map(&numbered_files, file_findings).into_iter().flatten());
+        // Report a comment once even if several files include it.
+        findings
+            .sort_by(|left, right| (identity(left), left.fix.is_none()).cmp(&(identity(right), right.fix.is_none())));
+        findings.dedup_by(|left, right| identity(left) == identity(right));
+        findings
+    }
+
+    /// Returns the files that contain an array use listed in the comparison.
+    fn files_with_listed_uses(&self, new_snapshot: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
+        let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
+        let paths: FxHashSet<&PathBuf> = uses.map(|array_use| &*array_use.statement_location.path).collect();
+        let is_listed =
+            |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.provenance.path));
+        let names: FxHashSet<&str> =
+            new_snapshot.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
+        let files = self.program.files.iter().filter(|file| names.contains(file.name.as_str()));
+        files.map(|file| file.path.clone()).collect()
+    }
+
+    /// Collects the comments of the given files, skipping unreadable files.
+    fn collect_comments(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
+        let file_comments = |path: &PathBuf| {
+            let view = session.project().read(path).ok()?;
+            Some(session.query(|check, context| {
+                check.with_check_input(&view, context, |input, solver| FileComments::new(input, solver))
+            }))
+        };
+        self.driver.map(paths, file_comments).into_iter().flatten().collect()
+    }
+
+    /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
+    /// change.
+    fn add_files_sharing_regions(&self, files: &mut Vec<FileComments>, outcomes: &UseOutcomes<'_>) {
+        let is_old = |file: &FileComments| {
+            file.comments.iter().any(|comment| {
+                let is_exported = comment.mentioned_variables.iter().any(|name| name.file.is_none());
+                is_exported && comment.claims.iter().any(|claim| outcomes.is_out_of_date(comment, claim))
+            })
+        };
+        if !files.iter().any(is_old) {
+            return;
+        }
+        // The modules of unaffected files are not indexed yet.
+        let Program { options, .. } = self.program;
+        let paths = self.program.paths();
+        let project = self.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
+        let session = Session::new(&project, self.options.clone());
+        let read_words =
+            |path: &PathBuf| options.files.read(path).map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
+        let described_paths: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
+        let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
+        let words = self.driver.map(&left, read_words);
+        let mut left: Vec<(PathBuf, FileWords)> = left.into_iter().zip(words).collect();
+        loop {
+            let comment_variables =
+                files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.mentioned_variables);
+            let region_variables =
+                files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.mentioned_variables);
+            let names: FxHashSet<&str> = comment_variables
+                .chain(region_variables)
+                .filter(|id| id.file.is_none())
+                .map(|id| id.name.as_str())
+                .collect();
+            let (sharing_files, remaining_files): (Vec<_>, Vec<_>) =
+                left.into_iter().partition(|(_, words)| names.iter().any(|name| words.contains(name)));
+            if sharing_files.is_empty() {
+                return;
+            }
+            let sharing_paths: Vec<PathBuf> = sharing_files.into_iter().map(|(path, _)| path).collect();
+            files.extend(self.collect_comments(&session, &sharing_paths));
+            left = remaining_files;
+        }
+    }
+
+    /// Splits the proposed updates of region variables into two lists. The first holds the updates after which all
+    /// affected specifications hold, and the second holds the rest.
+    fn partition_verified(
+        &self,
+        files: &[FileComments],
+        updates: Vec<RegionUpdate>,
+    ) -> (Vec<RegionUpdate>, Vec<RegionUpdate>) {
+        let (candidates, rejections): (Vec<_>, Vec<_>) = updates.into_iter().partition(|update| {
+            update.vanishing_variables.is_empty()
+                && update.comment_updates.iter().all(|text| text.location.lines.is_some())
+        });
+        if candidates.is_empty() {
+            return (candidates, rejections);
+        }
+        let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
+        for text in candidates.iter().flat_map(|update| &update.comment_updates) {
+            if let Some(lines) = &text.location.lines {
+                changes.entry(&lines.path).or_default().push(lines.replacement(&text.text));
+            }
+        }
+        let Program { options, .. } = self.program;
+        let new_texts: FxHashMap<PathBuf, Vec<u8>> = changes
+            .into_iter()
+            .filter_map(|(path, changes)| {
+                let bytes = options.files.read(path).ok()?;
+                Some((path.to_path_buf(), edit::apply_changes(&bytes, &edit::sorted_without_conflicts(changes.iter()))))
+            })
+            .collect();
+        let overlay = options.files.clone().with_overlay(move |path| new_texts.get(path).cloned());
+        let options = SourceOptions { files: overlay, ..options.clone() };
+        let paths = self.program.paths();
+        let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, None, || {});
+        let session = Session::new(&project, self.options.clone());
+        let affected_files: FxHashSet<usize> =
+            candidates.iter().flat_map(|update| &update.comments).map(|(file, _)| *file).collect();
+        let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
+        let updated_files: FxHashMap<PathBuf, FileComments> =
+            self.collect_comments(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
+        let comment_holds = |(file, comment): &(usize, usize)| {
+            let updated_file = updated_files
+                .get(&files[*file].path)
+                .filter(|updated_file| updated_file.comments.len() == files[*file].comments.len());
+            updated_file
+                .is_some_and(|updated_file| updated_file.comments[*comment].claims.iter().all(|claim| claim.holds))
+        };
+        let (verified_updates, failed_updates): (Vec<_>, Vec<_>) =
+            candidates.into_iter().partition(|update| update.comments.iter().all(comment_holds));
+        (verified_updates, rejections.into_iter().chain(failed_updates).collect())
+    }
+}
+
+const NOT_EDITABLE: &str =
+    "No automatic fix: the comment is in an included file, or above code from an included file or a macro";
+
+/// Returns the findings for the comments that must be updated together with a region variable. If any of these comments
+/// cannot be edited, no finding gets a fix.
+fn update_findings(update: &RegionUpdate) -> Vec<Finding> {
+    let is_editable = |text: &CommentUpdate| text.location.is_editable;
+    let is_edited = update.comment_updates.iter().all(is_editable);
+    let finding_for = |text: &CommentUpdate| {
+        let message = match &text.declared_variable {
+            Some(name) => format!(
+                "Region variable '{name}' is out of date: all the array uses that it describes have the new layout"
+            ),
+            None => OUT_OF_DATE_MESSAGE.to_owned(),
+        };
+        let mut finding = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.location.location.clone(), message);
+        match (&text.location.lines, is_edited) {
+            (Some(lines), true) => {
+                let changes = vec![lines.replacement(&text.text)];
+                finding.fix =
+                    SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
+            }
+            _ if is_editable(text) => {
+                finding.add_remark("No automatic fix: another comment would have to change too, and cannot be edited");
+            }
+            _ => finding.add_remark(NOT_EDITABLE),
+        }
+        finding.notes.push(Note::Inferred(text.text.clone()));
+        finding
+    };
+    update.comment_updates.iter().map(finding_for).collect()
+}
+
+/// Returns the findings for region variables that would have no constraint left after an update.
+fn vanishing_region_findings(update: &RegionUpdate) -> Vec<Finding> {
+    let finding_for = |(comment, name): &(CommentLocation, String)| {
+        let message = format!("Region variable '{name}' describes only the dimension that was removed");
+        let mut finding = Finding::new(&SPECIFICATION_OUT_OF_DATE, comment.location.clone(), message);
+        finding.add_remark(
+            "The fix keeps this declaration, but replaces each use of the variable with the inferred region",
+        );
+        finding
+    };
+    update.vanishing_variables.iter().map(finding_for).collect()
+}
+
+const OUT_OF_DATE_MESSAGE: &str = "The specification is out of date: the array and its uses have a new layout";
+
+/// Returns the findings for the specifications of a file that must be replaced by inferred specifications.
+fn replacement_findings(
+    session: &Session<'_, Check>,
+    file: &FileComments,
+    outcomes: &UseOutcomes<'_>,
+    is_updated: &dyn Fn(usize) -> bool,
+) -> Vec<Finding> {
+    let mut old: FxHashSet<(&Path, LineColumn, &str)> = FxHashSet::default();
+    for (number, comment) in file.comments.iter().enumerate() {
+        for claim in comment.claims.iter().filter(|claim| outcomes.is_out_of_date(comment, claim)) {
+            if let Some(read) = claim.read.as_ref().filter(|_| !is_updated(number)) {
+                old.insert((&read.root_location.path, read.root_location.start, &read.name));
+            }
+        }
+    }
+    if old.is_empty() {
+        return Vec::new();
+    }
+    let Ok(view) = session.project().read(&file.path) else { return Vec::new() };
+    let is_old = |root: &Location, name: &str| old.contains(&(root.path.as_path(), root.start, name));
+    let result = session.query(|check, context| check.check(&view, context, Some(&is_old)));
+    result.findings.iter().filter(|finding| is_code_mismatch(finding)).map(out_of_date_finding).collect()
+}
+
+/// Returns whether a finding reports a mismatch between the code and its specification comment.
+fn is_code_mismatch(finding: &Finding) -> bool {
+    let mismatch_rules = [
+        &rules::INVALID_DIMENSION,
+        &rules::REGION_DIFFERS,
+        &rules::OTHER_LOOP_VARIABLE,
+        &rules::FIXED_INDEX_DIFFERS,
+        &rules::MISSING_READ_ONCE,
+        &rules::REPEATED_READ,
+        &rules::KIND_DIFFERS,
+        &rules::NOT_SPECIFIABLE,
+        &rules::WEIGHTS_DIFFER,
+    ];
+    mismatch_rules.iter().any(|rule| rule.code == finding.rule.code)
+}
+
+/// Returns the fields in which two reports of the same comment agree.
+fn identity(finding: &Finding) -> (&Location, &str, Vec<&str>) {
+    (&finding.location, &finding.message, finding.inferred_specifications().collect())
+}
+
+fn out_of_date_finding(finding: &Finding) -> Finding {
+    let mut result = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OUT_OF_DATE_MESSAGE);
+    result.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
+    let specifications: Vec<&str> = finding.inferred_specifications().collect();
+    result.fix.clone_from(&finding.fix);
+    if specifications.is_empty() {
+        result.add_remark("No automatic fix: no specification can describe the new reads");
+    } else if result.fix.is_none() {
+        result.add_remark(NOT_EDITABLE);
+    }
+    result.notes.extend(specifications.into_iter().map(|text| Note::Inferred(text.to_owned())));
+    result
+}
+
+/// Returns the text of a file after changes to its comments.
+///
+/// # Errors
+///
+/// If the changes would affect more than comments.
+pub fn rewritten_text(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
+    let (path, old_text) = (view.path(), view.bytes());
+    let new_text = edit::apply_changes(old_text, changes);
+    if !edit::is_change_of(&new_text, old_text, changes) || !view.is_same_program(&new_text) {
+        anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
+    }
+    Ok(new_text)
+}
+
+/// Collects the fixes of the findings, by file.
+pub fn changes_by_file(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> {
+    let mut by_file: BTreeMap<&PathBuf, Vec<&LineChange>> = BTreeMap::new();
+    for finding in findings {
+        let changes = finding.fix.iter().flat_map(|fix| &fix.changes);
+        by_file.entry(&finding.location.path).or_default().extend(changes);
+    }
+    let changed_files = by_file.into_iter().filter(|(_, changes)| !changes.is_empty());
+    changed_files.map(|(path, changes)| (path.clone(), edit::sorted_without_conflicts(changes.into_iter()))).collect()
+}

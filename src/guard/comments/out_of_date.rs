@@ -1,0 +1,234 @@
+//! Decides whether a change of array dimensions has made a stencil specification out of date.
+//!
+//! A specification's claim about an array is *out of date* if it is wrong now, all uses of the array were updated
+//! correctly, and the claim would be right without the change. A claim that was already wrong is not reported.
+
+use std::path::PathBuf;
+
+use camfort_diagnostics::Location;
+use camfort_math::Budget;
+use camfort_math::operator::{OperatorSum, Point, Weights};
+use camfort_math::region::{Component, IntegerSet, Interval, Scheme, UnionNormalForm};
+use camfort_source::LineColumn;
+use rustc_hash::FxHashMap;
+use std::collections::BTreeSet;
+
+use super::file_comments::{ArrayReads, CommentClaim, SpecificationComment};
+use crate::align::dimensions::LayoutChange;
+use crate::compare::ProgramComparison;
+use crate::layout::array_report::UseClass;
+use camfort_stencil::infer::{Approximation, subscript_scheme};
+
+/// The maximum number of computation steps for comparing two stencil regions.
+const MAX_STEPS: u64 = 1 << 20;
+
+/// A file path with a line and column.
+type SourcePosition = (PathBuf, LineColumn);
+
+fn position(location: &Location) -> SourcePosition {
+    (location.path.clone(), location.start)
+}
+
+/// The results of a comparison, indexed by the statements and references of the new program.
+pub struct UseOutcomes<'c> {
+    statements: FxHashMap<SourcePosition, StatementOutcome>,
+    /// The change of dimensions for the array in each reference, keyed by the reference's position.
+    references: FxHashMap<SourcePosition, &'c LayoutChange>,
+}
+
+/// The result of comparing the array uses of one statement with their old versions.
+#[derive(Clone, Copy)]
+struct StatementOutcome {
+    /// Whether all array uses in the statement were updated correctly.
+    is_up_to_date: bool,
+    /// Whether the indices of an array in the statement were shifted.
+    has_shift: bool,
+}
+
+/// The effect of the program's change on the reads of one array that a specification comment names.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ReadChange {
+    /// The change affects no statement of the stencil computation.
+    Unaffected,
+    /// Every use is up to date.
+    UpToDate {
+        /// The change of the array's dimensions.
+        layout: LayoutChange,
+        /// Whether shifted indices may have changed the offsets relative to the left side of the assignment.
+        has_shift: bool,
+    },
+    /// At least one use was not updated correctly.
+    NotUpToDate,
+}
+
+impl<'c> UseOutcomes<'c> {
+    /// Indexes the array uses of a comparison by their source positions.
+    pub fn new(comparison: &'c ProgramComparison) -> Self {
+        let mut outcomes = UseOutcomes { statements: FxHashMap::default(), references: FxHashMap::default() };
+        for array in comparison.arrays.iter().filter(|array| array.layout.moves_indices() || !array.is_changed()) {
+            let has_shift = array.layout.shifts_indices();
+            for array_use in &array.uses {
+                let outcome = outcomes
+                    .statements
+                    .entry(position(&array_use.statement_location.location()))
+                    .or_insert(StatementOutcome { is_up_to_date: true, has_shift: false });
+                outcome.is_up_to_date &= array_use.class == UseClass::UpToDate;
+                outcome.has_shift |= has_shift;
+                outcomes.references.insert(position(&array_use.location.location()), &array.layout);
+            }
+        }
+        outcomes
+    }
+
+    /// Returns the effect of the program's change on the reads of one array in a stencil computation.
+    pub fn read_change(&self, read: &ArrayReads) -> ReadChange {
+        let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root_location]);
+        let outcome: Vec<StatementOutcome> =
+            statements.filter_map(|statement| self.statements.get(&position(statement)).copied()).collect();
+        if outcome.is_empty() {
+            return ReadChange::Unaffected;
+        }
+        if !outcome.iter().all(|outcome| outcome.is_up_to_date) {
+            return ReadChange::NotUpToDate;
+        }
+        let layout = read.reads.iter().find_map(|(_, reference)| self.references.get(&position(reference)));
+        let rank = read.offsets.first().map_or(0, Vec::len);
+        ReadChange::UpToDate {
+            layout: layout.map_or_else(|| LayoutChange::identity(rank), |layout| (*layout).clone()),
+            has_shift: outcome.iter().any(|outcome| outcome.has_shift),
+        }
+    }
+
+    /// Returns whether a specification comment is out of date for the array in `claim`.
+    pub fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
+        let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
+        match self.read_change(read) {
+            ReadChange::UpToDate { layout, has_shift } => matched_before_change(comment, read, &layout, has_shift),
+            ReadChange::Unaffected | ReadChange::NotUpToDate => false,
+        }
+    }
+}
+
+/// Returns whether a specification comment would match the reads if the array's dimensions had not changed. Only the
+/// dimensions that exist in both versions are compared.
+fn matched_before_change(
+    comment: &SpecificationComment,
+    read: &ArrayReads,
+    layout: &LayoutChange,
+    has_shift: bool,
+) -> bool {
+    let specification = &comment.specification;
+    let has_layout_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
+    let keeps_dimensions = layout.added_dimensions().is_empty() && layout.dropped_dimensions().is_empty();
+    if let Some(operator) = specification.operator() {
+        let (old, new): (Vec<usize>, Vec<usize>) = layout.common_dimensions().into_iter().unzip();
+        let current_weights =
+            read.operator.as_ref().and_then(|current| term_weights(current, layout.rank(), &new, has_shift));
+        return has_layout_rank
+            && current_weights.is_some()
+            && current_weights == term_weights(operator, layout.old_rank, &old, has_shift);
+    }
+    // Adding or removing a dimension can change whether two reads are equal.
+    if !has_layout_rank || (keeps_dimensions && specification.read_once != read.read_once) {
+        return false;
+    }
+    let Some(region) = comment.region.as_ref().map(UnionNormalForm::<Interval>::to_index) else { return false };
+    let is_beyond = |scheme: &Scheme<IntegerSet>| {
+        scheme.components.iter().skip(layout.old_rank).any(|component| !component.is_unconstrained())
+    };
+    if !specification.region.has_pointed() && region.schemes().iter().any(is_beyond) {
+        return false;
+    }
+    let common_dimensions = layout.common_dimensions();
+    let old: Vec<(usize, i64)> = common_dimensions.iter().map(|&(old, _)| (old, 0)).collect();
+    let new: Vec<(usize, i64)> = common_dimensions.iter().map(|&(_, new)| (new, 0)).collect();
+    let reads = UnionNormalForm::new(layout.rank(), read.offsets.iter().map(subscript_scheme)).to_index();
+    let (Some(mut claim), Some(code)) = (project_region(&region, &old), project_region(&reads, &new)) else {
+        return false;
+    };
+    if has_shift {
+        // A bound cannot be shifted, because it depends on the origin.
+        if specification.approximation != Approximation::Exact {
+            return true;
+        }
+        // The lowest offsets give the shift between the code and the claim.
+        let shift_in = |dimension: usize| {
+            lowest_offset(&code, dimension)
+                .zip(lowest_offset(&claim, dimension))
+                .map_or(0, |(code_offset, claimed_offset)| code_offset.saturating_sub(claimed_offset))
+        };
+        let shifts: Vec<(usize, i64)> =
+            (0..common_dimensions.len()).map(|dimension| (dimension, shift_in(dimension))).collect();
+        let Some(shifted_claim) = project_region(&claim, &shifts) else { return false };
+        claim = shifted_claim;
+    }
+    let is_inside = |inner: &UnionNormalForm<IntegerSet>, outer: &UnionNormalForm<IntegerSet>| {
+        inner.find_uncovered(outer, &mut Budget::new(MAX_STEPS)).map_or(true, |point| point.is_none())
+    };
+    let is_lower = specification.approximation == Approximation::AtMost || is_inside(&claim, &code);
+    let is_upper = specification.approximation == Approximation::AtLeast || is_inside(&code, &claim);
+    is_lower && is_upper
+}
+
+/// Returns the weights of each term of an operator in some dimensions (from 0) of an array. If `has_shift` is set, the
+/// offsets count from the lowest one.
+fn term_weights(
+    operator: &OperatorSum,
+    rank: usize,
+    dimensions: &[usize],
+    has_shift: bool,
+) -> Option<BTreeSet<Weights>> {
+    let is_retained = operator.operators().all(|operator| dimensions.contains(&(operator.dimension - 1)));
+    let terms = operator.terms.iter().map(|term| is_retained.then(|| term.weights(rank).ok())?);
+    let terms: Vec<Weights> = terms.collect::<Option<_>>()?;
+    let origin = |dimension| {
+        terms
+            .iter()
+            .filter_map(|weights| weights.extent(dimension))
+            .min()
+            .filter(|_| has_shift)
+            .map_or(0, |(first, _)| first)
+    };
+    let project = |(point, weight): (Point, _)| {
+        (dimensions.iter().map(|&dimension| point[dimension] - origin(dimension)).collect(), weight)
+    };
+    terms.iter().map(|weights| Weights::sum(weights.entries().map(project))).collect()
+}
+
+/// Returns the lowest offset that a stencil region allows in one dimension, ignoring the terms that leave the dimension
+/// unconstrained.
+fn lowest_offset(region: &UnionNormalForm<IntegerSet>, dimension: usize) -> Option<i64> {
+    let lowest_in_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
+        Component::Within(set) => set.ranges().first().map(|range| range.0),
+        Component::Unconstrained => None,
+    };
+    region.schemes().iter().filter_map(lowest_in_scheme).min()
+}
+
+/// Projects a stencil region onto the dimensions in `shifts`. Each entry of `shifts` is a dimension and the shift of
+/// its offsets, in the order of the result. Returns `None` if the projection is impossible.
+fn project_region(
+    region: &UnionNormalForm<IntegerSet>,
+    shifts: &[(usize, i64)],
+) -> Option<UnionNormalForm<IntegerSet>> {
+    let mut schemes = Vec::new();
+    for scheme in region.schemes() {
+        let components =
+            shifts.iter().map(|&(dimension, shift)| shifted_component(scheme.components.get(dimension)?, shift));
+        schemes.push(Scheme::new(components.collect::<Option<_>>()?));
+    }
+    Some(UnionNormalForm::new(shifts.len(), schemes))
+}
+
+fn shifted_component(component: &Component<IntegerSet>, shift: i64) -> Option<Component<IntegerSet>> {
+    Some(match component {
+        Component::Within(offsets) if shift != 0 => {
+            let ranges = offsets
+                .ranges()
+                .iter()
+                .map(|(lower, upper)| (lower.saturating_add(shift), upper.saturating_add(shift)));
+            Component::Within(IntegerSet::from_ranges(ranges)?)
+        }
+        component => component.clone(),
+    })
+}

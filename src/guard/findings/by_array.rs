@@ -1,0 +1,281 @@
+//! Turns the result of a comparison into findings, grouped by array.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use crate::compare::ProgramComparison;
+use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use crate::record::spelling::Speller;
+use crate::rules;
+use crate::snapshot::{ArrayDeclaration, subscripts_text};
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Location, Mark, Note, Rule, Suppressions, sort_findings};
+
+/// The description of a compared array. It accompanies the finding that precedes the array's uses.
+#[derive(Serialize, Debug)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) struct ArrayRecord<'a> {
+    /// Which array, in lower case: `module::name`, `/block/name` or `type%component`.
+    name: &'a str,
+    /// The old declaration, if it was found.
+    before: Option<DeclarationRecord<'a>>,
+    /// The new declaration.
+    now: Option<DeclarationRecord<'a>>,
+    /// Whether its uses have to change.
+    is_changed: bool,
+    /// The change of its dimensions in words, or an empty string if there is none.
+    layout: String,
+    /// The number of uses that were removed.
+    gone: usize,
+}
+
+/// A declaration of an array.
+#[derive(Serialize, Debug)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+struct DeclarationRecord<'a> {
+    /// The name of the array in that version.
+    name: String,
+    /// The array's bounds: `(10,0:n)`.
+    bounds: String,
+    /// `explicit shape`, `assumed shape`, `allocatable` and the like.
+    kind: &'a str,
+    /// The array's type: `real(8)`.
+    #[serde(rename = "type")]
+    type_: String,
+}
+
+/// The description of a use of an array.
+#[derive(Serialize, Debug)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) struct UseRecord<'a> {
+    /// The array, as [`ArrayRecord`] calls it.
+    array: &'a str,
+    /// The program unit that contains the use.
+    unit: String,
+    #[cfg_attr(
+        feature = "schema",
+        schemars(extend("enum" = ["differs-otherwise", "still-old", "argument", "not-compared", "follows"]))
+    )]
+    class: &'static str,
+}
+
+impl<'a> ArrayRecord<'a> {
+    const NAME: &'static str = "array";
+
+    fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
+        let declaration = |declaration: &'a ArrayDeclaration| DeclarationRecord {
+            name: speller.respell_name(&declaration.array, location),
+            bounds: speller.respell_sentence(&subscripts_text(Some(&declaration.bounds)), location),
+            kind: &declaration.kind,
+            type_: speller.respell_sentence(&declaration.type_, location),
+        };
+        ArrayRecord {
+            name: &report.array,
+            before: report.old_declaration.as_ref().map(declaration),
+            now: report.new_declaration.as_ref().map(declaration),
+            is_changed: report.is_changed(),
+            layout: if report.is_changed() { report.layout.description() } else { String::new() },
+            gone: report.removed_uses,
+        }
+    }
+}
+
+impl UseRecord<'_> {
+    const NAME: &'static str = "use";
+}
+
+/// The findings about one array: the finding that describes the array's change, followed by the findings about its
+/// uses.
+#[derive(Clone, Debug)]
+pub struct ArrayFindings {
+    /// The G001 finding that describes the change of the array, unless an `allow` comment suppresses it.
+    pub heading: Option<Finding>,
+    /// The findings about the array's uses, the most suspicious first.
+    pub uses: Vec<Finding>,
+    /// Whether the change requires no edits to the program.
+    pub is_harmless: bool,
+}
+
+impl ArrayFindings {
+    /// Removes the findings that comments suppress.
+    pub fn without_suppressed(mut self, suppressions: &mut Suppressions) -> Self {
+        self.heading = self.heading.filter(|finding| !suppressions.suppress(finding, None));
+        self.uses.retain(|finding| !suppressions.suppress(finding, None));
+        self
+    }
+}
+
+/// Returns the findings of a comparison: the arrays with suspicious uses first, then by name.
+pub fn findings_by_array(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
+    let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
+    let worst_class =
+        |array: &ArrayReport| array.uses.iter().map(|array_use| array_use.class).min().unwrap_or(UseClass::UpToDate);
+    arrays.sort_by(|left, right| (worst_class(left), &left.array).cmp(&(worst_class(right), &right.array)));
+    arrays.into_iter().filter_map(|array| array_findings(array, speller)).collect()
+}
+
+fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
+    let allocation_location = array.allocation.as_ref().map(|allocation| &allocation.location);
+    let declaration_location = array.new_declaration.as_ref().map(|declaration| &declaration.provenance);
+    let location = allocation_location
+        .or(declaration_location)
+        .or(array.uses.first().map(|array_use| &array_use.location))?
+        .location();
+    let message = speller.respell_sentence(&headline(array), &location);
+    let record = ArrayRecord::new(array, speller, &location);
+    let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
+    heading.add_remark(use_counts_text(array));
+    heading.add_record(ArrayRecord::NAME, &record);
+    let uses = array.uses.iter().map(|array_use| use_finding(array, array_use, speller)).collect();
+    Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
+}
+
+/// Describes the change of an array.
+fn headline(array: &ArrayReport) -> String {
+    let name = &array.array;
+    let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
+        return format!("'{name}' is declared as before");
+    };
+    let shape = |declaration: &ArrayDeclaration| subscripts_text(Some(&declaration.bounds));
+    let mut clauses = Vec::new();
+    if old_declaration.array != new_declaration.array {
+        clauses.push(format!("'{name}' replaces '{}'", old_declaration.array));
+    }
+    if old_declaration.bounds != new_declaration.bounds {
+        clauses.push(format!("'{name}' changed from {} to {}", shape(old_declaration), shape(new_declaration)));
+    }
+    if let Some(ChangedAllocation { old_bounds, new_bounds, .. }) = &array.allocation {
+        clauses.push(format!("'{name}' changed from {old_bounds} to {new_bounds}"));
+    }
+    if old_declaration.kind != new_declaration.kind {
+        clauses.push(format!("'{name}' changed from {} to {}", old_declaration.kind, new_declaration.kind));
+    }
+    if old_declaration.type_ != new_declaration.type_ {
+        clauses.push(format!("'{name}' changed from {} to {}", old_declaration.type_, new_declaration.type_));
+    }
+    if array.is_changed() {
+        let description = array.layout.description();
+        clauses.push(if clauses.is_empty() {
+            format!("'{name}' is declared as before: {description}")
+        } else {
+            description
+        });
+    } else if clauses.is_empty() {
+        clauses.push(format!("'{name}' is declared as before"));
+    }
+    clauses.join("; ")
+}
+
+/// Formats the number of array uses with each verdict. Verdicts that do not occur are omitted.
+fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
+    let phrase_for = |class: UseClass, singular: &str, plural: &str| match count(class) {
+        0 => None,
+        1 => Some(format!("1 {singular}")),
+        number => Some(format!("{number} {plural}")),
+    };
+    let phrases = [
+        phrase_for(UseClass::UnexplainedChange, "changed unexpectedly", "changed unexpectedly"),
+        phrase_for(UseClass::Stale, "is stale", "are stale"),
+        phrase_for(
+            UseClass::ArgumentMismatch,
+            "does not match its dummy argument",
+            "do not match their dummy arguments",
+        ),
+        phrase_for(UseClass::NotCompared, "could not be compared", "could not be compared"),
+        phrase_for(UseClass::UpToDate, "is up to date", "are up to date"),
+    ];
+    phrases.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+fn use_counts_text(array: &ArrayReport) -> String {
+    let mut text = counts_in_words(|class| array.count(class));
+    if array.removed_uses > 0 {
+        let verb_phrase = if array.removed_uses == 1 { "was removed" } else { "were removed" };
+        let separator = if text.is_empty() { "" } else { ", " };
+        text.push_str(&format!("{separator}{} {verb_phrase}", array.removed_uses));
+    }
+    match (text.is_empty(), array.is_changed()) {
+        (false, _) => format!("uses: {text}"),
+        (true, true) => "the array is not used".to_owned(),
+        (true, false) => "its uses need not change".to_owned(),
+    }
+}
+
+fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_>) -> Finding {
+    let rule: &'static Rule = match array_use.class {
+        UseClass::UnexplainedChange => &rules::UNEXPLAINED_USE_CHANGE,
+        UseClass::Stale => &rules::STALE_ARRAY_USE,
+        UseClass::ArgumentMismatch => &rules::ARGUMENT_SHAPE_DIFFERS,
+        UseClass::NotCompared => &rules::USE_NOT_COMPARED,
+        UseClass::UpToDate => &rules::USE_FOLLOWS,
+    };
+    let location = array_use.location.location();
+    let message = match array_use.class {
+        UseClass::UpToDate => format!("This use of '{}' matches the new layout", array.array),
+        _ => array_use.message.clone(),
+    };
+    let respell = |sentence: &str| speller.respell_sentence(sentence, &location);
+    let mut finding = Finding::new(rule, location.clone(), respell(&message));
+    let blamed_subscripts =
+        array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), respell(label)));
+    finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
+    let class = array_use.class.name();
+    let unit = speller.respell_name(&array_use.unit, &location);
+    finding.add_record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
+    finding
+}
+
+/// Returns the findings G008 to G011 that no comment suppresses, in source order. A difference that recurs in a file
+/// is reported once.
+pub(super) fn changed_footprints(
+    comparison: &ProgramComparison,
+    speller: Speller<'_>,
+    suppressions: &mut Suppressions,
+) -> Vec<Finding> {
+    let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
+    let changes = comparison.footprints.changes.iter().flatten();
+    for change in changes.filter(|change| !suppressions.suppress(&change.finding, None)) {
+        let location = &change.finding.location;
+        groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
+    }
+    let mut findings = Vec::new();
+    for mut group in groups.into_values() {
+        let Some((location, first)) = group.pop_first() else { continue };
+        let notes = first.remarks().map(|remark| Note::Remark(speller.respell_sentence(remark, location))).collect();
+        let mut finding =
+            Finding { message: speller.respell_sentence(&first.message, location), notes, ..first.clone() };
+        if !group.is_empty() {
+            finding.add_repeats(group.into_keys().cloned().collect());
+        }
+        findings.push(finding);
+    }
+    sort_findings(&mut findings);
+    findings
+}
+
+/// Returns the summary sentence that ends the output of `guard`.
+pub fn closing_text(comparison: &ProgramComparison) -> String {
+    let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
+    let changed_count = comparison.arrays.iter().filter(|array| array.is_changed()).count();
+    let units = counted(comparison.matched_units, "unit");
+    let counts_text = counts_in_words(count);
+    let text = match (changed_count, counts_text.as_str()) {
+        (0, "") => format!("{units} compared, no array changed its layout"),
+        (0, _) => format!("{units} compared, no array changed its layout; uses: {counts_text}"),
+        (1, "") => format!("{units} compared, 1 array changed its layout and is not used"),
+        (_, "") => format!("{units} compared, {changed_count} arrays changed their layout and are not used"),
+        (1, _) => format!("{units} compared, 1 array changed its layout; uses: {counts_text}"),
+        _ => format!("{units} compared, {changed_count} arrays changed their layout; uses: {counts_text}"),
+    };
+    let text = match comparison.unparsed_statements {
+        0 => text,
+        count => format!("{text}\n{} could not be parsed (`infer --report -v` shows why)", counted(count, "statement")),
+    };
+    match comparison.arrays.iter().filter(|array| array.is_harmless()).count() {
+        0 => text,
+        1 => format!("{text}\n1 array has a new declaration but the same layout (--verbose lists it)"),
+        count => format!("{text}\n{count} arrays have new declarations but the same layout (--verbose lists them)"),
+    }
+}

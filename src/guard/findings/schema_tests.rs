@@ -1,0 +1,35 @@
+//! Checks that the schema in `docs` matches the record types.
+
+use super::by_array::{ArrayRecord, UseRecord};
+use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
+use camfort_diagnostics::render::json::{FindingRecord, VERSION};
+use camfort_stencil::check::WitnessRecord;
+use schemars::JsonSchema;
+
+#[derive(JsonSchema)]
+#[schemars(title = "camfort-rs guard --format json")]
+#[allow(dead_code, reason = "only its schema is asked for")]
+struct GuardDocument<'d> {
+    /// The format version, which an incompatible change raises.
+    #[schemars(extend("const" = VERSION))]
+    version: u32,
+    findings: Vec<GuardFinding<'d>>,
+}
+
+#[derive(JsonSchema)]
+#[allow(dead_code, reason = "only its schema is asked for")]
+struct GuardFinding<'d> {
+    #[serde(flatten)]
+    finding: FindingRecord<'d, WitnessRecord>,
+    /// With G001: the array that the following findings are about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    array: Option<ArrayRecord<'d>>,
+    /// With the other findings of a comparison: the use.
+    #[serde(rename = "use", skip_serializing_if = "Option::is_none")]
+    use_: Option<UseRecord<'d>>,
+}
+
+#[test]
+fn the_documented_schema_is_that_of_the_records() {
+    assert_up_to_date("schemas/guard.schema.json", &schema_of::<GuardDocument<'_>>());
+}

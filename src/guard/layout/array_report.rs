@@ -1,0 +1,140 @@
+//! The result of a comparison for one array and each of its uses.
+
+use rustc_hash::FxHashMap;
+
+use super::repair::UseRepair;
+use crate::align::dimensions::LayoutChange;
+use crate::snapshot::{ArrayDeclaration, Provenance, subscripts_text};
+
+/// The possible verdicts on an array use, the most suspicious first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum UseClass {
+    /// The use changed in a way that the change of the array's dimensions does not explain.
+    UnexplainedChange,
+    /// The use is stale: it is unchanged but should have changed.
+    Stale,
+    /// The use is an argument that no longer matches its dummy argument.
+    ArgumentMismatch,
+    /// The use cannot be compared.
+    NotCompared,
+    /// The use was updated correctly.
+    UpToDate,
+}
+
+impl UseClass {
+    /// Returns the name of the verdict in JSON output.
+    pub fn name(self) -> &'static str {
+        match self {
+            UseClass::UnexplainedChange => "differs-otherwise",
+            UseClass::Stale => "still-old",
+            UseClass::ArgumentMismatch => "argument",
+            UseClass::NotCompared => "not-compared",
+            UseClass::UpToDate => "follows",
+        }
+    }
+}
+
+/// An array use with its verdict.
+#[derive(Clone, Debug)]
+pub struct ComparedUse {
+    pub class: UseClass,
+    /// The unit that contains the use.
+    pub unit: String,
+    /// The message that explains the verdict. It is empty if the use was updated correctly.
+    pub message: String,
+    pub location: Provenance,
+    /// The wrong subscripts, each with a label that gives the expected subscript.
+    pub wrong_subscripts: Vec<(Provenance, String)>,
+    pub statement_location: Provenance,
+    /// The repair of a stale use, if all its new subscripts are known.
+    pub repair: Option<UseRepair>,
+}
+
+impl ComparedUse {
+    /// Creates a report that blames no subscript.
+    pub(crate) fn new(class: UseClass, location: &Provenance, unit: &str, message: String) -> Self {
+        ComparedUse {
+            class,
+            unit: unit.to_owned(),
+            message,
+            location: location.clone(),
+            wrong_subscripts: Vec::new(),
+            repair: None,
+            statement_location: location.clone(),
+        }
+    }
+}
+
+/// An allocation with new bounds.
+#[derive(Clone, Debug)]
+pub struct ChangedAllocation {
+    /// The old bounds: `(m,n)`.
+    pub old_bounds: String,
+    pub new_bounds: String,
+    /// The location of the array in the ALLOCATE statement.
+    pub location: Provenance,
+}
+
+/// The result of the comparison for one array.
+#[derive(Clone, Debug)]
+pub struct ArrayReport {
+    /// The current name of the array.
+    pub array: String,
+    pub old_declaration: Option<ArrayDeclaration>,
+    pub new_declaration: Option<ArrayDeclaration>,
+    /// The ALLOCATE statement that changed the layout, if the declaration has no bounds.
+    pub allocation: Option<ChangedAllocation>,
+    /// The change of the array's dimensions.
+    pub layout: LayoutChange,
+    /// The array's uses in the new program, sorted by verdict and then by location.
+    pub uses: Vec<ComparedUse>,
+    /// The number of uses in statements that were removed.
+    pub removed_uses: usize,
+}
+
+impl ArrayReport {
+    pub fn count(&self, class: UseClass) -> usize {
+        self.uses.iter().filter(|array_use| array_use.class == class).count()
+    }
+
+    /// Returns whether the array's declaration changed in a way that needs no further edits, because every use keeps
+    /// its meaning.
+    pub fn is_harmless(&self) -> bool {
+        !self.is_changed() && self.uses.is_empty()
+    }
+
+    /// Returns whether the uses of the array have to change.
+    pub fn is_changed(&self) -> bool {
+        !self.layout.is_identity()
+    }
+
+    /// Returns the report for an array. If there is no report yet, creates one that records no change.
+    pub(crate) fn entry<'a>(arrays: &'a mut FxHashMap<String, ArrayReport>, array: &str) -> &'a mut ArrayReport {
+        arrays.entry(array.to_owned()).or_insert_with(|| ArrayReport::undeclared(array))
+    }
+
+    /// Creates the report for an array whose declaration is unknown.
+    fn undeclared(array: &str) -> ArrayReport {
+        ArrayReport {
+            array: array.to_owned(),
+            old_declaration: None,
+            new_declaration: None,
+            allocation: None,
+            layout: LayoutChange::identity(0),
+            uses: Vec::new(),
+            removed_uses: 0,
+        }
+    }
+
+    /// Returns whether the array changed or has a faulty use.
+    pub(crate) fn is_reported(&self) -> bool {
+        let signature = |declaration: &Option<ArrayDeclaration>| {
+            declaration.as_ref().map(|declaration| {
+                (subscripts_text(Some(&declaration.bounds)), declaration.kind.clone(), declaration.type_.clone())
+            })
+        };
+        self.is_changed()
+            || signature(&self.old_declaration) != signature(&self.new_declaration)
+            || !self.uses.is_empty()
+    }
+}

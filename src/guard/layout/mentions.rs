@@ -1,0 +1,127 @@
+//! The places that may depend on the layout of an array, but hold no use that can be compared.
+//!
+//! Name resolution cannot tell which array such a place concerns, so it is matched by name and reported as not
+//! compared. A clean run therefore does not rest on code that was not read.
+
+use camfort_syntax::UnitKind;
+use rustc_hash::FxHashMap;
+
+use super::ChangedArrays;
+use super::array_report::{ArrayReport, ComparedUse, UseClass};
+use crate::align::dimensions::LayoutChange;
+use crate::snapshot::{Mention, MentionKind, Snapshot, UnitSnapshot, plain_name, unqualified_name};
+
+/// Reports each mention that may concern a changed array.
+pub(crate) fn report_mentions(
+    program: &Snapshot,
+    changes: &ChangedArrays<'_>,
+    arrays: &mut FxHashMap<String, ArrayReport>,
+) {
+    let units: FxHashMap<&str, &UnitSnapshot> = program.units.iter().map(|unit| (unit.name.as_str(), unit)).collect();
+    let mut by_name: FxHashMap<String, Vec<ChangedArray<'_>>> = FxHashMap::default();
+    for (array, layout) in changes.changed_arrays() {
+        let scope = array.rsplit_once("::").map(|(scope, _)| scope);
+        let changed_array = ChangedArray { array, layout, unit: scope.and_then(|scope| units.get(scope).copied()) };
+        changed_array.names().into_iter().for_each(|name| by_name.entry(name).or_default().push(changed_array));
+    }
+    for unit in &program.units {
+        for mention in &unit.mentions {
+            for changed_array in by_name.get(&*mention.name).into_iter().flatten() {
+                if let Some(message) = changed_array.doubt(mention, unit, changes) {
+                    let report = ComparedUse::new(UseClass::NotCompared, &mention.provenance, &unit.name, message);
+                    let uses = &mut ArrayReport::entry(arrays, changed_array.array).uses;
+                    if changed_array.may_lose_shift(mention, changes) {
+                        let repairs = uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
+                        repairs.for_each(|repair| *repair = Err("the array may also be allocated with the old bounds"));
+                    }
+                    uses.push(report);
+                }
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct ChangedArray<'a> {
+    array: &'a str,
+    layout: &'a LayoutChange,
+    /// The unit that declares the array, unless it is a component or is in COMMON or in a BLOCK.
+    unit: Option<&'a UnitSnapshot>,
+}
+
+impl ChangedArray<'_> {
+    /// Returns the name of the array's COMMON block, derived type or unit.
+    fn owner(&self) -> &str {
+        let qualifier = &self.array[..self.array.len() - unqualified_name(self.array).len()];
+        plain_name(qualifier.trim_matches(['/', '%', ':']))
+    }
+
+    /// Returns the array's name as a mention has it.
+    fn own_name(&self) -> &str {
+        self.array.rfind('%').map_or(unqualified_name(self.array), |start| &self.array[start..])
+    }
+
+    /// Returns the names of the mentions that may concern the array.
+    fn names(&self) -> [String; 3] {
+        [self.own_name().to_owned(), self.owner().to_owned(), format!("{}::{}", self.owner(), self.own_name())]
+    }
+
+    /// Returns whether the array's name may be accessible in a unit.
+    fn may_be_visible_in(&self, unit: &UnitSnapshot) -> bool {
+        let is_host = |host: &UnitSnapshot| format!("{}::", unit.name).starts_with(&format!("{}::", host.name));
+        self.unit.is_none_or(|owner| owner.kind == UnitKind::Module || is_host(owner))
+    }
+
+    /// Returns whether a mention may give a shifted array bounds that are not those of its ALLOCATE statements.
+    fn may_lose_shift(&self, mention: &Mention, changes: &ChangedArrays<'_>) -> bool {
+        matches!(mention.kind, MentionKind::Reallocation | MentionKind::Constructor)
+            && self.layout.shifts_indices()
+            && changes.has_deferred_shape(self.array)
+    }
+
+    /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
+    fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<String> {
+        let (name, owner) = (unqualified_name(self.array), self.owner());
+        let is_named = *mention.name == *self.own_name() && self.may_be_visible_in(unit);
+        let is_owner = *mention.name == *owner;
+        let is_reshaped = self.layout.moves_dimensions() || self.layout.is_resized();
+        let is_dummy = self.unit.is_some_and(|unit| unit.dummies.iter().any(|dummy| dummy == name));
+        let block_of = |array: &str| Some(array.strip_prefix('/')?.split([' ', '/']).next()?.to_owned());
+        let has_own_change = || {
+            let mut members = unit.arrays.iter().filter(|member| block_of(&member.array).as_deref() == Some(owner));
+            members.any(|member| changes.is_changed(&member.array))
+        };
+        Some(match mention.kind {
+            MentionKind::Unresolved if is_named => {
+                format!("This may be a use of '{name}', but its declaration was not found")
+            }
+            MentionKind::Uncompiled if is_named => {
+                format!("This line mentions '{name}', but no configuration reaches it")
+            }
+            MentionKind::Directive if is_named => format!("The subscripts of '{name}' in a directive are not compared"),
+            MentionKind::CommonBlock if is_owner && is_reshaped && self.array.starts_with('/') && !has_own_change() => {
+                format!("This COMMON block holds the storage of '{name}' under another name or shape")
+            }
+            MentionKind::Reallocation | MentionKind::Constructor
+                if (is_named || is_owner) && self.may_lose_shift(mention, changes) =>
+            {
+                format!("This may allocate '{name}' with bounds that are not shifted")
+            }
+            MentionKind::Structure | MentionKind::Constructor
+                if is_owner && is_reshaped && self.array.contains('%') =>
+            {
+                format!("This structure includes '{name}', which now has a different number or order of elements")
+            }
+            MentionKind::Procedure
+                if is_owner && is_dummy && (is_reshaped || changes.has_deferred_shape(self.array)) =>
+            {
+                format!("The argument that '{owner}' gets for '{name}' in this way cannot be compared")
+            }
+            MentionKind::FunctionResult if is_reshaped => format!("The result of '{owner}' has a new shape"),
+            MentionKind::FunctionResult if changes.has_deferred_shape(self.array) => {
+                format!("The result of '{owner}' has new bounds")
+            }
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,334 @@
+//! G001 to G006: finds the arrays whose declarations or allocations changed, and classifies and repairs their uses.
+//!
+//! Entry points: [`ChangedArrays::new`], and then [`statement::ComparedStatement`] for each statement with such a use.
+//! The result is one [`ArrayReport`] for each array.
+//!
+//! A use is up to date only if three checks show it: the values of its subscripts follow the layout ([`subscripts`]),
+//! no other edit may have changed these values ([`edited_values`]), and its consumer accepts its new shape
+//! ([`shape`]). Any other use is reported, and so is every mention of the array that cannot be compared
+//! ([`mentions`]).
+
+pub(crate) mod array_report;
+pub(crate) mod calls;
+pub(crate) mod edited_values;
+pub(crate) mod mentions;
+pub(crate) mod repair;
+mod shape;
+pub(crate) mod statement;
+mod subscripts;
+
+use std::collections::BTreeMap;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use self::subscripts::{LoopChange, UsePair};
+use crate::align::dimensions::{self, LayoutChange};
+use crate::align::{AlignedVersions, Renamings, UseSite};
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, names_in};
+use crate::snapshot::{
+    ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
+};
+
+/// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
+/// declaration per unit.
+#[derive(Default)]
+struct ProgramDeclarations<'s> {
+    declarations: Vec<&'s ArrayDeclaration>,
+    allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
+}
+
+/// The old and new declarations of an array.
+#[derive(Default)]
+struct DeclarationPair<'s> {
+    old: ProgramDeclarations<'s>,
+    new: ProgramDeclarations<'s>,
+}
+
+/// The arrays whose declarations or allocations differ between the two program versions.
+pub(super) struct ChangedArrays<'s> {
+    declarations: FxHashMap<String, DeclarationPair<'s>>,
+    layouts: FxHashMap<String, LayoutChange>,
+    /// The new names of the units and arrays that were renamed.
+    pub renamings: Renamings,
+}
+
+/// The old and the new bounds of an array.
+pub(super) type BoundsPair<'s> = [&'s [SymbolicSubscript]; 2];
+
+impl<'s> ChangedArrays<'s> {
+    pub(super) fn new(versions: &AlignedVersions<'s>) -> Self {
+        let mut declarations: FxHashMap<String, DeclarationPair<'s>> = FxHashMap::default();
+        let old_name = |array: &str| versions.renamings.current_name(array);
+        add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
+        add_declarations(&mut declarations, versions.new, &str::to_owned, |pair| &mut pair.new);
+        let moved_arrays = versions.arrays_with_changed_subscripts();
+        let (mut bounds, mut bound_names) = (FxHashMap::default(), BoundNames::default());
+        for (array, pair) in &declarations {
+            let Some([old, new]) = pair.bounds() else { continue };
+            bound_names.add(array, [old, new]);
+            if old != new || moved_arrays.contains(array.as_str()) {
+                bounds.insert(array.as_str(), [old, new]);
+            }
+        }
+        let uses = versions.matched_uses(&|array| bounds.contains_key(array));
+        let layout = |(&array, &[old, new]): (&&str, &BoundsPair<'s>)| {
+            let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
+            let old = if bound_names.is_renaming(array, [old, new]) { new } else { old };
+            let mut layout = dimensions::deduce_layout(old, new, &|layout| count_votes(layout, uses));
+            layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);
+            (array.to_owned(), layout)
+        };
+        let layouts = bounds.iter().map(layout).collect();
+        ChangedArrays { declarations, layouts, renamings: versions.renamings.clone() }
+    }
+
+    /// Returns the arrays that changed.
+    pub(super) fn changed_arrays(&self) -> impl Iterator<Item = (&str, &LayoutChange)> {
+        let layouts = self.layouts.iter().filter(|(_, layout)| !layout.is_identity());
+        layouts.map(|(array, layout)| (array.as_str(), layout))
+    }
+
+    /// Returns whether the subscripts of an array have to change.
+    pub(super) fn moves_indices(&self, array: &str) -> bool {
+        self.layouts.get(array).is_some_and(LayoutChange::moves_indices)
+    }
+
+    /// Returns the bounds of an array's declaration or allocation in both versions.
+    pub(super) fn bounds(&self, array: &str) -> Option<BoundsPair<'s>> {
+        self.declarations.get(array)?.bounds()
+    }
+
+    /// Returns whether an array is allocatable or a pointer, so that its bounds are passed with it.
+    pub(super) fn has_deferred_shape(&self, array: &str) -> bool {
+        let declaration = self.declarations.get(array).and_then(DeclarationPair::changed_declaration);
+        declaration.is_some_and(|declaration| is_deferred(&declaration.bounds) && &*declaration.kind != "assumed shape")
+    }
+
+    /// Returns whether a declaration of a changed array still has the old bounds.
+    pub(super) fn has_stale_declaration(&self, array: &str) -> bool {
+        self.declarations.get(array).is_some_and(|pair| pair.stale_declarations().next().is_some())
+    }
+
+    /// Returns the change of dimensions for each array whose subscripts change in a known way.
+    pub(super) fn changed_layouts(&self) -> FxHashMap<String, LayoutChange> {
+        let changes = self.layouts.iter().filter(|(_, layout)| layout.is_known && layout.moves_indices());
+        changes.map(|(array, layout)| (array.clone(), layout.clone())).collect()
+    }
+
+    /// Returns whether the dimensions of an array changed.
+    pub(super) fn is_changed(&self, array: &str) -> bool {
+        self.layouts.get(array).is_some_and(|layout| !layout.is_identity())
+    }
+
+    /// Returns the mapping from an array's old dimensions to its new dimensions. `rank` is the rank to assume if the
+    /// array did not change.
+    pub(super) fn layout(&self, array: &str, rank: usize) -> LayoutChange {
+        self.layouts.get(array).cloned().unwrap_or_else(|| LayoutChange::identity(rank))
+    }
+
+    /// Returns whether the bounds of an array imply its layout, without the evidence of its uses.
+    pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
+        self.bounds(array).is_some_and(|[old_bounds, new_bounds]| {
+            let layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
+            let keeps_extent = |&(old, new): &(usize, usize)| {
+                old == new && is_zero(&layout.bounds[new].shift)
+                    || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
+            };
+            self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
+        })
+    }
+
+    /// Returns a report for each array whose declaration changed.
+    pub(super) fn reports(&self) -> FxHashMap<String, ArrayReport> {
+        let mut arrays = FxHashMap::default();
+        for (name, declarations) in &self.declarations {
+            let (old_declaration, new_declaration) =
+                (declarations.replaced_declaration(), declarations.changed_declaration());
+            let (Some(old_declaration), Some(new_declaration)) = (old_declaration, new_declaration) else { continue };
+            let layout = self.layout(name, new_declaration.bounds.len());
+            let mut array = ArrayReport {
+                array: name.clone(),
+                old_declaration: Some(old_declaration.clone()),
+                new_declaration: Some(new_declaration.clone()),
+                allocation: declarations
+                    .changed_allocation()
+                    .filter(|_| !layout.is_identity() && old_declaration.bounds == new_declaration.bounds),
+                uses: Vec::new(),
+                removed_uses: 0,
+                layout,
+            };
+            array.uses = declarations.declaration_reports(&array);
+            arrays.insert(name.clone(), array);
+        }
+        arrays
+    }
+}
+
+impl<'s> DeclarationPair<'s> {
+    /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
+    /// declaration.
+    fn changed_declaration(&self) -> Option<&'s ArrayDeclaration> {
+        let is_new = |declaration: &&&'s ArrayDeclaration| {
+            self.old.declarations.iter().all(|old_declaration| old_declaration.bounds != declaration.bounds)
+        };
+        self.new.declarations.iter().find(is_new).or(self.new.declarations.first()).copied()
+    }
+
+    /// Returns an old declaration whose bounds no longer occur, or else the first old declaration.
+    fn replaced_declaration(&self) -> Option<&'s ArrayDeclaration> {
+        let is_replaced =
+            |old: &&&'s ArrayDeclaration| self.new.declarations.iter().all(|new| new.bounds != old.bounds);
+        self.old.declarations.iter().find(is_replaced).or(self.old.declarations.first()).copied()
+    }
+
+    /// Returns the old and the new bounds of the array, preferably bounds that the other version lacks.
+    fn bounds(&self) -> Option<BoundsPair<'s>> {
+        let (old, new) = (self.replaced_declaration()?, self.changed_declaration()?);
+        if let (Some(old_values), Some(new_values)) = (&old.constant_bounds, &new.constant_bounds)
+            && old.bounds == new.bounds
+            && dimensions::deduce_layout(old_values, new_values, &|_| 0).shifts_indices()
+        {
+            return Some([old_values, new_values]);
+        }
+        Some([self.old.distinctive_bounds(old, &self.new), self.new.distinctive_bounds(new, &self.old)])
+    }
+
+    /// Returns whether the declarations in all preprocessor branches changed in the same way, if they differed before.
+    fn has_one_layout(&self, layout: &LayoutChange) -> bool {
+        let (old, new) = (&self.old.declarations, &self.new.declarations);
+        let has_same_moves = |(old, new): (&&ArrayDeclaration, &&ArrayDeclaration)| {
+            let own_layout = dimensions::deduce_layout(&old.bounds, &new.bounds, &|own| usize::from(own == layout));
+            own_layout == *layout
+        };
+        old.iter().all(|declaration| declaration.bounds == old[0].bounds)
+            || old.len() == new.len() && old.iter().zip(new).all(has_same_moves)
+    }
+
+    fn changed_allocation(&self) -> Option<ChangedAllocation> {
+        let [old_bounds, new_bounds] = self.bounds()?;
+        let location = Provenance::clone(self.new.allocations.get(new_bounds)?);
+        (old_bounds != new_bounds).then(|| ChangedAllocation {
+            old_bounds: subscripts_text(Some(old_bounds)),
+            new_bounds: subscripts_text(Some(new_bounds)),
+            location,
+        })
+    }
+
+    /// Returns the declarations that still have the bounds that another one replaced. They are in other units of a
+    /// COMMON array, or in other preprocessor branches.
+    fn stale_declarations(&self) -> impl Iterator<Item = &'s ArrayDeclaration> {
+        let bounds = self.replaced_declaration().zip(self.changed_declaration());
+        let old_bounds = bounds.filter(|(old, new)| old.bounds != new.bounds).map(|(old, _)| &old.bounds);
+        self.new.declarations.iter().copied().filter(move |declaration| Some(&declaration.bounds) == old_bounds)
+    }
+
+    /// Reports the stale declarations of a changed array, and bounds that do not show how it changed.
+    fn declaration_reports(&self, array: &ArrayReport) -> Vec<ComparedUse> {
+        let Some(changed) = self.changed_declaration().filter(|_| array.is_changed()) else { return Vec::new() };
+        let name = unqualified_name(&array.array);
+        let class = if array.layout.moves_indices() { UseClass::Stale } else { UseClass::NotCompared };
+        let report = |declaration: &ArrayDeclaration| {
+            let [here, elsewhere] =
+                [declaration, changed].map(|declaration| subscripts_text(Some(&declaration.bounds)));
+            let message = format!("'{name}' is declared as '{here}' here, and as '{elsewhere}' elsewhere");
+            ComparedUse::new(class, &declaration.provenance, "", message)
+        };
+        let mut reports: Vec<_> = self.stale_declarations().map(report).collect();
+        if array.layout.bounds.iter().any(|change| change.is_ambiguous) {
+            let location = array.allocation.as_ref().map_or(&changed.provenance, |allocation| &allocation.location);
+            let message =
+                format!("The new bounds of '{name}' do not show whether its indices shift; none is assumed to");
+            reports.push(ComparedUse::new(UseClass::NotCompared, location, "", message));
+        }
+        reports
+    }
+}
+
+/// The names that occur in the old and in the new bounds of the arrays of each scope.
+#[derive(Default)]
+struct BoundNames<'a>(FxHashMap<&'a str, [FxHashSet<&'a str>; 2]>);
+
+impl<'a> BoundNames<'a> {
+    fn scope(array: &str) -> &str {
+        &array[..array.len() - unqualified_name(array).len()]
+    }
+
+    fn add(&mut self, array: &'a str, bounds: BoundsPair<'a>) {
+        for (names, bounds) in self.0.entry(Self::scope(array)).or_default().iter_mut().zip(bounds) {
+            for dimension in bounds {
+                if let SymbolicSubscript::Section(Some(lower), ..) = dimension {
+                    names.extend(lower.atoms().flat_map(|atom| names_in(atom)));
+                }
+                names.extend(
+                    dimension.upper().into_iter().flat_map(|upper| upper.atoms()).flat_map(|atom| names_in(atom)),
+                );
+            }
+        }
+    }
+
+    /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones.
+    fn is_renaming(&self, array: &str, bounds: BoundsPair<'_>) -> bool {
+        let [old_names, new_names] = &self.0[Self::scope(array)];
+        let [old, new] = bounds.map(|bounds| subscripts_text(Some(bounds)));
+        let is_renamed = |(old, new): (&str, &str)| {
+            let is_replaced = old_names.contains(old) && !new_names.contains(old);
+            old == new || is_replaced && new_names.contains(new) && !old_names.contains(new)
+        };
+        let punctuation = |text: &str| String::from_iter(text.matches(['(', ')', ',', ':', '+', '-', '*', '/']));
+        punctuation(&old) == punctuation(&new) && names_in(&old).zip(names_in(&new)).all(is_renamed)
+    }
+}
+
+/// Adds the declarations of one program version, keyed by the current names of the arrays.
+fn add_declarations<'s>(
+    declarations: &mut FxHashMap<String, DeclarationPair<'s>>,
+    program: &'s Snapshot,
+    name: &dyn Fn(&str) -> String,
+    side: for<'d> fn(&'d mut DeclarationPair<'s>) -> &'d mut ProgramDeclarations<'s>,
+) {
+    for unit in &program.units {
+        for declaration in &unit.arrays {
+            side(declarations.entry(name(&declaration.array)).or_default()).declarations.push(declaration);
+        }
+        for (array, bounds, location) in allocations(unit) {
+            side(declarations.entry(name(array)).or_default()).allocations.entry(bounds).or_insert(location);
+        }
+    }
+}
+
+impl<'s> ProgramDeclarations<'s> {
+    /// Returns the bounds of a declaration. For a deferred shape, returns those of an allocation, preferably one that
+    /// the other version lacks.
+    fn distinctive_bounds(&self, declaration: &'s ArrayDeclaration, other_version: &Self) -> &'s [SymbolicSubscript] {
+        let declared_bounds = &*declaration.bounds;
+        let allocations = self.allocations.keys().copied();
+        let allocations =
+            allocations.filter(|bounds| bounds.len() == declared_bounds.len() && is_deferred(declared_bounds));
+        allocations.min_by_key(|bounds| other_version.allocations.contains_key(bounds)).unwrap_or(declared_bounds)
+    }
+}
+
+/// Returns whether a declaration has a deferred shape, such as `(:,:)`.
+fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
+    bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE)
+}
+
+/// Returns the array, the bounds and the location of each allocation in a unit.
+pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
+    let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
+    uses.filter(|array_use| array_use.role == UseKind::Allocate)
+        .filter_map(|array_use| Some((&*array_use.array, array_use.subscripts.as_deref()?, &array_use.provenance)))
+}
+
+/// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
+fn count_votes(layout: &LayoutChange, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
+    let no_loops = LoopChange::default();
+    let follows_layout = |(old_site, new_site): &&(UseSite<'_>, UseSite<'_>)| {
+        let (old, new) = (old_site.array_use(), new_site.array_use());
+        let pair = UsePair { old, new, layout, bounds: None, loop_change: &no_loops, may_resize: false };
+        // A use inside subscripts moves with them, so its counterpart is uncertain.
+        new.subscripts.is_some() && new.nested_text.is_none() && pair.verdict().class == UseClass::UpToDate
+    };
+    uses.iter().filter(follows_layout).count()
+}

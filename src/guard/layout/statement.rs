@@ -1,0 +1,426 @@
+//! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
+//! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
+
+use std::sync::Arc;
+
+use camfort_source::limits;
+use rustc_hash::{FxHashMap, FxHashSet};
+use thin_vec::ThinVec;
+
+use super::ChangedArrays;
+use super::array_report::{ArrayReport, ComparedUse, UseClass};
+use super::calls::ProceduresByName;
+use super::edited_values::EditedValues;
+use super::shape::ShapeChange;
+use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
+use crate::align::dimensions::LayoutChange;
+use crate::align::matching;
+use crate::snapshot::affine::{
+    SymbolicSubscript, is_negative, is_offset_from, is_zero, names_in, renamed_sum, replace_references,
+};
+use crate::snapshot::footprints::{range_ends, swept_range};
+use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
+
+/// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
+const MAX_NESTED_USES: usize = 32;
+
+pub(crate) struct UnitLoops<'s> {
+    unit: &'s UnitSnapshot,
+    /// For each statement, the index of the statement that opens its innermost enclosing loop.
+    innermost_loops: Vec<Option<usize>>,
+}
+
+impl<'s> UnitLoops<'s> {
+    pub(crate) fn new(unit: &'s UnitSnapshot) -> Self {
+        let mut open_loops: Vec<usize> = Vec::new();
+        let enclosing_loops = unit.statements.iter().enumerate().map(|(position, statement)| {
+            while open_loops.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
+            let enclosing_loop = open_loops.last().copied();
+            if !statement.loops.is_empty() {
+                open_loops.push(position);
+            }
+            enclosing_loop
+        });
+        UnitLoops { unit, innermost_loops: enclosing_loops.collect() }
+    }
+
+    /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
+    fn enclosing_loops(&self, position: usize) -> Vec<&'s LoopBounds> {
+        let groups = std::iter::successors(Some(position), |&position| self.innermost_loops[position])
+            .map(|position| &self.unit.statements[position].loops);
+        let groups: Vec<&ThinVec<LoopBounds>> = groups.collect();
+        groups.into_iter().rev().flatten().collect()
+    }
+}
+
+/// A statement that uses an array whose dimensions changed.
+pub(crate) struct ComparedStatement<'a, 's> {
+    pub changes: &'a ChangedArrays<'s>,
+    pub calls: &'a ProceduresByName<'a, 's>,
+    pub edits: &'a EditedValues<'s>,
+    pub unit: &'s UnitSnapshot,
+    /// The index of the statement in its unit.
+    pub index: usize,
+    /// The old version of the statement's unit, and the statement's index in that unit.
+    pub old_version: Option<(&'s UnitSnapshot, usize)>,
+    /// The loops in the old and in the new version of the statement's unit.
+    pub loops: (&'a UnitLoops<'s>, &'a UnitLoops<'s>),
+}
+
+/// The context that all array uses of one statement share.
+struct UseContext<'s> {
+    old_unit: &'s UnitSnapshot,
+    old: &'s StatementSnapshot,
+    /// The loops around the old statement.
+    old_loops: Vec<&'s LoopBounds>,
+    /// The loops around the new statement.
+    new_loops: Vec<&'s LoopBounds>,
+    /// The change from the old enclosing loops to the new enclosing loops.
+    loop_change: LoopChange,
+    /// Whether the subscripts of some array in the statement have to change. If not, other edits of subscripts have
+    /// nothing to do with layouts, and are left to the footprints.
+    moves_indices: bool,
+    /// The operand sets that have a resized array.
+    resized_sets: FxHashSet<u32>,
+}
+
+/// A map from the index of a new use in its statement to the index of its old version.
+type UsePairs = FxHashMap<usize, usize>;
+
+impl<'s> ComparedStatement<'_, 's> {
+    fn statement(&self) -> &'s StatementSnapshot {
+        &self.unit.statements[self.index]
+    }
+
+    /// Classifies every array use in the statement. A use of an unchanged array is reported unless it is up to date.
+    pub(crate) fn classify_uses(self, arrays: &mut FxHashMap<String, ArrayReport>) {
+        let (statement, context) = (self.statement(), self.context());
+        let verdicts = match &context {
+            Some(context) => self.verdicts(context),
+            None => statement.uses.iter().map(|array_use| self.new_use_verdict(array_use)).collect(),
+        };
+        for (array_use, UseVerdict { class, message, wrong_subscripts, repair }) in statement.uses.iter().zip(verdicts)
+        {
+            if !self.changes.is_changed(&array_use.array) && class == UseClass::UpToDate {
+                continue;
+            }
+            let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
+            let repair = repair.zip(context.as_ref());
+            ArrayReport::entry(arrays, &array_use.array).uses.push(ComparedUse {
+                wrong_subscripts: wrong_subscripts.into_iter().filter_map(locate).collect(),
+                repair: repair
+                    .map(|(subscripts, context)| self.repair_obstacle(array_use, context).map_or(Ok(subscripts), Err)),
+                statement_location: statement.provenance.clone(),
+                ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message)
+            });
+        }
+    }
+
+    /// Returns the context of the uses, or `None` if the statement is new.
+    fn context(&self) -> Option<UseContext<'s>> {
+        let ((old_unit, old_position), uses) = (self.old_version?, &self.statement().uses);
+        let (old_loops, new_loops) =
+            (self.loops.0.enclosing_loops(old_position), self.loops.1.enclosing_loops(self.index));
+        let is_resized = |array_use: &&ArrayUse| {
+            self.changes.layout(&array_use.array, 0).is_resized()
+                || self.calls.dummy_layout(self.unit, array_use).is_some_and(|layout| layout.is_resized())
+        };
+        let moves_indices = |array_use: &ArrayUse| {
+            self.changes.moves_indices(&array_use.array)
+                || self.calls.dummy_layout(self.unit, array_use).is_some_and(|layout| layout.moves_indices())
+        };
+        Some(UseContext {
+            old_unit,
+            old: &old_unit.statements[old_position],
+            loop_change: LoopChange::between(&old_loops, &new_loops),
+            old_loops,
+            new_loops,
+            moves_indices: uses.iter().any(moves_indices),
+            resized_sets: uses.iter().filter(is_resized).map(|array_use| array_use.operands.number).collect(),
+        })
+    }
+
+    /// Returns the reason why new subscripts may not restore the meaning of a stale use.
+    fn repair_obstacle(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> Option<&'static str> {
+        let layout = self.changes.layout(&array_use.array, 0);
+        let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
+            || self.calls.may_start_sequence(self.unit, array_use);
+        let UseContext { old, old_loops, new_loops, loop_change, .. } = context;
+        let is_edited = old.hash != self.statement().hash
+            || !loop_change.renamings.is_empty()
+            || !loop_change.shift.is_empty()
+            || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
+        let mut subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
+        if !self.changes.is_implied_by_bounds(&array_use.array) {
+            Some("the bounds alone do not determine the new layout")
+        } else if self.changes.has_stale_declaration(&array_use.array) {
+            Some("another declaration of the array still has the old bounds")
+        } else if layout.moves_storage() && is_by_storage {
+            Some("the use may depend on the order of the elements in memory")
+        } else if is_edited {
+            Some("the statement or a loop around it was edited too")
+        } else if subscripts.any(|index| self.changed_value(index, context).is_some()) {
+            Some("a variable in the subscripts was edited too")
+        } else {
+            None
+        }
+    }
+
+    /// Describes a value that an index depends on, and that may differ from the old version although its text does not.
+    fn changed_value(&self, index: &SymbolicSubscript, context: &UseContext<'_>) -> Option<String> {
+        let mut text = index.to_string();
+        for LoopBounds { variable, bounds } in context.new_loops.iter().rev() {
+            if names_in(&text).any(|name| *name == **variable) {
+                text += &format!(",{bounds}");
+            }
+        }
+        self.edits.changed_value(self.unit, &text, &context.new_loops)
+    }
+
+    /// Classifies the uses. Uses inside subscripts move with these, so their order may be no guide to their old
+    /// versions. The pairs that explain more are chosen.
+    fn verdicts(&self, context: &UseContext<'s>) -> Vec<UseVerdict> {
+        let (old, new) = (context.old, self.statement());
+        let pairs = matching::match_uses(old, new, &|array| self.changes.renamings.current_name(array));
+        let mut pairs: UsePairs = pairs.into_iter().map(|(old, new)| (new, old)).collect();
+        let in_order = self.verdicts_for(&pairs, context);
+        let nested_uses = |statement: &StatementSnapshot| {
+            Vec::from_iter((0..statement.uses.len()).filter(|&index| statement.uses[index].nested_text.is_some()))
+        };
+        let (mut old_nested, new_nested) = (nested_uses(old), nested_uses(new));
+        if new_nested.len() < 2 || limits::exceeds!(old_nested.len().max(new_nested.len()), MAX_NESTED_USES) {
+            return in_order;
+        }
+        for index in new_nested {
+            let fit = |&position: &usize| {
+                let (old, new) = (&old.uses[old_nested[position]], &new.uses[index]);
+                (self.changes.renamings.current_name(&old.array) == *new.array)
+                    .then(|| self.verdict(old, new, context).0.class)
+            };
+            let best = (0..old_nested.len()).rev().filter(|position| fit(position).is_some()).max_by_key(fit);
+            pairs.remove(&index);
+            pairs.extend(best.map(|position| (index, old_nested.remove(position))));
+        }
+        let by_fit = self.verdicts_for(&pairs, context);
+        let score = |verdicts: &[UseVerdict]| {
+            let mut classes = Vec::from_iter(verdicts.iter().map(|verdict| verdict.class));
+            classes.sort_unstable();
+            classes
+        };
+        if score(&by_fit) > score(&in_order) { by_fit } else { in_order }
+    }
+
+    fn verdicts_for(&self, pairs: &UsePairs, context: &UseContext<'s>) -> Vec<UseVerdict> {
+        let (old, uses) = (context.old, &self.statement().uses);
+        // A use inside subscripts has its own verdict, so its new text counts as the old.
+        let nested_texts = uses.iter().enumerate().filter_map(|(index, new)| {
+            Some((old.uses[*pairs.get(&index)?].nested_text.as_deref()?, new.nested_text.as_deref()?))
+        });
+        let replacements = Vec::from_iter(nested_texts.filter(|(old, new)| old != new).take(MAX_NESTED_USES));
+        let update = |subscripts: &Arc<[SymbolicSubscript]>| {
+            subscripts.iter().map(|subscript| subscript.map(&|sum| replace_references(sum, &replacements))).collect()
+        };
+        let verdict_for = |(index, new): (usize, &ArrayUse)| {
+            let Some(old) = pairs.get(&index).map(|&old_index| &old.uses[old_index]) else {
+                return (self.new_use_verdict(new), None);
+            };
+            let (subscripts, values) = (old.subscripts.as_ref().map(update), old.values.as_ref().map(update));
+            let (verdict, shape) = self.verdict(&ArrayUse { subscripts, values, ..old.clone() }, new, context);
+            (verdict, Some(shape))
+        };
+        let (mut verdicts, shapes): (Vec<_>, Vec<_>) = uses.iter().enumerate().map(verdict_for).unzip();
+        self.check_conformity(&shapes, &mut verdicts);
+        self.check_new_dimensions(&context.new_loops, &mut verdicts);
+        verdicts
+    }
+
+    /// Returns the layout of the array in a use.
+    fn layout(&self, array_use: &ArrayUse) -> LayoutChange {
+        let declared_rank = || self.changes.bounds(&array_use.array).map(|[_, bounds]| bounds.len());
+        let rank = array_use.subscripts.as_ref().map(|subscripts| subscripts.len()).or_else(declared_rank);
+        self.changes.layout(&array_use.array, rank.unwrap_or(array_use.spanned_dimensions.count_ones() as usize))
+    }
+
+    fn verdict(&self, old: &ArrayUse, new: &ArrayUse, context: &UseContext<'_>) -> (UseVerdict, ShapeChange) {
+        let (layout, bounds) = (&self.layout(new), self.changes.bounds(&new.array));
+        let may_resize = context.resized_sets.contains(&new.operands.number);
+        let pair = UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize };
+        let shape = ShapeChange::new(pair);
+        let subscripts = context.moves_indices.then(|| self.subscript_verdict(pair, context));
+        let is_shared = new.role == UseKind::Equivalence && layout.moves_storage();
+        let verdict = subscripts
+            .filter(|verdict| verdict.class != UseClass::UpToDate)
+            .or_else(|| self.range_verdict(new, layout))
+            .or_else(|| {
+                is_shared.then(|| {
+                    UseVerdict::not_compared(format!("'{}' shares its storage, whose order has changed", new.name))
+                })
+            })
+            .or_else(|| shape.consumer_verdict(old, new, !self.statement().loops.is_empty()))
+            .unwrap_or_else(|| self.calls.verdict([context.old_unit, self.unit], [old, new], &shape));
+        (verdict, shape)
+    }
+
+    /// Classifies the subscripts of a use by their values. The text supplies the message and the repair if it agrees.
+    fn subscript_verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> UseVerdict {
+        let [old, new] = &[pair.old, pair.new]
+            .map(|array_use| ArrayUse { subscripts: array_use.values.clone(), ..array_use.clone() });
+        let (by_text, by_value) = (pair.verdict(), UsePair { old, new, ..pair }.verdict());
+        if pair.is_bounds() && by_text.class == UseClass::UpToDate {
+            return by_text;
+        }
+        let names = |array_use: &ArrayUse, renamings: &FxHashMap<String, String>| {
+            let subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
+            let texts =
+                Vec::from_iter(subscripts.map(|index| index.map(&|sum| renamed_sum(sum, renamings)).to_string()));
+            let names =
+                texts.iter().flat_map(|text| names_in(text)).filter(|name| name.starts_with(char::is_alphabetic));
+            FxHashSet::from_iter(names.map(str::to_owned))
+        };
+        let has_same_names =
+            || names(old, &context.loop_change.renamings).is_subset(&names(new, &FxHashMap::default()));
+        let is_doubtful = |dimension: usize| match by_value.class {
+            UseClass::UpToDate => pair.layout.bounds.get(dimension).is_some_and(|change| !is_zero(&change.shift)),
+            _ => pair.layout.moves_indices() && by_value.wrong_subscripts.iter().any(|(wrong, _)| *wrong == dimension),
+        };
+        let indices = new.subscripts.iter().flat_map(|subscripts| subscripts.iter()).enumerate();
+        let mut doubtful_indices = indices.filter(|(dimension, _)| !pair.is_bounds() && is_doubtful(*dimension));
+        let text = pair.new.text();
+        if let Some(value) = doubtful_indices.find_map(|(_, index)| self.changed_value(index, context)) {
+            UseVerdict::not_compared(format!("'{text}' depends on {value}, which may have changed with the layout"))
+        } else if by_text.class == UseClass::UnexplainedChange
+            && by_value.class != UseClass::UpToDate
+            && context.old.hash != self.statement().hash
+            && !self.changes.is_changed(&new.array)
+        {
+            // The old statement may be a sibling of the one that was rewritten.
+            UseVerdict::not_compared(format!("'{text}' may replace '{}' in a rewritten statement", pair.old.text()))
+        } else if by_value.class == by_text.class {
+            by_text
+        } else if by_value.class == UseClass::UpToDate || has_same_names() {
+            UseVerdict { repair: None, ..by_value }
+        } else if self.changes.is_changed(&new.array) {
+            UseVerdict::not_compared(format!("The subscripts of '{text}' are now computed in another way"))
+        } else {
+            by_text
+        }
+    }
+
+    /// Reports a use that may lie in the elements that its array has lost.
+    fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
+        let is_bounds = matches!(array_use.role, UseKind::Allocate | UseKind::Reshape);
+        let [_, bounds] = self.changes.bounds(&array_use.array).filter(|_| layout.is_resized() && !is_bounds)?;
+        let loops = self.loops.1.enclosing_loops(self.index);
+        // Returns the distance from each end of the dimension to the indices, in terms of the loops' bounds.
+        let clearances = |index: &SymbolicSubscript, bounds: &SymbolicSubscript| {
+            let index = match index {
+                SymbolicSubscript::Section(first, last, _) => {
+                    let last = last.clone().or_else(|| bounds.upper().cloned());
+                    SymbolicSubscript::Section(first.clone().or_else(|| Some(bounds.lower())), last, None)
+                }
+                index => index.clone(),
+            };
+            let range =
+                loops.iter().rev().fold(index, |index, around| swept_range(&index, &around.variable, &around.bounds));
+            let Some((first, last)) = range_ends(&range) else { return [None, None] };
+            [first.distance_from(&bounds.lower()), bounds.upper().and_then(|upper| upper.distance_from(last))]
+        };
+        let indices = array_use.subscripts.as_deref()?.iter().zip(array_use.values.as_deref()?);
+        for (dimension, ((index, value), (bounds, change))) in
+            indices.zip(bounds.iter().zip(&layout.bounds)).enumerate()
+        {
+            let (by_text, by_value) = (clearances(index, bounds), clearances(value, bounds));
+            for (end, growth) in change.growth.iter().enumerate().filter(|(_, growth)| !is_zero(growth)) {
+                // A condition may still exclude the indices that are outside.
+                let verb = match by_text[end].or(by_value[end]) {
+                    Some(..0) => "reaches",
+                    None if is_negative(growth) => "may reach",
+                    _ => continue,
+                };
+                let message = format!(
+                    "'{}' {verb} beyond the new bounds ({bounds}) of dimension {}",
+                    array_use.text(),
+                    dimension + 1
+                );
+                return Some(UseVerdict {
+                    wrong_subscripts: vec![(dimension, String::new())],
+                    ..UseVerdict::not_compared(message)
+                });
+            }
+        }
+        None
+    }
+
+    /// Classifies a use that has no old counterpart.
+    fn new_use_verdict(&self, array_use: &ArrayUse) -> UseVerdict {
+        let layout = self.changes.layout(&array_use.array, 0);
+        let is_whole = array_use.spanned_dimensions != 0 && array_use.role != UseKind::Allocate;
+        match &array_use.subscripts {
+            Some(subscripts) if layout.moves_indices() && subscripts.len() != layout.rank() => {
+                UseVerdict::new(UseClass::Stale, rank_mismatch_message(array_use, subscripts.len(), &layout))
+            }
+            _ if layout.moves_indices() || is_whole && layout.moves_storage() => {
+                UseVerdict::not_compared(format!("'{}' is a new use, so it cannot be compared", array_use.text()))
+            }
+            _ => self.range_verdict(array_use, &layout).unwrap_or_else(UseVerdict::up_to_date),
+        }
+    }
+
+    /// Checks that the operands of each array expression still conform.
+    fn check_conformity(&self, shapes: &[Option<ShapeChange>], verdicts: &mut [UseVerdict]) {
+        let uses = &self.statement().uses;
+        let mut first_operands = FxHashMap::default();
+        for (index, shape) in shapes.iter().enumerate() {
+            let Some(shape) = shape.as_ref().filter(|shape| shape.old_rank > 0) else { continue };
+            let (first, expected) =
+                *first_operands.entry((uses[index].operands.number, shape.old_rank)).or_insert((index, shape));
+            let Some(verdict) = expected.conformity(shape, [&uses[first], &uses[index]]).filter(|_| first != index)
+            else {
+                continue;
+            };
+            // Blame the operand that changed, unless it already has a worse verdict.
+            let culprit = if self.changes.is_changed(&uses[index].array) { index } else { first };
+            if verdict.class < verdicts[culprit].class {
+                verdicts[culprit] = verdict;
+            }
+        }
+    }
+
+    /// Reports an index in a new dimension that is a neighbour of the statement's own, such as `k+1` beside `k`. The
+    /// statement's own indices are those of its left side, and those with the smallest offset.
+    fn check_new_dimensions(&self, loops: &[&LoopBounds], verdicts: &mut [UseVerdict]) {
+        let uses = &self.statement().uses;
+        let offsets = |array_use: &'s ArrayUse| {
+            let subscripts = array_use.values.iter().flat_map(|values| values.iter()).enumerate();
+            subscripts.filter_map(|(dimension, subscript)| {
+                let SymbolicSubscript::Index(index) = subscript else { return None };
+                let counter = loops.iter().find(|around| is_offset_from(index, &around.variable))?;
+                Some((dimension, (&counter.variable, index.constant_term())))
+            })
+        };
+        let all_offsets: FxHashSet<_> = uses.iter().flat_map(offsets).map(|(_, offset)| offset).collect();
+        let target = uses.iter().find(|array_use| array_use.role == UseKind::Write);
+        for (array_use, verdict) in uses.iter().zip(verdicts).filter(|(_, verdict)| verdict.class == UseClass::UpToDate)
+        {
+            let added_dimensions = self.changes.layout(&array_use.array, 0).added_dimensions();
+            let is_neighbour = |&(dimension, own @ (counter, offset)): &(usize, (&Arc<str>, i64))| {
+                let is_nearer =
+                    |other: &(&Arc<str>, i64)| other.0 == counter && other.1.unsigned_abs() < offset.unsigned_abs();
+                let mut target_offsets =
+                    target.into_iter().filter(|&target| !std::ptr::eq(target, array_use)).flat_map(offsets);
+                added_dimensions.contains(&dimension)
+                    && all_offsets.iter().any(is_nearer)
+                    && !target_offsets.any(|(_, other)| other == own)
+            };
+            if let Some((dimension, _)) = offsets(array_use).find(is_neighbour) {
+                let message = format!(
+                    "'{}' differs from the rest of the statement in the new dimension {}",
+                    array_use.text(),
+                    dimension + 1
+                );
+                let wrong_subscripts = vec![(dimension, String::new())];
+                *verdict = UseVerdict { wrong_subscripts, ..UseVerdict::new(UseClass::UnexplainedChange, message) };
+            }
+        }
+    }
+}

@@ -1,0 +1,294 @@
+//! Decides whether the subscripts of one use of an array were updated correctly for the array's new dimensions.
+
+use std::borrow::Cow;
+
+use camfort_diagnostics::counts::counted;
+use rustc_hash::FxHashMap;
+
+use super::BoundsPair;
+use super::array_report::UseClass;
+use super::repair::NewSubscript;
+use crate::align::dimensions::{Growth, LayoutChange};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, plus_scaled, renamed_sum};
+use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
+
+/// The verdict on one use of an array.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct UseVerdict {
+    pub class: UseClass,
+    /// The message that explains the verdict. It is empty if the use was updated correctly.
+    pub message: String,
+    /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
+    pub wrong_subscripts: Vec<(usize, String)>,
+    /// The subscripts that a stale use needs, if all of them are known.
+    pub repair: Option<Vec<NewSubscript>>,
+}
+
+impl UseVerdict {
+    /// Creates a verdict that blames no subscript.
+    pub(super) fn new(class: UseClass, message: String) -> Self {
+        UseVerdict { class, message, wrong_subscripts: Vec::new(), repair: None }
+    }
+
+    pub(super) fn not_compared(message: String) -> Self {
+        UseVerdict::new(UseClass::NotCompared, message)
+    }
+
+    pub(super) fn up_to_date() -> Self {
+        UseVerdict::new(UseClass::UpToDate, String::new())
+    }
+}
+
+/// How the loops around a statement changed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LoopChange {
+    /// The new name of each loop variable that was renamed.
+    pub renamings: FxHashMap<String, String>,
+    /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
+    pub shift: FxHashMap<String, TextualSum>,
+}
+
+impl LoopChange {
+    /// Computes the change from the old loops to the new loops. Loops are matched by variable and bounds, then by
+    /// bounds, and then by variable. The variable comes first if the bounds name a dimension, which may have moved.
+    pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
+        let mut change = LoopChange::default();
+        let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
+        let criteria: [fn(&LoopBounds, &LoopBounds) -> bool; 4] = [
+            |old_loop, new_loop| old_loop == new_loop,
+            |old_loop, new_loop| old_loop.variable == new_loop.variable && names_dimension(old_loop),
+            |old_loop, new_loop| old_loop.bounds == new_loop.bounds,
+            |old_loop, new_loop| old_loop.variable == new_loop.variable,
+        ];
+        for is_match in criteria {
+            old_left.retain(|old_loop| {
+                let Some(position) = new_left.iter().position(|new_loop| is_match(old_loop, new_loop)) else {
+                    return true;
+                };
+                change.add(old_loop, new_left.remove(position));
+                false
+            });
+        }
+        change
+    }
+
+    fn add(&mut self, old_loop: &LoopBounds, new_loop: &LoopBounds) {
+        if old_loop.variable != new_loop.variable {
+            self.renamings.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
+        }
+        if let (
+            SymbolicSubscript::Section(Some(old_first), Some(old_last), step),
+            SymbolicSubscript::Section(Some(from_now), Some(to_now), step_now),
+        ) = (&*old_loop.bounds, &*new_loop.bounds)
+            && step == step_now
+            && let lower = minus(from_now, old_first)
+            && lower == minus(to_now, old_last)
+            && !is_zero(&lower)
+        {
+            self.shift.insert(new_loop.variable.to_string(), lower);
+        }
+    }
+
+    /// Returns the subscript that should replace `old`, in an array whose indices increased by `shift`.
+    fn expected_subscript(&self, old: &TextualSum, shift: &TextualSum) -> TextualSum {
+        let renamed_index = renamed_sum(old, &self.renamings);
+        self.shift.iter().fold(plus_scaled(&renamed_index, 1, shift), |index, (variable, loop_shift)| {
+            plus_scaled(&index, renamed_index.coefficient(variable).saturating_neg(), loop_shift)
+        })
+    }
+}
+
+/// Returns whether the bounds of a loop refer to a dimension of an array, as `size(a, 2)` does.
+fn names_dimension(loop_bounds: &LoopBounds) -> bool {
+    names_in(&loop_bounds.bounds.to_string()).any(|name| matches!(name, "size" | "lbound" | "ubound"))
+}
+
+/// The old and new version of an array use, with the change to the array's dimensions.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct UsePair<'s> {
+    pub old: &'s ArrayUse,
+    pub new: &'s ArrayUse,
+    pub layout: &'s LayoutChange,
+    /// The old and new bounds of the array's declaration or allocations, where they are known.
+    pub bounds: Option<BoundsPair<'s>>,
+    /// How the loops around the use changed.
+    pub loop_change: &'s LoopChange,
+    /// Whether a section may have other bounds, because it is combined with an array that was resized. Conformity then
+    /// decides.
+    pub may_resize: bool,
+}
+
+impl<'s> UsePair<'s> {
+    /// Classifies the subscripts of a use. A whole array counts as a section of all its elements.
+    pub(super) fn verdict(self) -> UseVerdict {
+        let (layout, new) = (self.layout, self.new);
+        if self.old.subscripts.is_none() && new.subscripts.is_none() {
+            return UseVerdict::up_to_date();
+        }
+        let (old_subscripts, new_subscripts) = (self.old_subscripts(), self.new_subscripts());
+        if new_subscripts.len() != layout.rank() && (layout.is_known || layout.rank() != layout.old_rank) {
+            let message = rank_mismatch_message(new, new_subscripts.len(), layout);
+            let is_old = new_subscripts.len() == layout.old_rank;
+            return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, message);
+        }
+        if !layout.is_known {
+            return UseVerdict::not_compared(format!(
+                "The old dimensions of '{}' cannot be matched to the new ones",
+                new.name
+            ));
+        }
+        if old_subscripts.len() != layout.old_rank {
+            return UseVerdict::not_compared(format!(
+                "'{}' had {} before",
+                new.name,
+                counted(old_subscripts.len(), "subscript")
+            ));
+        }
+        if self.is_bounds() && self.bounds.is_some_and(|[_, new_bounds]| *new_subscripts == *new_bounds) {
+            return UseVerdict::up_to_date();
+        }
+        let verdict = self.compare(&old_subscripts, &new_subscripts);
+        if verdict.class != UseClass::UpToDate && new.subscripts.is_none() {
+            return UseVerdict::not_compared(format!(
+                "'{}' is now used as a whole array, but had subscripts before",
+                new.name
+            ));
+        }
+        verdict
+    }
+
+    /// Returns whether the list after the name holds bounds or extents, and not subscripts.
+    pub(super) fn is_bounds(self) -> bool {
+        matches!(self.old.role, UseKind::Allocate | UseKind::Reshape)
+    }
+
+    fn old_subscripts(self) -> Cow<'s, [SymbolicSubscript]> {
+        subscripts_of(self.old, self.layout.old_rank)
+    }
+
+    fn new_subscripts(self) -> Cow<'s, [SymbolicSubscript]> {
+        subscripts_of(self.new, self.layout.rank())
+    }
+
+    /// Returns the subscript that a current dimension should have, or `None` if the dimension is new.
+    fn expected_subscript(self, dimension: usize) -> Option<SymbolicSubscript> {
+        let old = self.old_subscripts().get((*self.layout.old_dimensions.get(dimension)?)?)?.clone();
+        let shift = &self.layout.bounds[dimension].shift;
+        Some(match self.old.role {
+            UseKind::Reshape => old,
+            UseKind::Allocate if !is_zero(shift) => {
+                SymbolicSubscript::Section(Some(old.lower()), old.upper().cloned(), None)
+                    .map(&|bound| plus_scaled(bound, 1, shift))
+            }
+            UseKind::Allocate => old,
+            _ => old.map(&|index| self.loop_change.expected_subscript(index, shift)),
+        })
+    }
+
+    /// Returns the number of elements that the section in a current dimension gained at each end, or `None` if that is
+    /// unknown.
+    pub(super) fn growth(self, dimension: usize) -> Option<Growth> {
+        use SymbolicSubscript::Section;
+        let change = self.layout.bounds.get(dimension)?;
+        let (expected, new) = (self.expected_subscript(dimension)?, self.new_subscripts().get(dimension)?.clone());
+        let (Section(old_first, old_last, old_stride), Section(first, last, stride)) = (&expected, &new) else {
+            return (expected == new).then(Growth::default);
+        };
+        let ends = |version: usize, dimension: usize| {
+            let bounds = self.bounds?[version].get(dimension)?;
+            Some([bounds.lower(), bounds.upper()?.clone()])
+        };
+        let (old_ends, new_ends) = (ends(0, self.layout.old_dimensions[dimension]?), ends(1, dimension));
+        let gain = |end: usize, old: &Option<TextualSum>, new: &Option<TextualSum>| {
+            if old.is_none() && new.is_none() {
+                return Some(change.growth[end].clone());
+            }
+            let old = old.clone().or_else(|| Some(plus_scaled(&old_ends.as_ref()?[end], 1, &change.shift)))?;
+            let new = new.clone().or_else(|| Some(new_ends.as_ref()?[end].clone()))?;
+            Some(if end == 0 { minus(&old, &new) } else { minus(&new, &old) })
+        };
+        let growth = [gain(0, old_first, first)?, gain(1, old_last, last)?];
+        (old_stride == stride && (stride.is_none() || growth.iter().all(is_zero))).then_some(growth)
+    }
+
+    fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
+        let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
+        let is_wrong = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
+            (Some(expected), new) if expected == new => false,
+            (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Section(..)) if !self.is_bounds() => {
+                !self.may_resize && self.growth(dimension) != Some(Growth::default())
+            }
+            (expected, _) => expected.is_some(),
+        };
+        let differing_dimensions: Vec<usize> = (0..new_subscripts.len()).filter(is_wrong).collect();
+        if differing_dimensions.is_empty() {
+            return UseVerdict::up_to_date();
+        }
+        let subscript_texts: Vec<String> = expected
+            .iter()
+            .map(|subscript| subscript.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string))
+            .collect();
+        let expected_text = format!("{}({})", self.new.name, subscript_texts.join(","));
+        let rename = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
+        // Every old subscript is still in its old position.
+        let is_in_old_order = old.iter().zip(new_subscripts).all(|(old, new)| old == new || rename(old) == *new);
+        // The only differences are subscripts that should have shifted and did not.
+        let is_unshifted = |&dimension: &usize| {
+            !is_zero(&self.layout.bounds[dimension].shift)
+                && self.layout.old_dimensions[dimension]
+                    .is_some_and(|old_dimension| rename(&old[old_dimension]) == new_subscripts[dimension])
+        };
+        let is_old = is_in_old_order && old.len() <= new_subscripts.len() && self.layout.moves_indices()
+            || differing_dimensions.iter().all(is_unshifted);
+        let text = self.new.text();
+        // The variable in a shift may have another name or value here.
+        let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
+        let (class, message) = if differing_dimensions.iter().any(has_unknown_shift) {
+            (
+                UseClass::NotCompared,
+                format!("The indices of '{text}' shift by a variable, which may require '{expected_text}'"),
+            )
+        } else if is_old {
+            (UseClass::Stale, format!("'{text}' was not updated: the new layout requires '{expected_text}'"))
+        } else {
+            let message = format!("'{text}' was '{}', so the new layout requires '{expected_text}'", self.old.text());
+            (UseClass::UnexplainedChange, message)
+        };
+        let label = |dimension: usize| (dimension, format!("expected '{}'", subscript_texts[dimension]));
+        let wrong_subscripts = differing_dimensions.into_iter().map(label).collect();
+        let repair = self.repair(new_subscripts, &expected, is_in_old_order).filter(|_| class == UseClass::Stale);
+        UseVerdict { class, message, wrong_subscripts, repair }
+    }
+
+    /// Derives each expected subscript from a present one, by moving or shifting it.
+    fn repair(
+        self,
+        new_subscripts: &[SymbolicSubscript],
+        expected: &[Option<SymbolicSubscript>],
+        is_in_old_order: bool,
+    ) -> Option<Vec<NewSubscript>> {
+        let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
+            let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
+            let (current_subscript, expected) = (new_subscripts.get(position)?, expected.as_ref()?);
+            if current_subscript == expected {
+                return Some(NewSubscript { stale_position: position, shifted_text: None });
+            }
+            // The expected text comes from the old version, and has lost the blanks of any character constant.
+            let text = expected.to_string();
+            let is_valid = self.loop_change.renamings.is_empty() && !text.contains(['\'', '"']);
+            is_valid.then_some(NewSubscript { stale_position: position, shifted_text: Some(text) })
+        };
+        expected.iter().enumerate().map(subscript).collect()
+    }
+}
+
+/// Returns the subscripts of a use, with `:` in each dimension of a whole array.
+fn subscripts_of(array_use: &ArrayUse, rank: usize) -> Cow<'_, [SymbolicSubscript]> {
+    array_use.subscripts.as_deref().map_or_else(|| vec![SymbolicSubscript::WHOLE; rank].into(), Cow::Borrowed)
+}
+
+/// Returns the message for a use whose number of subscripts differs from the array's rank.
+pub(super) fn rank_mismatch_message(array_use: &ArrayUse, subscripts: usize, layout: &LayoutChange) -> String {
+    let number = counted(subscripts, "subscript");
+    format!("'{}' has {number}, but the array now has rank {}", array_use.text(), layout.rank())
+}

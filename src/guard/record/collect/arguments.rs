@@ -1,0 +1,155 @@
+//! Collects the array uses in the arguments of procedures.
+
+use std::sync::Arc;
+
+use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind};
+use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
+use camfort_syntax::visit::{Access, Visitor, walk_argument};
+use camfort_syntax::{Argument, Part, Reference, StatementId};
+
+use super::{UseCollector, last_list, reference_span};
+use crate::record::units::FileRecorder;
+use crate::snapshot::affine::sum_of;
+use crate::snapshot::{MentionKind, UseKind};
+
+impl<'t> UseCollector<'_, 't> {
+    /// Visits the arguments of a procedure that is not intrinsic.
+    pub(super) fn collect_call(&mut self, procedure: &Arc<str>, symbol: Option<SymbolId>, part: &'t Part) {
+        let (recorder, names) = (self.recorder, &self.recorder.tree.names);
+        let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
+        let interface: Option<&ProcedureInterface> = kind.and_then(|kind| kind.interface()).map(AsRef::as_ref);
+        let arguments = part.lists.iter().flat_map(|list| &list.items);
+        if interface.is_some_and(|interface| interface.is_elemental && interface.is_pure)
+            || matches!(kind, Some(SymbolKind::StatementFunction { .. }))
+        {
+            return self.collect_operands(arguments, interface.is_some_and(|interface| interface.result.is_none()));
+        }
+        let array_result =
+            interface.and_then(|interface| interface.result.as_ref()).filter(|result| result.shape.is_some());
+        if let Some(result) = array_result {
+            self.mention(MentionKind::FunctionResult, &format!("{procedure}::{}", result.name), part.name.span);
+        }
+        // A function without an explicit interface returns a scalar.
+        let is_external =
+            matches!(kind, Some(SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure));
+        self.operands().has_unknown_shape |= array_result.is_some() || interface.is_none() && !is_external;
+        for (index, argument) in arguments.enumerate() {
+            let dummy = interface.and_then(|interface| interface.dummy_for(argument, index, names));
+            let is_scalar = dummy.is_some_and(|dummy| dummy.shape.is_none());
+            let kind = match is_scalar {
+                true => UseKind::Sequence,
+                false => UseKind::Argument(Arc::clone(procedure), argument_position(recorder, index, argument)),
+            };
+            self.consume(kind, |collector| {
+                walk_argument(collector, argument, Access::Read);
+                if collector.operands().has_unknown_shape && !is_scalar {
+                    collector.mention(MentionKind::Procedure, procedure, argument.span);
+                }
+            });
+        }
+    }
+
+    /// Visits a structure constructor. An allocatable or pointer component takes the bounds of its value.
+    pub(super) fn collect_constructor(&mut self, part: &'t Part) {
+        self.mention(MentionKind::Constructor, self.recorder.text(part.name.name), part.name.span);
+        for argument in part.lists.iter().flat_map(|list| &list.items) {
+            self.consume(UseKind::Sequence, |collector| {
+                collector.operands().shares_bounds = true;
+                walk_argument(collector, argument, Access::Read);
+            });
+        }
+    }
+
+    /// Visits the arguments of an elemental procedure. Those of a function are operands of the enclosing expression.
+    fn collect_operands(&mut self, arguments: impl Iterator<Item = &'t Argument>, is_subroutine: bool) {
+        let outer_consumer = self.consumer.clone();
+        self.consumer.is_operand = true;
+        if is_subroutine {
+            self.consumer.kind = UseKind::Read;
+        }
+        arguments.filter_map(Argument::expression).for_each(|value| self.expression(value, Access::Read));
+        self.consumer = outer_consumer;
+    }
+
+    /// Visits a reference to an intrinsic procedure. If the call names one dimension of an array, as `size(a, 2)` does,
+    /// the recorded use includes that dimension.
+    pub(super) fn collect_intrinsic(&mut self, function: &'static Intrinsic, call: &'t Reference) {
+        let (recorder, name) = (self.recorder, self.recorder.texts.intern(function.name));
+        let Some(list) = last_list(call) else { return };
+        if matches!(function.shape, ResultShape::Elemental | ResultShape::Sequence) {
+            self.operands().shares_bounds |= function.name == "move_alloc";
+            return self.collect_operands(list.items.iter(), intrinsics::function(function.name).is_none());
+        }
+        let dimension =
+            function.argument("dim", list, &recorder.tree.names).filter(|_| function.shape != ResultShape::Spread);
+        let dimension = dimension.filter(|&value| !recorder.context(self.id).is_array(value));
+        let number = dimension.map(|value| {
+            sum_of(value, &recorder.tree.names).as_constant().and_then(|number| u32::try_from(number).ok())
+        });
+        // The dimension number may need to change, so it is compared and not used for matching.
+        self.masked_spans.extend(dimension.filter(|_| number.flatten().is_some()).map(|value| value.span));
+        let is_shift = function.shape == ResultShape::Shifted;
+        let is_operand = is_shift && self.consumer.kind == UseKind::Read;
+        let kind = match number {
+            _ if is_shift && !is_operand => UseKind::Argument(name, recorder.texts.intern("")),
+            Some(number) => UseKind::Inquiry(name, number.unwrap_or(0)),
+            None if is_shift => UseKind::Inquiry(name, 1),
+            None => UseKind::Argument(name, recorder.texts.intern("")),
+        };
+        let is_scalar = match function.shape {
+            ResultShape::Reduction => dimension.is_none(),
+            ResultShape::Bounds => dimension.is_some(),
+            shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
+        };
+        self.operands().has_unknown_shape |= !is_scalar && !is_operand;
+        let (first_use, outer_operands) = (self.uses.len(), self.consumer.operands);
+        self.consume(kind, |collector| {
+            if is_operand {
+                collector.consumer.operands = outer_operands;
+            }
+            // The arguments of the other intrinsics need not conform.
+            let is_conforming =
+                matches!(function.shape, ResultShape::Reduction | ResultShape::Location | ResultShape::Shifted);
+            for value in list.items.iter().filter_map(Argument::expression) {
+                if is_conforming || function.name == "dot_product" {
+                    collector.consumer.is_operand = true;
+                    collector.expression(value, Access::Read);
+                } else {
+                    collector.consume_value(collector.consumer.kind.clone(), value);
+                }
+            }
+        });
+        if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
+            self.uses[first_use].nested_text = Some(self.text(reference_span(call)));
+        }
+    }
+}
+
+/// Returns the name of the procedure that a reference may call, unless it is intrinsic. A type-bound procedure, whose
+/// target depends on the type, starts with `%`.
+pub(crate) fn callee_name(
+    file: &FileRecorder<'_>,
+    id: StatementId,
+    reference: &Reference,
+    access: Access,
+) -> Option<Arc<str>> {
+    let (last, parents) = reference.parts.split_last().filter(|(last, _)| !last.lists.is_empty())?;
+    let symbol = file.resolved.symbol_at(id, last.name.name).filter(|_| parents.is_empty());
+    let is_call = match access {
+        Access::Called => {
+            !symbol.is_some_and(|symbol| matches!(file.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
+        }
+        _ => matches!(
+            file.resolved.classify(file.tree, id, reference).last(),
+            Some(PartClass::Function | PartClass::StatementFunction | PartClass::Unknown)
+        ),
+    };
+    let prefix = if parents.is_empty() { "" } else { "%" };
+    is_call.then(|| file.texts.intern(format!("{prefix}{}", file.text(last.name.name))))
+}
+
+/// Returns the keyword of an actual argument, or else its position from 1.
+pub(crate) fn argument_position(file: &FileRecorder<'_>, index: usize, argument: &Argument) -> Arc<str> {
+    file.texts
+        .intern(argument.keyword.map_or_else(|| (index + 1).to_string(), |keyword| file.text(keyword.name).to_owned()))
+}

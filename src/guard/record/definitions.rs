@@ -1,0 +1,200 @@
+//! Records the definitions of the variables that may be integers, so that an edit of an index can be detected.
+
+use std::sync::Arc;
+
+use camfort_semantics::flow::assignment_of;
+use camfort_semantics::names::{PartClass, TypeCategory};
+use camfort_source::Span;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
+use camfort_syntax::*;
+
+use super::collect::{argument_position, callee_name, reference_span};
+use super::units::FileRecorder;
+use crate::snapshot::affine::text_of;
+use crate::snapshot::{IntegerDefinition, LoopBounds, Target, plain_name};
+
+/// Returns the definitions in a statement, given its loops and the spans of its subscripts.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the visitor finds the definitions in all other statements")]
+pub(super) fn integer_definitions(
+    file: &FileRecorder<'_>,
+    id: StatementId,
+    loops: &[LoopBounds],
+    masked_spans: &[Span],
+) -> Vec<IntegerDefinition> {
+    let (names, statement) = (&file.tree.names, &file.tree.statements[id]);
+    let mut recorder = DefinitionRecorder { file, id, masked_spans, definitions: Vec::new() };
+    for LoopBounds { variable, bounds } in loops {
+        recorder.add(names.get(variable).and_then(|name| recorder.variable(name)), || bounds.to_string());
+    }
+    match &statement.kind {
+        StatementKind::TypeDeclaration(declaration) => {
+            for entity in declaration.entities.iter().filter(|entity| entity.initial.is_some()) {
+                recorder.define(entity.name.name, entity.span);
+            }
+        }
+        StatementKind::Parameter(constants) => {
+            constants.iter().for_each(|(name, value)| recorder.define(name.name, value.span))
+        }
+        StatementKind::Enumerator(constants) => {
+            constants.iter().for_each(|(name, _)| recorder.define(name.name, statement.span))
+        }
+        StatementKind::Associate(associations) => {
+            for Association { name, selector, .. } in associations {
+                recorder.add(Some(Target::Local(file.texts.intern(file.text(name.name)))), || text_of(selector, names));
+            }
+        }
+        StatementKind::Use { items, .. } => {
+            items
+                .iter()
+                .filter_map(UseItem::renaming)
+                .for_each(|(local, remote)| recorder.define(local.name, remote.span));
+        }
+        StatementKind::Common(groups) => {
+            for NamedGroup { name, entities } in groups {
+                let block = format!("${}", name.map_or("", |name| file.text(name.name)));
+                for member in entities.iter().map(|entity| entity.name.name) {
+                    let target = recorder.variable(member);
+                    let block_target = target.as_ref().map(|_| Target::Global(file.texts.intern(&*block)));
+                    recorder.add(block_target, || file.text(member).to_owned());
+                    recorder.add(target, || block.clone());
+                }
+            }
+        }
+        StatementKind::If { condition, .. }
+        | StatementKind::IfThen(condition)
+        | StatementKind::ElseIf(condition, _) => recorder.restrict(condition, condition.span),
+        StatementKind::Case { .. } => {
+            let header = file.tree.constructs_around(id).next().and_then(|construct| construct.headers.first());
+            if let Some(StatementKind::SelectCase(selector)) = header.map(|&id| &file.tree.statements[id].kind) {
+                recorder.restrict(selector, statement.span);
+            }
+        }
+        _ => {}
+    }
+    walk_expressions(names, &statement.kind, &mut |expression| {
+        if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
+            recorder
+                .define(implied_do.variable.name, Span::new(implied_do.lower.span.start, implied_do.upper.span.end));
+        }
+    });
+    walk_references(names, &statement.kind, &mut |reference, access| recorder.record_reference(reference, access));
+    recorder.definitions
+}
+
+struct DefinitionRecorder<'r, 't> {
+    file: &'r FileRecorder<'t>,
+    id: StatementId,
+    masked_spans: &'r [Span],
+    definitions: Vec<IntegerDefinition>,
+}
+
+impl DefinitionRecorder<'_, '_> {
+    fn add(&mut self, target: Option<Target>, text: impl FnOnce() -> String) {
+        self.definitions
+            .extend(target.map(|target| IntegerDefinition { target, text: self.file.texts.intern(text()) }));
+    }
+
+    /// Records that the text in a span determines a variable.
+    fn define(&mut self, name: Name, span: Span) {
+        self.add_span(self.variable(name), span);
+    }
+
+    /// Records that the text in a span restricts the scalars in an expression, except those in subscripts.
+    fn restrict(&mut self, expression: &Expression, span: Span) {
+        walk_subexpressions(expression, &mut |operand| {
+            let name = as_reference(operand).and_then(Reference::as_name);
+            let is_masked = || self.masked_spans.iter().any(|mask| mask.encloses(operand.span));
+            if let Some(name) = name.filter(|name| self.variable(name.name).is_some() && !is_masked()) {
+                self.add_span(Some(Target::Tested(self.file.texts.intern(self.file.text(name.name)))), span);
+            }
+        });
+    }
+
+    /// Records that a structure constructor determines the components of its type.
+    fn define_components(&mut self, constructor: &Reference) {
+        let FileRecorder { tree, resolved, .. } = *self.file;
+        let type_ = resolved.type_of(tree, self.id, constructor).and_then(|type_| type_.derived());
+        for component in type_.into_iter().flat_map(|id| resolved.ancestors(id)).flat_map(|table| &table.components) {
+            let is_integer = component.type_.is_some_and(|type_| type_.is_integer());
+            let target = is_integer.then(|| Target::Global(self.file.texts.intern(format!("%{}", component.name))));
+            self.add_span(target, reference_span(constructor));
+        }
+    }
+
+    fn add_span(&mut self, target: Option<Target>, span: Span) {
+        let DefinitionRecorder { file, id, masked_spans, .. } = *self;
+        self.add(target, || {
+            let masks = [masked_spans, &[Span::new(0, span.start), Span::new(span.end, u32::MAX)]].concat();
+            String::from_utf8_lossy(&file.unmasked_text(id, masks)).to_ascii_lowercase()
+        });
+    }
+
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the access mode shows what any other statement defines")]
+    fn record_reference(&mut self, reference: &Reference, access: Access) {
+        let (file, statement) = (self.file, &self.file.tree.statements[self.id]);
+        let is_defined = match statement.kind.executed_statement() {
+            StatementKind::PointerAssignment { .. } | StatementKind::Equivalence(_) => true,
+            StatementKind::Allocate { options, .. } => access == Access::Allocated && !options.is_empty(),
+            kind => access == Access::Initialized || access == Access::Assigned && assignment_of(kind).is_some(),
+        };
+        if is_defined {
+            self.add_span(self.designator(reference), statement.span);
+        }
+        if file.resolved.classify(file.tree, self.id, reference).last() == Some(&PartClass::StructureConstructor) {
+            self.define_components(reference);
+        }
+        let Some(procedure) = callee_name(file, self.id, reference, access) else { return };
+        let arguments = reference.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
+        for (index, argument) in arguments.enumerate() {
+            let Some(value) = argument.expression() else { continue };
+            if file.context(self.id).type_of(value).is_some_and(|type_| type_.category != TypeCategory::Integer) {
+                continue;
+            }
+            let variable = if let ExpressionKind::Reference(actual) = &value.kind { Some(actual) } else { None };
+            let output = variable.and_then(|variable| self.designator(variable)).map(Box::new);
+            let target =
+                Some(Target::Argument(Arc::clone(&procedure), argument_position(file, index, argument), output));
+            match variable.and_then(Reference::as_name) {
+                Some(name) => self.add(target, || file.text(name.name).to_owned()),
+                None => self.add_span(target, variable.map_or(value.span, reference_span)),
+            }
+        }
+    }
+
+    fn designator(&self, reference: &Reference) -> Option<Target> {
+        let type_ = self.file.resolved.type_of(self.file.tree, self.id, reference);
+        match reference.parts.as_slice() {
+            [part] => self.variable(part.name.name),
+            [.., part] if type_.is_none_or(|type_| type_.is_integer()) => Some(self.component(part.name.name)),
+            _ => None,
+        }
+    }
+
+    fn component(&self, name: Name) -> Target {
+        Target::Global(self.file.texts.intern(format!("%{}", self.file.text(name))))
+    }
+
+    /// Returns the variable with a name, unless it cannot be an integer.
+    fn variable(&self, name: Name) -> Option<Target> {
+        let (file, text) = (self.file, self.file.texts.intern(self.file.text(name)));
+        if file.defined_type(self.id).is_some() {
+            return Some(self.component(name));
+        }
+        let id = file.resolved.symbol_at(self.id, name)?;
+        let symbol = file.resolved.symbol(id);
+        if !symbol.is_doubtful && symbol.type_.is_some_and(|type_| !type_.is_integer()) {
+            return None;
+        }
+        let unit = file.tree.unit_path(file.tree.unit_of[self.id]?);
+        Some(if symbol.is_result {
+            Target::Global(file.texts.intern(plain_name(&unit)))
+        } else if symbol.use_associated || symbol.in_common || symbol.is_doubtful {
+            Target::Global(text)
+        } else if file.array_name(id).starts_with(&(unit + "::")) {
+            Target::Local(text)
+        } else {
+            Target::Host(text)
+        })
+    }
+}

@@ -1,0 +1,145 @@
+//! The conditions around a statement. A test of a loop counter, such as `if (k > 1)`, narrows the counter's range.
+
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_semantics::flow::FlowPosition;
+use camfort_syntax::forms::unparenthesised;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
+use rustc_hash::FxHashMap;
+
+use super::values::{UnitValues, as_counter};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, plus_scaled, shifted, text_of};
+use crate::snapshot::footprints::{contiguous_union, range_ends, triplet};
+
+/// The number of enclosing constructs, and of branches in each, that identify a region.
+const MAX_CONTEXT: usize = 16;
+/// The number of attempts to express a condition as a range, which is enough for four boundary rows in any order.
+const MAX_PASSES: usize = 4;
+
+/// The conditions under which a statement is executed.
+#[derive(Default)]
+pub(super) struct GuardedRegion {
+    /// The ranges of the counters that the conditions restrict.
+    narrowed_ranges: FxHashMap<usize, SymbolicSubscript>,
+    pub conditions_hash: u64,
+    /// A hash of the conditions that restrict no range, or 0 if there are none.
+    pub residual_hash: u64,
+}
+
+impl GuardedRegion {
+    pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Self {
+        let (tree, id) = (values.file.tree, values.flow.statements[position]);
+        let (mut region, mut conjuncts) = (GuardedRegion::default(), Vec::new());
+        let enclosing_constructs = tree.construct_ids_around(id);
+        for construct in enclosing_constructs.take(MAX_CONTEXT).collect::<Vec<_>>().into_iter().rev() {
+            let headers = &tree.constructs[construct].headers;
+            let preceding_headers = &headers[..headers.partition_point(|&header| header < id)];
+            for header in &preceding_headers[preceding_headers.len().saturating_sub(MAX_CONTEXT)..] {
+                let (statement, is_taken) = (&tree.statements[*header], preceding_headers.last() == Some(header));
+                let Some(header_position) = values.flow.position(*header) else { continue };
+                if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
+                    add_conjuncts(&mut conjuncts, header_position, condition, is_taken);
+                } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
+                    region.add_condition(&values.context(header_position).text(statement.span), false);
+                }
+            }
+        }
+        if let StatementKind::If { condition, .. } = &tree.statements[id].kind {
+            add_conjuncts(&mut conjuncts, position, condition, true);
+        }
+        // A test such as `k /= n-1` narrows the range only after `k /= n` has done so.
+        for pass in 1..=MAX_PASSES {
+            conjuncts.retain(|&(test_position, condition, is_true)| {
+                let narrowed_range = region.restricted_range(values, test_position, condition, is_true);
+                let is_postponed = narrowed_range.is_none() && pass < MAX_PASSES;
+                if !is_postponed {
+                    region.add_condition(
+                        &format!("{is_true} {}", text_of(condition, &tree.names)),
+                        narrowed_range.is_some(),
+                    );
+                }
+                region.narrowed_ranges.extend(narrowed_range);
+                is_postponed
+            });
+        }
+        region
+    }
+
+    /// Returns the values that a counter takes in the region.
+    pub(super) fn range<'r>(&'r self, values: &'r UnitValues<'_>, counter: usize) -> Option<&'r SymbolicSubscript> {
+        self.narrowed_ranges.get(&counter).or_else(|| Some(&values.counters.get(counter)?.range))
+    }
+
+    /// Adds a condition to the hashes, which do not depend on the order of the conditions.
+    fn add_condition(&mut self, condition: &str, is_in_range: bool) {
+        let hash = fnv1a(condition.as_bytes()) as u64;
+        self.conditions_hash = self.conditions_hash.wrapping_add(hash);
+        self.residual_hash = self.residual_hash.wrapping_add(if is_in_range { 0 } else { hash });
+    }
+
+    /// Returns the counter that a comparison restricts, with the range that remains.
+    fn restricted_range(
+        &self,
+        values: &UnitValues<'_>,
+        position: FlowPosition,
+        comparison: &Expression,
+        is_true: bool,
+    ) -> Option<(usize, SymbolicSubscript)> {
+        use BinaryOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
+        let ExpressionKind::Binary(operations) = &unparenthesised(comparison).kind else { return None };
+        if is_true && operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Or) {
+            let mut alternatives =
+                operations.operands().map(|operand| self.restricted_range(values, position, operand, true));
+            let (counter, first) = alternatives.next()??;
+            let union = alternatives.try_fold(first, |union, alternative| {
+                contiguous_union(&union, &alternative.filter(|restriction| restriction.0 == counter)?.1)
+            });
+            return Some((counter, union?));
+        }
+        let [(operator, right)] = operations.rest.as_slice() else { return None };
+        let difference =
+            plus_scaled(&values.evaluate(position, &operations.first), -1, &values.evaluate(position, right));
+        let (atom, sign) = difference.terms().max_by_key(|(atom, _)| as_counter(atom))?;
+        let counter = as_counter(atom).filter(|_| operator.is_relational() && matches!(sign, 1 | -1))?;
+        let limit = plus_scaled(&TextualSum::atom(atom.clone()), -sign, &difference);
+        let range = self.range(values, counter)?;
+        let (lower, upper) = range_ends(range)?;
+        let allows_less = matches!(operator, Less | LessEqual | NotEqual) == is_true;
+        let allows_greater = matches!(operator, Greater | GreaterEqual | NotEqual) == is_true;
+        let gap = i64::from(matches!(operator, Equal | LessEqual | GreaterEqual) != is_true);
+        let (allows_below, allows_above) =
+            if sign > 0 { (allows_less, allows_greater) } else { (allows_greater, allows_less) };
+        let (cut_below, cut_above) = if !allows_below && !allows_above {
+            return Some((counter, SymbolicSubscript::Index(limit)));
+        } else if allows_below && allows_above && lower == upper {
+            // The failed tests for other boundary rows say nothing more about this row.
+            return Some((counter, range.clone()));
+        } else if allows_above && (!allows_below || limit == *lower) {
+            (shifted(&limit, gap).distance_from(lower)?.max(0), 0)
+        } else if !allows_above || limit == *upper {
+            (0, upper.distance_from(&shifted(&limit, -gap))?.max(0))
+        } else {
+            return None;
+        };
+        Some((counter, triplet(shifted(lower, cut_below), shifted(upper, -cut_above), None)))
+    }
+}
+
+/// Splits a condition into the tests that it implies, each with its position and its truth value.
+fn add_conjuncts<'t>(
+    conjuncts: &mut Vec<(FlowPosition, &'t Expression, bool)>,
+    position: FlowPosition,
+    condition: &'t Expression,
+    is_true: bool,
+) {
+    let (condition, connective) =
+        (unparenthesised(condition), if is_true { BinaryOperator::And } else { BinaryOperator::Or });
+    if let ExpressionKind::Unary(UnaryOperator::Not, operand) = &condition.kind {
+        add_conjuncts(conjuncts, position, operand, !is_true);
+    } else if let ExpressionKind::Binary(operations) = &condition.kind
+        && operations.rest.iter().all(|(operator, _)| *operator == connective)
+    {
+        operations.operands().for_each(|operand| add_conjuncts(conjuncts, position, operand, is_true));
+    } else {
+        conjuncts.push((position, condition, is_true));
+    }
+}

@@ -1,0 +1,78 @@
+//! Records the names in directives and on the lines that no configuration compiles.
+
+use camfort_project::workspace::FileView;
+use camfort_source::{LineRole, Span, is_name_byte, line_role};
+use camfort_syntax::{StatementKind, Tree, UseItem};
+use rustc_hash::FxHashMap;
+
+use super::units::FileRecorder;
+use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
+
+/// Adds the words on the lines that are not part of any statement to their units. `views` are the configurations of one
+/// file, the primary one first.
+pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnapshot]) {
+    for view in views {
+        let (tree, texts) = (view.tree(), view.texts());
+        let inactive_spans = tree.source.inactive_spans.iter().filter(|_| view.configuration().is_primary());
+        let root = texts.root();
+        let lines = inactive_spans
+            .filter(|&&span| texts.is_in_root(span))
+            .flat_map(|span| root.line_at(span.start)..=root.line_at(span.end.saturating_sub(1)))
+            .filter(|&line| line_role(root.line(line), tree.source.form) == LineRole::Code)
+            .filter(|&line| !views.iter().any(|view| view.is_active(&root.path, line)));
+        let code = lines.map(|line| {
+            let length = root.line(line).iter().take_while(|&&byte| byte != b'!').count() as u32;
+            (Span::new(root.line_start(line), root.line_start(line) + length), MentionKind::Uncompiled)
+        });
+        let directives = tree.source.directives.iter().map(|directive| (directive.span, MentionKind::Directive));
+        let (recorder, renamings) = (FileRecorder::new(tree, view.names()), use_renamings(tree));
+        let own_statements: Vec<_> =
+            tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span)).collect();
+        for (span, kind) in code.chain(directives) {
+            let count = own_statements.partition_point(|(_, statement)| statement.span.start < span.start);
+            let unit = own_statements.get(count.saturating_sub(1)).and_then(|&(id, _)| tree.unit_of[id]);
+            let name = unit.map(|unit| tree.unit_path(unit));
+            if let Some(unit) = units.iter_mut().find(|unit| Some(&unit.name) == name.as_ref()) {
+                unit.mentions.extend(words(&recorder, &renamings, span, kind));
+            }
+        }
+    }
+}
+
+/// Maps each local name that a USE statement introduces to the name in the module.
+fn use_renamings(tree: &Tree) -> FxHashMap<&str, &str> {
+    let mut renamings = FxHashMap::default();
+    for statement in &tree.statements {
+        let StatementKind::Use { items, .. } = &statement.kind else { continue };
+        for (local, remote) in items.iter().filter_map(UseItem::renaming) {
+            renamings.insert(tree.names.text(local.name), tree.names.text(remote.name));
+        }
+    }
+    renamings
+}
+
+/// Returns a mention for each name in a span. In a directive, only the names with subscripts count.
+fn words(
+    recorder: &FileRecorder<'_>,
+    renamings: &FxHashMap<&str, &str>,
+    span: Span,
+    kind: MentionKind,
+) -> Vec<Mention> {
+    let text = recorder.tree.source.texts.bytes(span);
+    let (mut mentions, mut end) = (Vec::new(), 0);
+    for word in text.chunk_by(|&left, &right| is_name_byte(left) && is_name_byte(right)) {
+        let start = end;
+        end += word.len();
+        if word[0].is_ascii_alphabetic()
+            && (kind != MentionKind::Directive || text[end..].trim_ascii_start().starts_with(b"("))
+        {
+            let prefix = if text[..start].trim_ascii_end().ends_with(b"%") { "%" } else { "" };
+            let name = format!("{prefix}{}", String::from_utf8_lossy(word).to_ascii_lowercase());
+            let provenance = recorder.provenance(Span::new(span.start + start as u32, span.start + end as u32));
+            for name in [&*name].into_iter().chain(renamings.get(&*name).copied()) {
+                mentions.push(Mention { kind, name: recorder.texts.intern(name), provenance: provenance.clone() });
+            }
+        }
+    }
+    mentions
+}

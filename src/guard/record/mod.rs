@@ -1,0 +1,294 @@
+//! Builds the snapshots of both program versions from the files that a change affects.
+//!
+//! Entry point: [`ProgramRecorder`]; result: [`RecordedVersions`]. [`Guard`] is the analysis of one file.
+
+pub mod affected;
+pub(crate) mod branches;
+pub(crate) mod collect;
+mod definitions;
+mod footprints;
+mod lexical_mentions;
+pub(crate) mod spelling;
+mod units;
+
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use camfort_diagnostics::counts::Additive;
+use camfort_diagnostics::{Finding, Registry, Rule, Suppressions, paths};
+use camfort_project::analysis::{Analysis, Context, Session};
+use camfort_project::workspace::program::{Program, SourceFile, Versions};
+use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::affected::{FileWords, Relevance, relevance_of_files, retain_affected_uses};
+use self::branches::{add_configuration, configuration_views};
+use self::lexical_mentions::add_lexical_mentions;
+use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
+use self::units::record_units;
+use crate::rules;
+use crate::snapshot::{Snapshot, UnitSnapshot};
+use camfort_stencil::slips;
+
+/// The options of `guard`.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct GuardOptions {
+    /// Whether only the language of the original CamFort tool is used, which has no operators.
+    pub paper: bool,
+    /// The rules that `allow` comments can name.
+    pub rules: Registry,
+}
+
+/// The recorded data of one file.
+#[derive(Debug)]
+pub struct RecordedFile {
+    pub units: Vec<UnitSnapshot>,
+    /// The letter case of the names in the file.
+    pub spellings: Vec<NameSpelling>,
+    pub suppressions: Suppressions,
+}
+
+/// Records the units of a file with their arrays and uses.
+#[derive(Debug)]
+pub struct Guard {
+    options: GuardOptions,
+}
+
+impl Analysis for Guard {
+    const NAME: &'static str = "guard";
+    const RULES: &'static [&'static Rule] = rules::ALL;
+    type Options = GuardOptions;
+    type Summary = ();
+    type Outcome = RecordedFile;
+
+    fn new(options: GuardOptions) -> Self {
+        Guard { options }
+    }
+
+    fn summarise(&self, _: &FileView<'_>, _: &SummaryLookup<'_, ()>) {}
+
+    fn analyse(&self, view: &FileView<'_>, _: &Context<'_, ()>) -> RecordedFile {
+        let tree = view.tree();
+        RecordedFile {
+            units: record_units(tree, view.names(), &paths::text(view.path())),
+            spellings: name_spellings(tree),
+            suppressions: Suppressions::read(&tree.source, self.options.rules),
+        }
+    }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
+        let (mut result, views) = (analyse(view), configuration_views(view));
+        for configuration in views[1..].iter().map(analyse) {
+            add_configuration(&mut result.units, configuration.units);
+            result.spellings.extend(configuration.spellings);
+            result.suppressions.merge(configuration.suppressions);
+        }
+        add_lexical_mentions(&views, &mut result.units);
+        result.units.retain(|unit| !unit.is_empty());
+        result
+    }
+}
+
+/// The snapshot of one program version, with the errors for any files that could not be recorded.
+#[derive(Debug, Default)]
+pub struct RecordedProgram {
+    pub snapshot: Snapshot,
+    /// The letter case of the program's names.
+    pub spellings: ProgramSpellings,
+    /// The `allow` comments in the program's files.
+    pub suppressions: Suppressions,
+    /// The suspect stencils in the changed files, each with the text of its statement.
+    pub slips: Vec<(String, Finding)>,
+    /// An error message for each file that is missing from the snapshot.
+    pub failures: Vec<String>,
+    /// How much of the program was analysed.
+    pub coverage: Coverage,
+}
+
+/// Both versions of a program, restricted to the parts that the change affects.
+pub struct RecordedVersions {
+    pub old: RecordedProgram,
+    pub new: RecordedProgram,
+    /// The files of the new version.
+    pub project: Project,
+    /// The number of files that the change does not affect.
+    pub unaffected_files: usize,
+}
+
+impl RecordedVersions {
+    /// Returns a `Speller`, which restores the letter case of names from both program versions.
+    pub fn speller(&self) -> Speller<'_> {
+        Speller { new: &self.new.spellings, old: &self.old.spellings }
+    }
+}
+
+/// Records programs as snapshots.
+pub struct ProgramRecorder<'r> {
+    /// The driver that analyses files in parallel.
+    pub driver: &'r Driver,
+    pub options: GuardOptions,
+    /// A progress callback, which receives the number of files visited since the last call.
+    pub progress: &'r mut dyn FnMut(usize),
+}
+
+impl ProgramRecorder<'_> {
+    /// Records the given files of a program. Modules that other files define are available during the analysis.
+    /// `adapt` edits the units of each file before they are stored.
+    fn record_files(
+        &mut self,
+        program: &Program,
+        indexed_paths: &[PathBuf],
+        files: &[SourceFile],
+        adapt: &(impl Fn(&SourceFile, &FileView<'_>, &mut [UnitSnapshot]) + Sync),
+    ) -> (RecordedProgram, Project) {
+        let project = self.driver.build_project(
+            &program.paths(),
+            indexed_paths,
+            program.options.clone(),
+            OtherFiles::Never,
+            None,
+            || (self.progress)(1),
+        );
+        let session: Session<'_, Guard> = Session::new(&project, self.options);
+        let mut recording = RecordedProgram::default();
+        let mut all_spellings = Vec::new();
+        let record = |file: &SourceFile, view: &FileView<'_>| {
+            let mut recorded_file = session.analyse(view);
+            recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
+            adapt(file, view, &mut recorded_file.units);
+            let is_changed = !self.options.paper && recorded_file.units.iter().any(|unit| unit.footprints.is_some());
+            let views = if is_changed { configuration_views(view) } else { Vec::new() };
+            (recorded_file, Coverage::new(view), Vec::from_iter(views.iter().flat_map(slips::file_slips)))
+        };
+        self.driver.for_each_file(
+            &project,
+            files,
+            |file| &file.path,
+            record,
+            |file, result| {
+                (self.progress)(1);
+                match result {
+                    Ok((RecordedFile { units, spellings, suppressions }, coverage, slips)) => {
+                        recording.slips.extend(slips);
+                        recording.coverage.add(&coverage);
+                        all_spellings.extend(spellings);
+                        recording.snapshot.units.extend(units);
+                        recording.suppressions.merge(suppressions);
+                    }
+                    Err(failure) => recording.failures.push(failure.message(&file.path)),
+                }
+                ControlFlow::<()>::Continue(())
+            },
+        );
+        recording.snapshot.units.sort_by(|left, right| unit_key(left).cmp(&unit_key(right)));
+        recording.spellings = ProgramSpellings::new(all_spellings);
+        (recording, project)
+    }
+
+    /// Records both versions of the files that the change affects. Each file is visited at most three times.
+    pub fn record_with_base(&mut self, Versions { old: old_program, new: new_program }: &Versions) -> RecordedVersions {
+        let (relevance_of, changed_words) = self.file_relevance(old_program, new_program);
+        let relevance =
+            |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
+        let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
+            units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
+            if relevance(file) == Relevance::SharesNames {
+                retain_affected_uses(units, &changed_words);
+            } else {
+                footprints::record_footprints(view, units);
+            }
+        };
+        let compared_files = |program: &Program| -> Vec<SourceFile> {
+            program.files.iter().filter(|file| relevance(file) >= Relevance::SharesNames).cloned().collect()
+        };
+        let indexed_paths = |program: &Program| -> Vec<PathBuf> {
+            program
+                .files
+                .iter()
+                .filter(|file| relevance(file) > Relevance::None)
+                .map(|file| file.path.clone())
+                .collect()
+        };
+        let (recorded_now, project) =
+            self.record_files(new_program, &indexed_paths(new_program), &compared_files(new_program), &adapt);
+        let units_now = units_by_key(&recorded_now.snapshot);
+        let adapt_and_share = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
+            adapt(file, view, units);
+            units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
+        };
+        let (mut recorded_before, _) =
+            self.record_files(old_program, &indexed_paths(old_program), &compared_files(old_program), &adapt_and_share);
+        drop(units_now);
+        let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
+        recorded_before.failures.extend(failure.map(|error| error.to_string()));
+        let unaffected_count = new_program.files.iter().filter(|file| relevance(file) < Relevance::SharesNames).count();
+        RecordedVersions { old: recorded_before, new: recorded_now, project, unaffected_files: unaffected_count }
+    }
+
+    /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
+    /// occur in the changed files.
+    fn file_relevance(
+        &mut self,
+        old_program: &Program,
+        new_program: &Program,
+    ) -> (FxHashMap<String, Relevance>, FileWords) {
+        let old_by_name: FxHashMap<&String, usize> =
+            old_program.files.iter().enumerate().map(|(index, file)| (&file.name, index)).collect();
+        // An unreadable file counts as changed, and is reported when it is recorded.
+        let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
+        let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
+        let scan_file = |file: &SourceFile| {
+            let bytes = read(new_program, file);
+            let old = old_by_name.get(&file.name).map(|&index| &old_program.files[index]);
+            let is_unchanged = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| old_program.is_same_file(old, bytes));
+            (is_unchanged, words_of(bytes))
+        };
+        let scanned_files: Vec<(bool, FileWords)> = self.driver.map(&new_program.files, scan_file);
+        (self.progress)(new_program.files.len());
+        let (mut unchanged_files, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
+        for (file, (is_unchanged, words)) in new_program.files.iter().zip(scanned_files) {
+            if is_unchanged {
+                unchanged_files.push(file);
+                unchanged_words.push(words);
+            } else {
+                changed_words.push(words);
+            }
+        }
+        let unchanged_names: FxHashSet<&str> = unchanged_files.iter().map(|file| file.name.as_str()).collect();
+        let changed_before: Vec<&SourceFile> =
+            old_program.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str())).collect();
+        changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(old_program, file))));
+        (self.progress)(old_program.files.len());
+        let includes = old_program.changed_includes(new_program);
+        let all_changed_words = FileWords::union(changed_words);
+        let by_words = relevance_of_files(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
+        let relevances = by_words.map(|(relevance, words)| match includes.iter().any(|name| words.contains(name)) {
+            true => Relevance::IncludesChangedFile,
+            false => relevance,
+        });
+        (unchanged_files.iter().map(|file| file.name.clone()).zip(relevances).collect(), all_changed_words)
+    }
+}
+
+/// The key that identifies a unit across versions: its name, kind and file.
+type UnitKey<'u> = (&'u str, UnitKind, &'u str);
+
+fn unit_key(unit: &UnitSnapshot) -> UnitKey<'_> {
+    (&unit.name, unit.kind, &unit.file)
+}
+
+fn units_by_key(snapshot: &Snapshot) -> FxHashMap<UnitKey<'_>, &UnitSnapshot> {
+    snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect()
+}
+
+/// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
+/// of the memory.
+fn share_statements(unit: &mut UnitSnapshot, new_units: &FxHashMap<UnitKey<'_>, &UnitSnapshot>) {
+    if let Some(new_unit) = new_units.get(&unit_key(unit))
+        && new_unit.statements == unit.statements
+    {
+        unit.statements = Arc::clone(&new_unit.statements);
+    }
+}

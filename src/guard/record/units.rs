@@ -1,0 +1,332 @@
+//! Extracts the units of an analysed file, with their arrays and uses.
+
+#![deny(clippy::wildcard_enum_match_arm)]
+
+use std::cell::LazyCell;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{
+    BaseType, Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolType,
+};
+use camfort_source::Span;
+use camfort_syntax::*;
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
+
+use super::collect::UseCollector;
+use super::definitions::integer_definitions;
+use super::footprints::UnitValues;
+use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, TextualSum, sum_of};
+use crate::snapshot::{
+    ArrayDeclaration, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
+};
+
+/// Records the program units of a file. `file` is the name by which the comparison knows the file.
+pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<UnitSnapshot> {
+    let recorder = FileRecorder::new(tree, resolved);
+    let mut statements_by_unit: IndexVec<UnitId, Vec<StatementId>> = tree.units.iter().map(|_| Vec::new()).collect();
+    for (id, unit) in tree.unit_of.iter_enumerated() {
+        unit.iter().for_each(|&unit| statements_by_unit[unit].push(id));
+    }
+    let record_unit = |(id, statements): (UnitId, Vec<StatementId>)| {
+        let values = LazyCell::new(|| UnitValues::new(&recorder, id, statements.clone()));
+        let mut unit = UnitSnapshot {
+            name: tree.unit_path(id),
+            kind: tree.units[id].kind,
+            file: file.to_owned(),
+            dummies: dummies(tree, id),
+            arrays: statements.iter().flat_map(|&id| recorder.declarations(id)).collect(),
+            statements: Arc::default(),
+            mentions: Vec::new(),
+            definitions: Vec::new(),
+            not_understood: 0,
+            footprints: None,
+            bound_dummies: Vec::new(),
+        };
+        for (position, &id) in statements.iter().enumerate() {
+            let evaluate = |index: &Expression| values.evaluate_in_names(FlowPosition::new(position), index);
+            recorder.record_statement(id, &evaluate, &mut unit);
+        }
+        Arc::make_mut(&mut unit.statements).shrink_to_fit();
+        unit
+    };
+    statements_by_unit.into_iter_enumerated().map(record_unit).collect()
+}
+
+fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
+    let Some(subprogram) = tree.subprogram(unit) else { return Vec::new() };
+    let name = |dummy: &DummyArgument| match dummy {
+        DummyArgument::Name(name) => tree.names.text(name.name).to_owned(),
+        DummyArgument::Star => "*".to_owned(),
+    };
+    subprogram.dummies.iter().map(name).collect()
+}
+
+/// Maps each COMMON variable, identified by its unit and name, to the name of its block.
+fn common_blocks(tree: &Tree) -> FxHashMap<(UnitId, Name), String> {
+    let mut blocks = FxHashMap::default();
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let (StatementKind::Common(groups), Some(unit)) = (&statement.kind, tree.unit_of[id]) else { continue };
+        for group in groups {
+            let block = group.name.map_or("", |name| tree.names.text(name.name));
+            for entity in &group.entities {
+                blocks.insert((unit, entity.name.name), block.to_owned());
+            }
+        }
+    }
+    blocks
+}
+
+/// The context for recording the statements of a file.
+pub(super) struct FileRecorder<'t> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    common_blocks: FxHashMap<(UnitId, Name), String>,
+    /// The paths of the file and of its included files, each with the base offset of its text.
+    paths: Vec<(u32, Arc<PathBuf>)>,
+    /// The interned strings of all array uses in the file.
+    pub texts: Interner<str>,
+    /// The interned subscripts and array bounds.
+    pub subscripts: Interner<[SymbolicSubscript]>,
+    /// The interned loop bounds.
+    pub bounds: Interner<SymbolicSubscript>,
+}
+
+impl<'t> FileRecorder<'t> {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        let (texts, subscripts, bounds) = (Interner::default(), Interner::default(), Interner::default());
+        let paths = tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect();
+        FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, texts, subscripts, bounds }
+    }
+
+    /// Returns the name of the derived type whose definition contains a statement.
+    pub(super) fn defined_type(&self, id: StatementId) -> Option<&'t str> {
+        let ScopeKind::Type(construct) = self.resolved.scope_kind(self.resolved.scope_of(id)) else { return None };
+        let header = &self.tree.statements[*self.tree.constructs[construct].headers.first()?].kind;
+        let (StatementKind::DerivedType { name, .. } | StatementKind::Structure { name: Some(name), .. }) = header
+        else {
+            return Some("");
+        };
+        Some(self.text(name.name))
+    }
+
+    pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
+    }
+
+    pub(super) fn provenance(&self, span: Span) -> Provenance {
+        let (_, start, end) = self.tree.source.texts.locate(span);
+        let path_index = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
+        Provenance { path: Arc::clone(&self.paths[path_index].1), start, end }
+    }
+
+    pub(super) fn text(&self, name: Name) -> &'t str {
+        self.tree.names.text(name)
+    }
+
+    /// Returns the qualified name of the array that a symbol denotes.
+    pub(super) fn array_name(&self, id: SymbolId) -> String {
+        let symbol = self.resolved.symbol(id);
+        let name = self.text(symbol.name);
+        if symbol.declaration_span.is_none()
+            && symbol.use_associated
+            && let Some(origin) = self.resolved.origin(self.tree, id)
+        {
+            return format!("{}::{}", origin.module, origin.name);
+        }
+        let mut scope = Some(symbol.scope);
+        let mut block = String::new();
+        while let Some(current_scope) = scope {
+            match self.resolved.scope_kind(current_scope) {
+                ScopeKind::Unit(unit) => {
+                    return match self.common_blocks.get(&(unit, symbol.name)) {
+                        Some(block) => format!("/{block}/{name}"),
+                        None => format!("{}{block}::{name}", self.declaring_unit(unit, symbol)),
+                    };
+                }
+                ScopeKind::Block(construct) => block = format!("::block {}{block}", self.block_number(construct)),
+                ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
+            }
+            scope = self.resolved.parent_scope(current_scope);
+        }
+        name.to_owned()
+    }
+
+    /// Returns the name of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
+    /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
+    fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
+        let program_unit = &self.tree.units[unit];
+        if program_unit.kind != UnitKind::ModuleProcedure || symbol.declaration_span.is_some() {
+            return self.tree.unit_path(unit);
+        }
+        let module = program_unit.parent.and_then(|host| {
+            let Some(StatementKind::Submodule { ancestor, .. }) = self.tree.opening(host) else {
+                return self.tree.module_name(host);
+            };
+            Some(ancestor.name)
+        });
+        let path = self.tree.unit_path(unit);
+        module.map_or(path.clone(), |module| format!("{}::{}", self.text(module), plain_name(&path)))
+    }
+
+    /// Returns the number of a BLOCK construct within its unit, from 1.
+    fn block_number(&self, construct: ConstructId) -> usize {
+        let unit = self.tree.constructs[construct].unit;
+        let constructs = &self.tree.constructs[..=construct];
+        constructs.iter().filter(|candidate| candidate.kind == ConstructKind::Block && candidate.unit == unit).count()
+    }
+
+    fn type_text(&self, type_: SymbolType) -> String {
+        let kind = type_.kind.map(|kind| format!("({kind})")).unwrap_or_default();
+        let base = match type_.base {
+            BaseType::Integer => "integer",
+            BaseType::Real => "real",
+            BaseType::DoublePrecision => "double precision",
+            BaseType::Complex => "complex",
+            BaseType::DoubleComplex => "double complex",
+            BaseType::Character => "character",
+            BaseType::Logical => "logical",
+            BaseType::Byte => "byte",
+            BaseType::Derived(id) | BaseType::Class(id) => {
+                let name = self.resolved.derived_type(id).map_or("", |table| table.name.as_str());
+                return format!("type({name})");
+            }
+            BaseType::Unlimited => "class(*)",
+            BaseType::Unknown => "unknown type",
+        };
+        format!("{base}{kind}")
+    }
+
+    /// Returns the arrays that a statement declares.
+    fn declarations(&self, id: StatementId) -> Vec<ArrayDeclaration> {
+        let shapes = self.tree.statements[id].kind.shapes();
+        shapes.into_iter().filter_map(|(entity, shape)| self.declaration(id, entity, shape)).collect()
+    }
+
+    fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
+        let names = &self.tree.names;
+        let name = entity.name.name;
+        let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names));
+        let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
+        let provenance = self.provenance(entity.span);
+        if let Some(type_name) = self.defined_type(id) {
+            let kind = match shape.dimensions.first() {
+                Some(DimensionSpec::Colon(_)) => "deferred shape",
+                _ => "explicit shape",
+            };
+            let array = format!("{type_name}%{}", self.text(name));
+            let (type_, kind) = (self.texts.intern(""), self.texts.intern(kind));
+            return Some(ArrayDeclaration { array, type_, kind, bounds, constant_bounds: None, provenance });
+        }
+        let symbol_id = self.resolved.symbol_at(id, name)?;
+        let symbol = self.resolved.symbol(symbol_id);
+        let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
+        let (type_, kind) = (self.texts.intern(type_), self.texts.intern(declaration_kind(symbol, shape)));
+        let values = |&Bounds { lower, upper }: &Bounds| {
+            Some(SymbolicSubscript::Section(
+                Some(TextualSum::constant(lower?)),
+                Some(TextualSum::constant(upper?)),
+                None,
+            ))
+        };
+        let named_bounds = symbol.shape.as_ref().filter(|shape| shape.has_named_bounds);
+        let constant_bounds = named_bounds.and_then(|shape| shape.bounds.iter().map(values).collect());
+        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, constant_bounds, provenance })
+    }
+
+    /// Returns the number of loops around a statement. The header of a loop is outside that loop.
+    fn loop_depth(&self, id: StatementId) -> u32 {
+        let is_loop = |kind| matches!(kind, ConstructKind::Do | ConstructKind::Forall);
+        self.tree
+            .constructs_around(id)
+            .filter(|around| is_loop(around.kind) && around.headers.first() != Some(&id))
+            .count() as u32
+    }
+
+    /// Adds a statement to its unit. `evaluate` returns the value of an index in the statement.
+    fn record_statement(&self, id: StatementId, evaluate: SumEvaluator<'_>, unit: &mut UnitSnapshot) {
+        let statement = &self.tree.statements[id];
+        let UseCollector { uses, loops, mentions, masked_spans, .. } = UseCollector::collect(self, id, evaluate);
+        unit.not_understood += usize::from(matches!(statement.kind, StatementKind::Unparsed(_)));
+        unit.mentions.extend(mentions);
+        unit.definitions.extend(integer_definitions(self, id, &loops, &masked_spans));
+        if uses.is_empty() && loops.is_empty() {
+            return;
+        }
+        Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
+            head: self.texts.intern(statement_head(&statement.kind, &self.tree.names)),
+            hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
+            depth: self.loop_depth(id),
+            loops: collect_exact(loops.into_iter()),
+            uses: collect_exact(uses.into_iter()),
+            provenance: self.provenance(statement.span),
+        });
+    }
+
+    /// Returns the normalised text of a statement without the spans in `masked_spans`.
+    pub(super) fn unmasked_text(&self, id: StatementId, mut masked_spans: Vec<Span>) -> Vec<u8> {
+        let source = &self.tree.source;
+        let Some(statement) = source.statements.get(id.index()) else { return Vec::new() };
+        masked_spans.sort_unstable();
+        // Merge overlapping spans, so that only the last span that starts before a position can cover it.
+        let mut disjoint_spans: Vec<Span> = Vec::with_capacity(masked_spans.len());
+        for span in masked_spans {
+            match disjoint_spans.last_mut() {
+                Some(last) if span.start <= last.end => last.end = last.end.max(span.end),
+                _ => disjoint_spans.push(span),
+            }
+        }
+        let is_masked = |origin: u32| {
+            let count = disjoint_spans.partition_point(|span| span.start <= origin);
+            count.checked_sub(1).is_some_and(|last| origin < disjoint_spans[last].end)
+        };
+        let (start, end) = (statement.start as usize, statement.end as usize);
+        let bytes = source.cooked[start..end].iter().zip(&source.origins[start..end]);
+        bytes.filter(|&(_, &origin)| !is_masked(origin)).map(|(&byte, _)| byte).collect()
+    }
+}
+
+/// Returns the kind of an array's declaration, such as `explicit shape` or `allocatable`.
+fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
+    if shape.is_assumed_rank {
+        return "assumed rank";
+    }
+    match shape.dimensions.last() {
+        Some(DimensionSpec::Star(_)) if symbol.is_dummy => "assumed size",
+        Some(DimensionSpec::Star(_)) => "implied shape",
+        _ if symbol.is_allocatable => "allocatable",
+        _ if symbol.is_pointer => "pointer",
+        Some(DimensionSpec::Colon(_)) if symbol.is_dummy => "assumed shape",
+        Some(DimensionSpec::Colon(_)) => "deferred shape",
+        _ => "explicit shape",
+    }
+}
+
+/// Returns a short description of a statement, such as `b=`, `call step` or `do`.
+#[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
+fn statement_head(kind: &StatementKind, names: &NameTable) -> String {
+    let path = |reference: &Reference| {
+        let identifiers: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();
+        identifiers.join("%")
+    };
+    match kind {
+        StatementKind::Assignment { target, .. } => format!("{}=", path(target)),
+        StatementKind::PointerAssignment { target, .. } => format!("{}=>", path(target)),
+        StatementKind::Call { procedure } => format!("call {}", path(procedure)),
+        StatementKind::Allocate { objects, .. } => {
+            format!("allocate {}", objects.first().map(path).unwrap_or_default())
+        }
+        StatementKind::If { action, .. } => format!("if {}", statement_head(&action.kind, names)),
+        StatementKind::Where { action, .. } => format!("where {}", statement_head(&action.kind, names)),
+        StatementKind::Forall { action, .. } => format!("forall {}", statement_head(&action.kind, names)),
+        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
+        StatementKind::IfThen(_) => "if".to_owned(),
+        StatementKind::ElseIf(..) => "else if".to_owned(),
+        StatementKind::InputOutput(statement) => statement.operation.keywords().to_owned(),
+        StatementKind::Data(_) => "data".to_owned(),
+        _ => "other".to_owned(),
+    }
+}

@@ -1,0 +1,302 @@
+//! Subscripts and bounds as affine sums over strings, so that `i+1` is recognised as `i` shifted by one.
+//!
+//! An atom is the text, without blanks, of any expression that is not a sum: a name, a reference or a product.
+
+#![deny(clippy::wildcard_enum_match_arm)]
+
+use std::convert::Infallible;
+use std::fmt::{Display, Formatter};
+
+use camfort_math::symbolic::Affine;
+use camfort_semantics::sums::{integer_literal, linear_sum};
+use camfort_source::is_name_byte;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Expression, NameTable, Section};
+use rustc_hash::FxHashMap;
+
+/// An affine sum such as `2*i+n-1`, whose variables are represented by their source text.
+pub(crate) type TextualSum = Affine<String>;
+
+/// Converts an expression to an affine sum. If the sum is too large, the whole expression becomes one atom.
+pub(crate) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
+    sum_with(expression, names, &|operand| TextualSum::atom(text_of(operand, names)))
+}
+
+/// A function that converts an expression to a sum.
+pub(crate) type SumEvaluator<'e> = &'e dyn Fn(&Expression) -> TextualSum;
+
+/// Like [`sum_of`], but `value` converts the operands that are neither sums nor numbers.
+pub(crate) fn sum_with(expression: &Expression, names: &NameTable, value: SumEvaluator<'_>) -> TextualSum {
+    linear_sum(expression, &integer_literal, &mut |summand| Some(value(summand)))
+        .unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
+}
+
+/// Returns the text of an expression without blanks.
+pub(crate) fn text_of(expression: &Expression, names: &NameTable) -> String {
+    expression_text(expression, names, Style::Fortran).chars().filter(|character| !character.is_whitespace()).collect()
+}
+
+/// Adds a constant to a sum, saturating on overflow.
+pub(crate) fn shifted(sum: &TextualSum, offset: i64) -> TextualSum {
+    sum.clone().with_constant(sum.constant_term().saturating_add(offset))
+}
+
+/// Returns `sum + factor * addend`, which is one atom if a number overflows.
+pub(crate) fn plus_scaled(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
+    let opaque_sum = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
+    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque_sum)
+}
+
+/// Returns `left - right`.
+pub(crate) fn minus(left: &TextualSum, right: &TextualSum) -> TextualSum {
+    plus_scaled(left, -1, right)
+}
+
+pub(crate) fn is_zero(sum: &TextualSum) -> bool {
+    sum.as_constant() == Some(0)
+}
+
+/// Returns whether a sum is not 0 and has no positive term.
+pub(crate) fn is_negative(sum: &TextualSum) -> bool {
+    !is_zero(sum) && sum.constant_term() <= 0 && sum.terms().all(|(_, coefficient)| coefficient < 0)
+}
+
+/// Returns the text of a sum, in parentheses unless it is a number or an atom.
+pub(crate) fn operand_text(sum: &TextualSum) -> String {
+    let is_atom = sum.constant_term() == 0 && matches!(sum.single_term(), Some((_, 1)));
+    if is_atom || sum.as_constant().is_some() { SumText(sum).to_string() } else { format!("({})", SumText(sum)) }
+}
+
+/// Returns whether a sum is the given variable plus an optional constant.
+pub(crate) fn is_offset_from(sum: &TextualSum, variable: &str) -> bool {
+    sum.single_term().is_some_and(|(atom, coefficient)| atom == variable && coefficient == 1)
+}
+
+/// Renames the variables of a sum simultaneously, so that two names can be swapped.
+pub(crate) fn renamed_sum(sum: &TextualSum, names: &FxHashMap<String, String>) -> TextualSum {
+    let result = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed_text(atom, names)));
+    result.ok().flatten().unwrap_or_else(|| sum.clone())
+}
+
+/// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
+pub(crate) fn renamed_text(text: &str, names: &FxHashMap<String, String>) -> String {
+    if names.is_empty() { text.to_owned() } else { replace_names(text, &|name| names.get(name).cloned()) }
+}
+
+/// Returns the names and numbers in an expression's text. A name includes its components: `grid%nx`.
+pub(crate) fn names_in(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|character: char| !(character.is_ascii_alphanumeric() || matches!(character, '_' | '$' | '%')))
+}
+
+/// Replaces each name in an expression's text for which there is a `replacement`.
+pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<String>) -> String {
+    let is_part = |character: char| character.is_ascii_alphanumeric() || character == '_' || character == '$';
+    let mut result = String::with_capacity(text.len());
+    let mut rest = text;
+    while !rest.is_empty() {
+        let word_length = rest.find(|character| !is_part(character)).unwrap_or(rest.len());
+        let length = if word_length == 0 { rest.chars().next().map_or(1, char::len_utf8) } else { word_length };
+        let (token, tail) = rest.split_at(length);
+        // A component name is unrelated to a variable with the same name.
+        let is_component = result.ends_with('%');
+        result.push_str(replacement(token).as_deref().filter(|_| !is_component).unwrap_or(token));
+        rest = tail;
+    }
+    result
+}
+
+/// Replaces whole references in the atoms of a sum simultaneously. Each replacement is an old and a new text.
+pub(crate) fn replace_references(sum: &TextualSum, replacements: &[(&str, &str)]) -> TextualSum {
+    let replace = |atom: &String| {
+        let (mut result, mut rest) = (String::new(), atom.as_str());
+        while let Some(next) = rest.chars().next() {
+            let starts_name = !result.bytes().next_back().is_some_and(is_name_byte);
+            let matches = replacements.iter().filter(|(old, _)| starts_name && rest.starts_with(old));
+            let character = &rest[..next.len_utf8()];
+            let (old, new) = matches.copied().max_by_key(|(old, _)| old.len()).unwrap_or((character, character));
+            result += new;
+            rest = &rest[old.len()..];
+        }
+        Ok::<_, Infallible>(result)
+    };
+    sum.map_atoms(replace).ok().flatten().unwrap_or_else(|| sum.clone())
+}
+
+/// The text of a sum, with the constant last: `2*i+n-1`.
+pub(crate) struct SumText<'a>(pub &'a TextualSum);
+
+impl Display for SumText<'_> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
+        let SumText(sum) = self;
+        if let Some(constant) = sum.as_constant() {
+            return write!(f, "{constant}");
+        }
+        for (position, (atom, coefficient)) in sum.terms().enumerate() {
+            f.write_str(if coefficient < 0 {
+                "-"
+            } else if position > 0 {
+                "+"
+            } else {
+                ""
+            })?;
+            match coefficient.unsigned_abs() {
+                1 => f.write_str(atom)?,
+                magnitude if is_factor(atom) => write!(f, "{magnitude}*{atom}")?,
+                magnitude => write!(f, "{magnitude}*({atom})")?,
+            }
+        }
+        match sum.constant_term() {
+            0 => Ok(()),
+            constant => write!(f, "{constant:+}"),
+        }
+    }
+}
+
+/// Returns whether an atom can be written after `2*` without parentheses.
+fn is_factor(atom: &str) -> bool {
+    let mut depth = 0;
+    atom.replace("**", "^").chars().all(|character| {
+        depth += i32::from("([".contains(character)) - i32::from(")]".contains(character));
+        depth > 0 || !"*/<>=".contains(character)
+    })
+}
+
+/// One subscript, one dimension of an allocation, or one dimension of a declaration.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum SymbolicSubscript {
+    /// A single index. In a declaration or allocation, it is the upper bound.
+    Index(TextualSum),
+    /// A section `lower:upper:stride`, in which each of the three expressions is optional.
+    Section(Option<TextualSum>, Option<TextualSum>, Option<TextualSum>),
+    /// `*`, `lower:*`: the last dimension of an assumed-size array.
+    Star(Option<TextualSum>),
+}
+
+impl SymbolicSubscript {
+    /// The section `:`.
+    pub const WHOLE: Self = SymbolicSubscript::Section(None, None, None);
+
+    /// Converts a subscript of a reference to its symbolic form.
+    pub fn from_argument(argument: &Argument, evaluate: SumEvaluator<'_>) -> Self {
+        let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(evaluate);
+        match &argument.value {
+            ArgumentValue::Expression(index) => SymbolicSubscript::Index(evaluate(index)),
+            ArgumentValue::Section(Section { lower, upper, stride }) => {
+                SymbolicSubscript::Section(bound(lower), bound(upper), bound(stride))
+            }
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => {
+                SymbolicSubscript::Section(None, None, None)
+            }
+        }
+    }
+
+    /// Converts a dimension of a declaration to its symbolic form.
+    pub fn from_dimension(dimension: &DimensionSpec, evaluate: SumEvaluator<'_>) -> Self {
+        match dimension {
+            DimensionSpec::Explicit(None, upper) => SymbolicSubscript::Index(evaluate(upper)),
+            DimensionSpec::Explicit(Some(lower), upper) => {
+                SymbolicSubscript::Section(Some(evaluate(lower)), Some(evaluate(upper)), None)
+            }
+            DimensionSpec::Colon(lower) => SymbolicSubscript::Section(lower.as_ref().map(evaluate), None, None),
+            DimensionSpec::Star(lower) => SymbolicSubscript::Star(lower.as_ref().map(evaluate)),
+        }
+    }
+
+    /// Returns the lower bound of a declared or allocated dimension. The default is 1.
+    pub fn lower(&self) -> TextualSum {
+        match self {
+            SymbolicSubscript::Section(Some(lower), ..) | SymbolicSubscript::Star(Some(lower)) => lower.clone(),
+            SymbolicSubscript::Index(_) | SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => {
+                TextualSum::constant(1)
+            }
+        }
+    }
+
+    /// Returns the upper bound of a declared or allocated dimension, if it has one.
+    pub fn upper(&self) -> Option<&TextualSum> {
+        match self {
+            SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
+            SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
+        }
+    }
+
+    /// Applies a function to the index or the bounds of the subscript. The stride stays as it is.
+    #[must_use]
+    pub fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
+        match self {
+            SymbolicSubscript::Index(index) => SymbolicSubscript::Index(change(index)),
+            SymbolicSubscript::Section(lower, upper, stride) => {
+                SymbolicSubscript::Section(lower.as_ref().map(change), upper.as_ref().map(change), stride.clone())
+            }
+            SymbolicSubscript::Star(lower) => SymbolicSubscript::Star(lower.as_ref().map(change)),
+        }
+    }
+}
+
+impl Display for SymbolicSubscript {
+    fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
+        let bound =
+            |bound: &Option<TextualSum>| bound.as_ref().map(|bound| SumText(bound).to_string()).unwrap_or_default();
+        match self {
+            SymbolicSubscript::Index(index) => SumText(index).fmt(f),
+            SymbolicSubscript::Section(lower, upper, None) => write!(f, "{}:{}", bound(lower), bound(upper)),
+            SymbolicSubscript::Section(lower, upper, stride) => {
+                write!(f, "{}:{}:{}", bound(lower), bound(upper), bound(stride))
+            }
+            SymbolicSubscript::Star(None) => f.write_str("*"),
+            SymbolicSubscript::Star(lower) => write!(f, "{}:*", bound(lower)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use camfort_source::PrescanOptions;
+    use camfort_source::prescan::prescan;
+    use camfort_syntax::{StatementKind, nesting};
+
+    /// Parses a Fortran expression, and returns its sum and the text of that sum.
+    fn sum(text: &str) -> (TextualSum, String) {
+        let source = prescan("a.f90", format!("x = {text}\nend\n").into_bytes(), &PrescanOptions::default());
+        let tree = nesting::parse(source);
+        let mut kinds = tree.statements.iter().map(|statement| &statement.kind);
+        let Some(StatementKind::Assignment { value, .. }) = kinds.next() else { panic!("{text}") };
+        let sum = sum_of(value, &tree.names);
+        let text = SumText(&sum).to_string();
+        (sum, text)
+    }
+
+    #[test]
+    fn a_sum_is_written_in_normal_form() {
+        let cases = [
+            ("1 + i - 2", "i-1"),
+            ("n - (i - 3*j) + i", "3*j+n"),
+            ("-(i + 1)", "-i-1"),
+            ("i - i", "0"),
+            ("2*n/2", "2*n/2"),
+            ("2*(n/2)", "2*(n/2)"),
+            ("-3*(a*b) + 4", "-3*(a*b)+4"),
+            ("2*a*b", "2*a*b"),
+            ("2*i**2", "2*i**2"),
+            ("2*(i+j)**2 - 1", "2*(i+j)**2-1"),
+            ("i*1.e-5 + k", "i*1.e-5+k"),
+            ("map(i-1, '+') + 2", "map(i-1,'+')+2"),
+            ("x1e - 5", "x1e-5"),
+            ("2*(c(k)(1:2)/m) + 1", "2*(c(k)(1:2)/m)+1"),
+            ("i + 1 == 2", "i+1==2"),
+            ("9223372036854775807 + 1 + i", "9223372036854775807+1+i"),
+        ];
+        for (source, expected) in cases {
+            assert_eq!(sum(source).1, expected, "{source}");
+        }
+    }
+
+    #[test]
+    fn sums_are_renamed_and_compared_by_their_terms() {
+        let names = FxHashMap::from_iter([("i".to_owned(), "z".to_owned())]);
+        assert_eq!(renamed_sum(&sum("i + n").0, &names), sum("n + z").0);
+        assert!(is_offset_from(&sum("i - 3").0, "i") && !is_offset_from(&sum("2*i").0, "i"));
+        assert_eq!(sum("i + n + 1").0.distance_from(&sum("n - 1 + i").0), Some(2));
+    }
+}

@@ -1,0 +1,266 @@
+//! Footprints as plain data, and the substitution of their indices.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use camfort_stencil::formula::{ElementId, Formula, NodeId, Operation, text_hash};
+use oxc_index::IndexVec;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::affine::{SymbolicSubscript, TextualSum, operand_text, plus_scaled, renamed_text, replace_names};
+use super::{Provenance, subscripts_text};
+
+/// The footprints of a program unit, with the facts that are needed to compare them.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct UnitFootprints {
+    /// A hash of the unit's statements in each configuration of the preprocessor.
+    pub(crate) text_hashes: FxHashSet<u128>,
+    pub(crate) footprints: Vec<Footprint>,
+    /// The values of the named constants in the footprints.
+    pub(crate) constants: FxHashMap<String, i64>,
+    /// The bounds of the arrays that the unit mentions, as far as they are known.
+    pub(crate) bounds: BTreeMap<String, Vec<SymbolicSubscript>>,
+    /// The local arrays that only assignments define.
+    pub(crate) temporaries: FxHashSet<String>,
+}
+
+/// The kind of statement that a footprint describes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum FootprintKind {
+    Assignment,
+    /// A declaration or an allocation. The range holds the bounds, and there are no reads.
+    Bounds,
+    /// A procedure reference. Each argument is a read, with the dummy argument as its name and the value as its index.
+    Call,
+}
+
+/// The elements that one statement writes and reads.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Footprint {
+    pub kind: FootprintKind,
+    /// The variable or procedure, without subscripts: `grid%t`.
+    pub target: String,
+    /// The values of each origin over all iterations.
+    pub range: Vec<SymbolicSubscript>,
+    /// The subscripts of the target in terms of the loop variables. Messages show them in place of the origins.
+    pub target_subscripts: Vec<SymbolicSubscript>,
+    /// The loop of each dimension, if it has one.
+    pub loops: Vec<Option<Provenance>>,
+    pub reads: BTreeMap<ElementRead, Provenance>,
+    /// The arithmetic of an assignment that reads a neighbour.
+    pub formula: Option<FootprintFormula>,
+    /// The arrays that a specification comment describes for the assignment.
+    pub specified_arrays: Vec<String>,
+    /// A hash of the conditions that the range does not express, or 0 if there are none.
+    pub region_hash: u64,
+    pub location: Provenance,
+}
+
+/// An element or section that flows into an assignment.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct ElementRead {
+    pub name: String,
+    pub indices: Vec<SymbolicSubscript>,
+    /// The region of the scalar assignment that reads the element, or 0 if it is the footprint's own.
+    pub region_hash: u64,
+}
+
+impl ElementRead {
+    pub(crate) fn map(&self, change: impl Fn(&SymbolicSubscript) -> SymbolicSubscript) -> Self {
+        ElementRead { name: self.name.clone(), indices: self.indices.iter().map(change).collect(), ..*self }
+    }
+
+    pub(crate) fn text(&self) -> String {
+        format!("{}{}", self.name, subscripts_text(Some(&self.indices)))
+    }
+}
+
+/// The formula of an assignment, with its elements in terms of the origins.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FootprintFormula {
+    pub formula: Arc<Formula>,
+    pub elements: IndexVec<ElementId, ElementRead>,
+    pub locations: Arc<IndexVec<NodeId, Provenance>>,
+}
+
+impl FootprintFormula {
+    /// Returns a number that is equal for formulas that compute the same function of the same elements.
+    pub(crate) fn fingerprint(&self) -> u64 {
+        self.fingerprint_of(&self.formula)
+    }
+
+    pub(crate) fn fingerprint_of(&self, formula: &Formula) -> u64 {
+        let hashes: IndexVec<ElementId, u64> = self.elements.iter().map(|element| text_hash(&element.text())).collect();
+        formula.fingerprint(&|element| hashes[element])
+    }
+
+    /// Renames the arrays and the scalars.
+    pub(crate) fn rename(&mut self, names: &FxHashMap<String, String>) {
+        self.elements.iter_mut().for_each(|element| element.name = renamed_text(&element.name, names));
+        for node in Arc::make_mut(&mut self.formula).nodes.iter_mut() {
+            if let Operation::Symbol(name) | Operation::Opaque(name, _) = &mut node.operation {
+                *name = renamed_text(name, names).into();
+            }
+        }
+    }
+}
+
+impl Footprint {
+    /// Replaces atoms in all indices.
+    pub(crate) fn substitute(&mut self, value: &dyn Fn(&str) -> Option<TextualSum>) {
+        let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
+        self.range.iter_mut().chain(&mut self.target_subscripts).for_each(|index| *index = change(index));
+        self.reads = self.reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
+        self.formula
+            .iter_mut()
+            .flat_map(|formula| &mut formula.elements)
+            .for_each(|element| *element = element.map(change));
+    }
+
+    /// Returns whether some array is read at an offset from an origin, or at two elements.
+    pub(crate) fn reads_neighbour(&self) -> bool {
+        let (reads, later_reads) = (self.reads.keys(), self.reads.keys().skip(1));
+        reads.clone().any(|read| read.indices.iter().any(is_shifted_origin))
+            || reads.zip(later_reads).any(|(read, next)| read.name == next.name && read.indices != next.indices)
+    }
+
+    /// Returns the reads for a comparison with `other`. An origin that has a single value in either footprint is
+    /// replaced by that value, so that a peeled iteration has the same reads as its loop.
+    pub(crate) fn reads_for_comparison(&self, other: &Footprint) -> BTreeMap<ElementRead, Provenance> {
+        let values = self.origin_values(other);
+        let sweep = |read: &ElementRead| read.map(|index| swept_over_origins(index, &values));
+        self.reads.iter().map(|(read, provenance)| (sweep(read), provenance.clone())).collect()
+    }
+
+    /// Returns the formula, with its elements in the form of [`Self::reads_for_comparison`].
+    pub(crate) fn formula_for_comparison(&self, other: &Footprint) -> Option<FootprintFormula> {
+        let (mut formula, values) = (self.formula.clone()?, self.origin_values(other));
+        formula
+            .elements
+            .iter_mut()
+            .for_each(|element| *element = element.map(|index| swept_over_origins(index, &values)));
+        Some(formula)
+    }
+
+    fn origin_values(&self, other: &Footprint) -> Vec<SymbolicSubscript> {
+        let value = |(dimension, (own_range, other_range)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
+            let single_index = [own_range, other_range].into_iter().find(|range| is_single_index(range));
+            single_index.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))))
+        };
+        self.range.iter().zip(&other.range).enumerate().map(value).collect()
+    }
+
+    /// Returns whether this assignment writes the same elements as another, under the same conditions.
+    pub(crate) fn is_fragment_of(&self, other: &Footprint) -> bool {
+        self.region_hash == other.region_hash && self.range == other.range
+    }
+
+    /// Returns the names of the arrays that are read.
+    pub(crate) fn read_arrays(&self) -> FxHashSet<&str> {
+        self.reads.keys().map(|read| read.name.as_str()).collect()
+    }
+}
+
+/// Returns the atom for the origin of a dimension, counted from 0.
+pub(crate) fn origin_atom(dimension: usize) -> String {
+    format!("$o{dimension}")
+}
+
+pub(crate) fn has_origin(sum: &TextualSum) -> bool {
+    sum.atoms().any(|atom| atom.starts_with("$o"))
+}
+
+/// Returns whether an index is an origin with an offset, or a section around one.
+pub(crate) fn is_shifted_origin(index: &SymbolicSubscript) -> bool {
+    range_ends(index).is_some_and(|(first, last)| has_origin(first) && (first.constant_term() != 0 || first != last))
+}
+
+/// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.
+pub(crate) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> String {
+    format!("{function}({array},{})", dimension + 1)
+}
+
+/// Returns the indices `first:last:step`. A step of 1 or -1 is omitted, and the lower end then comes first.
+pub(crate) fn triplet(first: TextualSum, last: TextualSum, step: Option<TextualSum>) -> SymbolicSubscript {
+    match step.as_ref().map_or(Some(1), TextualSum::as_constant) {
+        Some(1) => SymbolicSubscript::Section(Some(first), Some(last), None),
+        Some(-1) => SymbolicSubscript::Section(Some(last), Some(first), None),
+        _ => SymbolicSubscript::Section(Some(first), Some(last), step),
+    }
+}
+
+/// Returns the least and the greatest index of a range without gaps.
+pub(crate) fn range_ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSum)> {
+    match range {
+        SymbolicSubscript::Index(index) => Some((index, index)),
+        SymbolicSubscript::Section(Some(lower), Some(upper), None) => Some((lower, upper)),
+        SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
+    }
+}
+
+/// Returns whether a range has one index. An element of an index list, `cells([1:n])`, stands for many.
+fn is_single_index(range: &SymbolicSubscript) -> bool {
+    matches!(range, SymbolicSubscript::Index(index) if !index.atoms().any(|atom| atom.contains('[')))
+}
+
+/// Returns the union of two ranges, if one continues the other.
+pub(crate) fn contiguous_union(left: &SymbolicSubscript, right: &SymbolicSubscript) -> Option<SymbolicSubscript> {
+    let (left_ends, right_ends) = (range_ends(left)?, range_ends(right)?);
+    let (low, high) = [(left_ends, right_ends), (right_ends, left_ends)]
+        .into_iter()
+        .find(|(low, high)| high.0.distance_from(low.1) == Some(1))?;
+    Some(triplet(low.0.clone(), high.1.clone(), None))
+}
+
+/// Replaces atoms, and names inside the other atoms.
+fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
+    sum.terms().fold(TextualSum::constant(sum.constant_term()), |result, (atom, coefficient)| {
+        let substitute_inside =
+            || TextualSum::atom(replace_names(atom, &|name| value(name).as_ref().map(operand_text)));
+        plus_scaled(&result, coefficient, &value(atom).unwrap_or_else(substitute_inside))
+    })
+}
+
+/// Replaces atoms in an index, or in the bounds and the stride of a section.
+pub(crate) fn substituted_subscript(
+    subscript: &SymbolicSubscript,
+    value: &dyn Fn(&str) -> Option<TextualSum>,
+) -> SymbolicSubscript {
+    let mut result = subscript.map(&|sum| substituted(sum, value));
+    if let SymbolicSubscript::Section(.., Some(stride)) = &mut result {
+        *stride = substituted(stride, value);
+    }
+    result
+}
+
+/// Returns the indices that a subscript takes while an atom runs through `values`: `2:n+1` for `i+1` and `1:n`.
+pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
+    let SymbolicSubscript::Section(Some(first), Some(last), step) = values else {
+        return substituted_subscript(subscript, &|name| values.upper().filter(|_| name == atom).cloned());
+    };
+    let factor = |sum: &TextualSum| sum.terms().find(|(name, _)| *name == atom).map_or(0, |(_, factor)| factor);
+    let evaluate_at = |sum: &TextualSum, value| {
+        plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &TextualSum::atom(atom.to_owned())))
+    };
+    let result = match subscript {
+        SymbolicSubscript::Index(index) if factor(index) != 0 => {
+            let step =
+                plus_scaled(&TextualSum::default(), factor(index), step.as_ref().unwrap_or(&TextualSum::constant(1)));
+            triplet(evaluate_at(index, first), evaluate_at(index, last), Some(step))
+        }
+        SymbolicSubscript::Section(Some(lower), Some(upper), stride) => SymbolicSubscript::Section(
+            Some(evaluate_at(lower, if factor(lower) > 0 { first } else { last })),
+            Some(evaluate_at(upper, if factor(upper) > 0 { last } else { first })),
+            stride.clone(),
+        ),
+        _ => subscript.clone(),
+    };
+    substituted_subscript(&result, &|name| (name == atom).then(|| TextualSum::atom(format!("[{values}]"))))
+}
+
+/// Returns the indices that a subscript takes while each origin runs through its values.
+pub(crate) fn swept_over_origins(subscript: &SymbolicSubscript, values: &[SymbolicSubscript]) -> SymbolicSubscript {
+    let dimensions = values.iter().enumerate();
+    dimensions
+        .fold(subscript.clone(), |result, (dimension, values)| swept_range(&result, &origin_atom(dimension), values))
+}

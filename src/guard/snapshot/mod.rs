@@ -1,0 +1,304 @@
+//! The data that guard records about a program: every array, and every statement that uses an array.
+//!
+//! The main type is [`Snapshot`]. Its source locations are ignored when testing for equality. Subscripts are sums over
+//! text (`affine`), and the reads and ranges of assignments are `footprints`.
+
+pub(crate) mod affine;
+pub(crate) mod footprints;
+
+use std::borrow::Borrow;
+use std::cell::RefCell;
+use std::hash::Hash;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use camfort_diagnostics::Location;
+use camfort_source::LineColumn;
+use camfort_syntax::UnitKind;
+use rustc_hash::FxHashSet;
+use thin_vec::ThinVec;
+
+use self::affine::SymbolicSubscript;
+use self::footprints::UnitFootprints;
+
+/// The recorded form of a program.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Snapshot {
+    /// The program units, sorted by name, kind and file.
+    pub units: Vec<UnitSnapshot>,
+}
+
+/// A program unit, subprogram or interface body.
+#[derive(Clone, Debug, PartialEq)]
+pub struct UnitSnapshot {
+    /// The unit's lower-case name, qualified by its hosts: `module::procedure`.
+    pub name: String,
+    /// The kind of unit, which distinguishes a procedure from its interface body.
+    pub kind: UnitKind,
+    /// The path of the file, relative to the root of the comparison and with slashes.
+    pub file: String,
+    /// The dummy arguments in order.
+    pub dummies: Vec<String>,
+    /// The arrays that the unit declares, in source order.
+    pub arrays: Vec<ArrayDeclaration>,
+    /// The statements that use an array or open a loop, in source order. If the old and new versions of a unit are
+    /// identical, they share this list, and the list holds the locations in the new version.
+    pub statements: Arc<Vec<StatementSnapshot>>,
+    /// The places that may depend on an array, but hold no use that can be compared.
+    pub mentions: Vec<Mention>,
+    /// The definitions of the values that a subscript may depend on.
+    pub definitions: Vec<IntegerDefinition>,
+    /// The number of unparsed statements.
+    pub not_understood: usize,
+    /// The reads and ranges of the statements. They are recorded only if the file differs from its other version.
+    pub footprints: Option<Box<UnitFootprints>>,
+    /// The dummy arguments that give the unit its bounds.
+    pub bound_dummies: Vec<String>,
+}
+
+impl UnitSnapshot {
+    /// Returns whether the unit holds nothing that a comparison needs.
+    pub(crate) fn is_empty(&self) -> bool {
+        let counts = [self.arrays.len(), self.statements.len(), self.dummies.len(), self.mentions.len()];
+        counts == [0; 4] && self.definitions.is_empty() && self.not_understood == 0
+    }
+}
+
+/// A source location that shares its path with the other locations in its file.
+#[derive(Clone, Debug)]
+pub struct Provenance {
+    pub(crate) path: Arc<PathBuf>,
+    pub(crate) start: LineColumn,
+    pub(crate) end: LineColumn,
+}
+
+impl PartialEq for Provenance {
+    /// Always returns true, so that locations do not affect the comparison of snapshots.
+    fn eq(&self, _: &Provenance) -> bool {
+        true
+    }
+}
+
+impl Provenance {
+    /// Returns the location in the form that findings use.
+    pub fn location(&self) -> Location {
+        Location { path: PathBuf::clone(&self.path), start: self.start, end: self.end }
+    }
+}
+
+/// The declaration of an array.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ArrayDeclaration {
+    /// The qualified name: `unit::name`, `module::name`, `type%component` or `/block/name`.
+    pub array: String,
+    /// The element type, such as `real(8)`.
+    pub type_: Arc<str>,
+    /// The kind of declaration: `explicit shape`, `allocatable`, …
+    pub kind: Arc<str>,
+    /// The bounds as written, one entry per dimension.
+    pub bounds: Arc<[SymbolicSubscript]>,
+    /// The values of the bounds, if they are all constant and some are named.
+    pub constant_bounds: Option<Arc<[SymbolicSubscript]>>,
+    pub provenance: Provenance,
+}
+
+/// A statement that uses arrays or opens a loop.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StatementSnapshot {
+    /// A short description of the statement: `b=`, `call step`, `do`.
+    pub head: Arc<str>,
+    /// A hash of the statement's text, excluding array subscripts and loop bounds.
+    pub hash: u64,
+    /// The number of enclosing loops.
+    pub depth: u32,
+    /// The loops that the statement opens. For a one-line FORALL, these loops enclose the statement itself.
+    pub loops: ThinVec<LoopBounds>,
+    /// The array uses in the statement, from left to right.
+    pub uses: ThinVec<ArrayUse>,
+    pub provenance: Provenance,
+}
+
+/// The variable and bounds of a loop.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LoopBounds {
+    pub variable: Arc<str>,
+    /// The values of the loop bounds, as `lower:upper:step`.
+    pub bounds: Arc<SymbolicSubscript>,
+}
+
+/// One reference to an array. Strings and subscripts are interned per file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ArrayUse {
+    pub role: UseKind,
+    /// The qualified name of the array.
+    pub array: Arc<str>,
+    /// The array's name as written, with the components that lead to it: `d%y`.
+    pub name: Arc<str>,
+    /// The subscripts, or `None` if the whole array is used.
+    pub subscripts: Option<Arc<[SymbolicSubscript]>>,
+    /// The subscripts with the values of index scalars in place of their names: `i-1` for `im1`.
+    pub values: Option<Arc<[SymbolicSubscript]>>,
+    /// The dimensions that a section or a vector subscript spans, with bit 0 for the first. A whole array spans all.
+    pub spanned_dimensions: u16,
+    /// The text of the use, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
+    pub nested_text: Option<Arc<str>>,
+    pub operands: OperandSet,
+    pub provenance: Provenance,
+    /// The location of each subscript.
+    pub places: ThinVec<Provenance>,
+}
+
+/// The arrays of a statement that are combined element by element, and so must conform.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct OperandSet {
+    /// The number of the set in its statement.
+    pub number: u32,
+    /// Whether the set has an operand that is not a variable and may be an array, such as a function result.
+    pub has_unknown_shape: bool,
+    /// Whether one array may take its bounds from another, as in `p => a`.
+    pub shares_bounds: bool,
+}
+
+/// An interner that stores each value once.
+pub(crate) struct Interner<T: ?Sized>(RefCell<FxHashSet<Arc<T>>>);
+
+impl<T: ?Sized> Default for Interner<T> {
+    fn default() -> Self {
+        Interner(RefCell::default())
+    }
+}
+
+impl<T: ?Sized + Hash + Eq> Interner<T> {
+    /// Returns the shared copy of a value.
+    pub(crate) fn intern<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
+        let mut pool = self.0.borrow_mut();
+        if let Some(shared_value) = pool.get(value.borrow()) {
+            return Arc::clone(shared_value);
+        }
+        let shared_value = value.into();
+        pool.insert(Arc::clone(&shared_value));
+        shared_value
+    }
+}
+
+/// Collects items into a vector without spare capacity. This saves memory, because a snapshot has many lists and none
+/// of them grows.
+pub(crate) fn collect_exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
+    let mut vector = ThinVec::with_capacity(items.len());
+    vector.extend(items);
+    vector
+}
+
+/// The ways in which an array can be used. The operands of an array expression are used as the expression is.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum UseKind {
+    /// The array's value is read. This includes a whole array or a section in an elementwise expression.
+    Read,
+    /// The order and number of the elements matter, as in an array constructor or the selector of an ASSOCIATE.
+    Sequence,
+    Write,
+    /// The array is allocated. The subscripts of the use are the bounds.
+    Allocate,
+    /// The array is an actual argument. The fields are the procedure's name, and the argument's keyword or position
+    /// (from 1). The position is empty for an intrinsic procedure.
+    Argument(Arc<str>, Arc<str>),
+    /// An intrinsic function refers to one dimension of the array, counted from 1: `size(a, 2)`, `sum(a, dim=1)`. The
+    /// number is 0 if the dimension is not a constant.
+    Inquiry(Arc<str>, u32),
+    /// The array is an item of an I/O statement.
+    InputOutput,
+    Data,
+    Equivalence,
+    /// The array is assigned the result of RESHAPE. The subscripts of the use are the requested shape.
+    Reshape,
+    /// The array is named in an unparsed statement.
+    Unparsed,
+}
+
+/// A statement's contribution to the value of a variable that may be an integer.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct IntegerDefinition {
+    pub(crate) target: Target,
+    /// The text that determines the value, without the subscripts of arrays.
+    pub(crate) text: Arc<str>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Target {
+    Local(Arc<str>),
+    /// A variable of the host procedure.
+    Host(Arc<str>),
+    /// A module variable, a variable in COMMON, a function, or a component as `%name`.
+    Global(Arc<str>),
+    /// The dummy argument of a procedure at a position or keyword, with the actual argument if that is a variable.
+    Argument(Arc<str>, Arc<str>, Option<Box<Target>>),
+    /// A variable whose values a condition restricts.
+    Tested(Arc<str>),
+}
+
+/// A name that may stand for a changed array, or for something that contains one.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Mention {
+    pub(crate) kind: MentionKind,
+    /// The name in lower case. A component starts with `%`.
+    pub(crate) name: Arc<str>,
+    pub(crate) provenance: Provenance,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum MentionKind {
+    /// A variable or component whose declaration was not found.
+    Unresolved,
+    /// A word on a line that no analysed configuration compiles.
+    Uncompiled,
+    /// A word with subscripts in an OpenMP or OpenACC directive.
+    Directive,
+    /// A COMMON block in a COMMON statement.
+    CommonBlock,
+    /// A derived type whose components are stored or transferred together.
+    Structure,
+    /// A derived type in a structure constructor.
+    Constructor,
+    /// A procedure that gets arguments which cannot be compared, for example through a generic name.
+    Procedure,
+    /// A function with an array result, as `function::result`.
+    FunctionResult,
+    /// An allocatable array that may be allocated without bounds, so that its indices start at 1.
+    Reallocation,
+}
+
+/// Returns the name of a program unit without the names of its hosts and without the ` (file)` suffix that makes it
+/// unique.
+pub(crate) fn plain_name(unit: &str) -> &str {
+    let unqualified_name = unit.rsplit("::").next().unwrap_or(unit);
+    unqualified_name.split_once(" (").map_or(unqualified_name, |(name, _)| name)
+}
+
+/// Returns the last part of an array's qualified name: `temp` for `heat::temp`.
+pub fn unqualified_name(array: &str) -> &str {
+    array.rsplit(['%', '/', ':']).next().unwrap_or(array)
+}
+
+/// Returns the first part of a qualified name, which is the outermost unit.
+pub fn outermost_name(name: &str) -> &str {
+    name.split("::").next().unwrap_or(name)
+}
+
+/// Formats subscripts in parentheses, or returns an empty string for `None`.
+pub fn subscripts_text(subscripts: Option<&[SymbolicSubscript]>) -> String {
+    let Some(subscripts) = subscripts else { return String::new() };
+    let texts: Vec<String> = subscripts.iter().map(SymbolicSubscript::to_string).collect();
+    format!("({})", texts.join(","))
+}
+
+impl ArrayUse {
+    /// Returns whether the use has several elements in a dimension, counted from 0.
+    pub fn spans(&self, dimension: usize) -> bool {
+        dimension < 16 && self.spanned_dimensions >> dimension & 1 == 1
+    }
+
+    /// Returns the text of the reference for messages, such as `temp(i,j)`.
+    pub fn text(&self) -> String {
+        format!("{}{}", self.name, subscripts_text(self.subscripts.as_deref()))
+    }
+}
