@@ -211,9 +211,7 @@ fn closing_lines(comparison: &ProgramComparison, unchanged_count: usize) -> Stri
     lines.extend_from_slice(&comparison.footprints.renamings);
     if !comparison.footprints.changes.is_empty() {
         let units = counted(comparison.footprints.changes.len(), "changed unit");
-        lines.push(format!(
-            "reads, ranges and stencil formulas compared in {units}; conditions and pointwise formulas are not"
-        ));
+        lines.push(format!("reads, ranges and stencil formulas compared in {units}; pointwise formulas are not"));
     }
     lines.join("\n")
 }

@@ -249,8 +249,8 @@ pub static READS_CHANGED: Rule = Rule {
     name: "reads-changed",
     level: Level::Note,
     explanation: "\
-**What it does.** Reports an assignment that reads an array at other offsets than in the base version, or reads another
-array in its place. Reads through scalars count.
+**What it does.** Reports an assignment, a condition or a CALL that reads an array at other offsets than in the base
+version, or reads another array in its place. Reads through scalars, associate names and functions count.
 
 **Why it matters.** The change may be intended. In a refactoring it is usually a slip, and hard to see in the diff.
 
@@ -283,7 +283,7 @@ pub static FORMULA_CHANGED: Rule = Rule {
     code: "G010",
     name: "formula-changed",
     explanation: "\
-**What it does.** Reports an assignment that reads a neighbour, and computes another function of the same elements than
+**What it does.** Reports a statement that reads a neighbour, and computes another function of the same elements than
 in the base version. It names the sign, number or scalar that differs, and the old and the new operator if there are
 any. Order, factoring and temporaries do not count, nor does rounding. The rule needs no specification.
 

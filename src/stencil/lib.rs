@@ -2,7 +2,7 @@
 //! checked.
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Read [`spec`] (the language),
-//! [`indices`] (the values of subscripts), [`computations`] (the reads of each statement), [`formula`] (their weights),
+//! [`indices`] (the values of subscripts), [`computations`] (reads and formulas), [`formula`] (their weights),
 //! `builds` (their independence of macros), [`infer`] and [`check`], in that order. The crates `camfort-guard` and
 //! `camfort-survey` build on them.
 //!

@@ -545,11 +545,7 @@ fn a_stencil_is_found_in_a_function_of_another_file() {
                 do i = 2, n - 1\n    b(i) = slope(at=i, v=a)\n  end do\nend subroutine\n";
     let folder = Folder::with(&[("z_library.f90", library), ("user.f90", user)]);
     let outcome = folder.run(&["infer", "--report", "--list", "."]);
-    assert!(
-        outcome.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: a"),
-        "{}",
-        outcome.output
-    );
+    assert!(outcome.output.contains("stencil 2*diff(dim=1) :: a"), "{}", outcome.output);
     // Without that file, the function is unknown.
     let single_file_run = folder.run(&["infer", "--report", "user.f90"]);
     assert!(!single_file_run.output.contains("stencil"), "{}", single_file_run.output);
@@ -584,11 +580,7 @@ fn an_external_function_is_followed_where_there_is_one_of_its_name() {
                 DO 10 I = 2, 8\n   10 B(I) = ACROSS(A, I)\n      END\n";
     let folder = Folder::with(&[("across.f", function), ("step.f", user)]);
     let outcome = folder.run(&["infer", "--report", "--list", "."]);
-    assert!(
-        outcome.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: A"),
-        "{}",
-        outcome.output
-    );
+    assert!(outcome.output.contains("stencil 2*diff(dim=1) :: A"), "{}", outcome.output);
     // An identical copy changes nothing, but two different definitions are ambiguous.
     let copy = function.replace("V(K+1) - V(K-1)", "V( K+1 )-V(K-1)").to_lowercase();
     let variant = function.replace("V(K-1)", "V(K-2)");

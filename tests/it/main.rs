@@ -27,6 +27,7 @@ mod experiments;
 mod formats;
 mod grammar;
 mod growth;
+mod guard_agreement;
 mod guard_changes;
 mod guard_command;
 mod guard_fix;

@@ -3,7 +3,8 @@
 //! In `tests/fixtures/edits`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, which
 //! `check` must report. `!keep OLD => NEW` is an edit that it must accept.
 //! `!comments at most N` and `!characters at most N` limit the inserted comments, and `!writes TEXT` asks for a text in
-//! them. In `operators`, `guard` must tell the two kinds of edits apart too, without any comment.
+//! them. In `operators`, `guard` must tell the two kinds of edits apart too, without any comment. The
+//! files in `tests/fixtures/guarded` are for `guard` alone.
 
 use std::path::Path;
 
@@ -74,12 +75,13 @@ fn each_slip_is_caught_and_each_harmless_edit_is_accepted() {
             hint_count += usize::from(checked.output.contains(&format!("changed to '{old}'")));
         }
     }
-    assert_eq!((slip_count, hint_count), (104, 43), "the numbers of slips, and of hints that undo them");
+    assert_eq!((slip_count, hint_count), (109, 43), "the numbers of slips, and of hints that undo them");
 }
 
 #[test]
 fn guard_reports_each_slip_in_a_formula_and_no_harmless_edit() {
-    for path in fortran_files(&root().join("tests/fixtures/edits/operators")) {
+    let folders = ["edits/operators", "guarded"].map(|name| root().join("tests/fixtures").join(name));
+    for path in folders.iter().flat_map(|folder| fortran_files(folder)) {
         let text = std::fs::read_to_string(path).unwrap();
         for (is_slip, old, edited) in edits(&text) {
             let folder = Folder::with(&[("old/a.f90", &text), ("new/a.f90", &edited)]);

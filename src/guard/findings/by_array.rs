@@ -1,6 +1,6 @@
 //! Turns the result of a comparison into findings, grouped by array.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
@@ -236,8 +236,13 @@ pub(super) fn changed_footprints(
 ) -> Vec<Finding> {
     let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
     let changes = comparison.footprints.changes.iter().flatten();
+    let mut reported = BTreeSet::new();
     for change in changes.filter(|change| !suppressions.suppress(&change.finding, None)) {
         let location = &change.finding.location;
+        // One read may flow into several statements, each of which describes it in its own terms.
+        if change.finding.rule == &rules::READS_CHANGED && !reported.insert(location) {
+            continue;
+        }
         groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
     }
     let mut findings = Vec::new();

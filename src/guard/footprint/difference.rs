@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_diagnostics::{Finding, Rule};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::formula::compare_formulas;
+use super::formula::{compare_formulas, first_new_term};
 use super::pairing::{TargetFootprints, adjacent_union};
 use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
@@ -99,7 +99,8 @@ pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetF
     let is_split = |whole: &Footprint, rest: &[Footprint]| rest.iter().any(|part| part.is_fragment_of(whole));
     let formula_change =
         || (!is_split(old, &leftovers.old) && !is_split(new, &leftovers.new)).then(|| compare_formulas(old, new))?;
-    let stencil_change = compare_reads(old, new, leftovers).or_else(formula_change);
+    let stencil_change =
+        compare_reads(old, new, leftovers).or_else(|| compare_sections(old, new)).or_else(formula_change);
     let lost_specification = stencil_change.as_ref().and_then(|_| lost_specification(old, new));
     let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), stencil_change, lost_specification];
     changes.extend(pairs.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
@@ -110,6 +111,40 @@ pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetF
     };
     changes.extend(leftovers.new.iter().filter(is_copy).map(|copy| compare_ranges(old, copy)));
     changes.into_iter().flatten().collect()
+}
+
+/// Compares two conditions, or the arguments of two calls, if the old one reads a neighbour or the new one does.
+pub(super) fn compare_operands(
+    old: &Footprint,
+    new: &Footprint,
+    leftovers: &TargetFootprints,
+) -> Option<FootprintChange> {
+    let [old_elements, new_elements] = [old, new].map(|footprint| footprint.swept_reads(|_| true));
+    let is_split = |whole: &BTreeSet<ElementRead>, rest: &[Footprint]| {
+        rest.iter().any(|part| part.swept_reads(|_| true).is_subset(whole))
+    };
+    if old.formula.is_none() && new.formula.is_none()
+        || is_split(&old_elements, &leftovers.new)
+        || is_split(&new_elements, &leftovers.old)
+    {
+        return None;
+    }
+    // A shift of the loop changes the offsets, but not the elements.
+    let changed_reads = (old_elements != new_elements).then(|| compare_reads(old, new, &TargetFootprints::default()));
+    changed_reads.flatten().or_else(|| compare_formulas(old, new))
+}
+
+/// Compares the ends of the sections that two assignments to the same range read.
+fn compare_sections(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
+    if old.range != new.range
+        || old.reads.keys().ne(new.reads.keys())
+        || old.sections.is_empty()
+        || new.sections.is_empty()
+    {
+        return None;
+    }
+    let [old, new] = [old, new].map(|footprint| Footprint { reads: footprint.sections.clone(), ..footprint.clone() });
+    compare_reads(&old, &new, &TargetFootprints::default())
 }
 
 /// Reports the arrays that a changed assignment still reads, but no longer has a specification for.
@@ -204,13 +239,17 @@ fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
         || old.reads.keys().map(|read| read.map(follow_target)).collect::<BTreeSet<_>>().iter().eq(new.reads.keys())
 }
 
-/// Compares the reads of two assignments. An array that was only added, or only removed, is not reported.
+/// Compares the reads of two assignments. An array that was only added, or only removed, is left to the
+/// comparison of their formulas.
 fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Option<FootprintChange> {
     let (mut lost_reads, mut gained) =
         (unmatched_reads(old, new, &leftovers.new), unmatched_reads(new, old, &leftovers.old));
     let shared_arrays = &old.read_arrays() & &new.read_arrays();
     let is_shared = |read: &ElementRead| shared_arrays.contains(read.name.as_str());
-    if lost_reads.is_empty() || gained.is_empty() {
+    // No formula shows that a stencil lost its only neighbour, or that a pointwise reference names another array.
+    let is_only_evidence =
+        new.formula.is_none() && (old.formula.is_some() || old.reference_count == new.reference_count);
+    if lost_reads.is_empty() || gained.is_empty() && !is_only_evidence {
         lost_reads.retain(|read, _| is_shared(read));
         gained.retain(|read, _| is_shared(read));
     }
@@ -224,12 +263,15 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
     let is_replaced =
         has_same_indices || !dropped_arrays.is_subset(&shared_arrays) || !added_arrays.is_subset(&shared_arrays);
+    let subject = new.subject("The");
     let message = if is_replaced && !dropped_arrays.is_empty() && !added_arrays.is_empty() {
-        format!("'{}' reads {} in place of {}", new.target, names(&added_arrays), names(&dropped_arrays))
+        format!("{subject} reads {} in place of {}", names(&added_arrays), names(&dropped_arrays))
+    } else if gained.is_empty() && dropped_arrays.is_disjoint(&shared_arrays) {
+        format!("{subject} no longer reads {}", names(&dropped_arrays))
     } else {
         let manner =
             if has_same_indices && old_arrays == new_arrays { "in other branches" } else { "at other offsets" };
-        format!("'{}' reads {} {manner}", new.target, names(&(&(&old_arrays | &new_arrays) & &shared_arrays)))
+        format!("{subject} reads {} {manner}", names(&(&(&old_arrays | &new_arrays) & &shared_arrays)))
     };
     let text = |read: &ElementRead| {
         format!("{}{}", read.name, subscripts_text(Some(&displayed_indices(new, &read.name, &read.indices))))
@@ -245,24 +287,31 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
         .iter()
         .find(|(read, _)| dropped_arrays.contains(read.name.as_str()))
         .map(|(_, provenance)| provenance);
-    let provenance =
-        gained.values().min_by_key(|provenance| provenance.location()).or(remaining_read).unwrap_or(&new.location);
+    let first_gained = gained.values().min_by_key(|provenance| provenance.location());
+    let provenance = first_gained.or_else(|| first_new_term(old, new)).or(remaining_read).unwrap_or(&new.location);
     let change = FootprintChange::new(&READS_CHANGED, provenance, message, clauses.join("; "), difference);
     Some(change.with_citations(remaining_read.into_iter(), "this array is read at fewer offsets"))
 }
 
 /// Reports the assignments without a counterpart that store the same reads in another array.
 pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChange> {
-    let key = |footprint: &Footprint| {
-        let is_shifted = |read: &ElementRead| read.indices.iter().any(is_shifted_origin);
-        let reads = footprint.reads.keys().filter(|read| read.name != footprint.target || is_shifted(read));
-        let reads = Vec::from_iter(reads.cloned());
-        (!footprint.range.is_empty() && !reads.is_empty())
-            .then(|| (footprint.region_hash, footprint.range.clone(), reads))
+    // An update such as `a = a + b` reads its own target, and so may read the new one.
+    let keys = |footprint: &Footprint| {
+        let is_update =
+            |read: &ElementRead| read.name == footprint.target && !read.indices.iter().any(is_shifted_origin);
+        let is_array = footprint.kind == FootprintKind::ASSIGNMENT && !footprint.range.is_empty();
+        let reads = [footprint.swept_reads(|_| true), footprint.swept_reads(|read| !is_update(read))];
+        Vec::from_iter(
+            reads.into_iter().filter(|reads| is_array && !reads.is_empty()).map(|reads| (footprint.region_hash, reads)),
+        )
     };
-    let mut old_targets = FxHashMap::from_iter(unpaired.old.iter().filter_map(|old| Some((key(old)?, &old.target))));
+    let mut old_targets = FxHashMap::default();
+    for old in &unpaired.old {
+        old_targets.extend(keys(old).into_iter().map(|key| (key, &old.target)));
+    }
     let change = |new: &Footprint| {
-        let old_target = old_targets.remove(&key(new)?).filter(|&target| *target != new.target)?;
+        let old_target =
+            keys(new).iter().find_map(|key| old_targets.remove(key)).filter(|&target| *target != new.target)?;
         let message = format!("'{}' is written in place of '{old_target}'", new.target);
         let difference = vec![old_target.clone(), new.target.clone()];
         Some(FootprintChange::new(
@@ -293,7 +342,7 @@ pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String])
 /// Reports a new temporary array that is read beyond every range for which it is written. It has no earlier range, but
 /// the scalars that it replaces were computed wherever they were needed.
 pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<FootprintChange> {
-    let assignments = || footprints.iter().filter(|footprint| footprint.kind == FootprintKind::Assignment);
+    let assignments = || footprints.iter().filter(|footprint| footprint.kind == FootprintKind::ASSIGNMENT);
     let writers: Vec<&Footprint> = assignments().filter(|assignment| assignment.target == array).collect();
     let first = writers.first()?;
     for reader in assignments().filter(|assignment| assignment.region_hash == first.region_hash) {

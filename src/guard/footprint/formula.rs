@@ -8,9 +8,11 @@ use camfort_stencil::formula::{
     ArrayWeights, ElementId, Formula, GridRead, MAX_WEIGHT_STEPS, Node, NodeId, Operation, Sample,
 };
 use oxc_index::IndexVec;
+use rustc_hash::FxHashSet;
 
 use super::difference::{FootprintChange, quoted_list};
 use crate::rules::FORMULA_CHANGED;
+use crate::snapshot::Provenance;
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::footprints::{ElementRead, Footprint, FootprintFormula, has_origin};
 
@@ -89,14 +91,14 @@ pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<Footp
     let (old_formula, new_formula) = (old.formula_for_comparison(new)?, new.formula_for_comparison(old)?);
     let [old_elements, new_elements] =
         [&old_formula, &new_formula].map(|formula| BTreeSet::from_iter(&formula.elements));
-    if old_formula.fingerprint() == new_formula.fingerprint()
-        || !(old_elements.is_subset(&new_elements) || new_elements.is_subset(&old_elements))
-    {
+    let has_moved = |lost: &&ElementRead| new_elements.difference(&old_elements).any(|gained| gained.name == lost.name);
+    if old_formula.fingerprint() == new_formula.fingerprint() || old_elements.difference(&new_elements).any(has_moved) {
         return None;
     }
     let (node, difference) = smallest_difference(&old_formula, &new_formula);
-    let provenance = node.map_or(&new.location, |node| &new_formula.locations[node]);
-    let message = format!("The formula of '{}' changed", new.target);
+    let provenance =
+        node.map(|node| &new_formula.locations[node]).or_else(|| first_new_term(old, new)).unwrap_or(&new.location);
+    let message = format!("The formula of {} changed", new.subject("the"));
     let mut change = FootprintChange::new(&FORMULA_CHANGED, provenance, message, difference.clone(), vec![difference]);
     let arrays: BTreeSet<&str> = old_elements.iter().map(|element| element.name.as_str()).collect();
     let operator_change = |array: &str| {
@@ -114,11 +116,20 @@ pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<Footp
     Some(change.with_citations([&new.location].into_iter().filter(|_| is_elsewhere), "the value is used here"))
 }
 
+/// Returns the location of the first and innermost part of the new formula whose value the old one does not compute.
+pub(super) fn first_new_term<'f>(old: &Footprint, new: &'f Footprint) -> Option<&'f Provenance> {
+    let (old_formula, new_formula) = (old.formula_for_comparison(new)?, new.formula_for_comparison(old)?);
+    let [old_values, new_values] = [&old_formula, &new_formula].map(|own| own.fingerprints_of(&own.formula));
+    let old_values = FxHashSet::from_iter(old_values);
+    let (id, _) = new_formula.formula.used_nodes().find(|&(id, _)| !old_values.contains(&new_values[id]))?;
+    Some(&new.formula.as_ref()?.locations[id])
+}
+
 /// Describes the difference between two formulas, by one sign or one replacement if that explains all of it. Also
 /// returns the node of the new formula that differs, if there is one.
 fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Option<NodeId>, String) {
     let old_fingerprint = old.fingerprint();
-    let restores = |formula: &Formula| new.fingerprint_of(formula) == old_fingerprint;
+    let restores = |formula: &Formula| new.fingerprints_of(formula).last() == Some(&old_fingerprint);
     if let Some(change) = new
         .formula
         .sign_changes()

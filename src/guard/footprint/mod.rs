@@ -1,6 +1,7 @@
 //! G008 to G011: shows what a change did to the reads, ranges and formulas of each procedure.
 //!
-//! - *footprint*: the range of elements that one assignment writes, and the elements that it reads for each of them;
+//! - *footprint*: the range of elements that one assignment writes, and the elements that it reads for each of them.
+//!   A condition or a CALL has a footprint too, in which its loop variables take the place of the left side;
 //! - *origin*: the index of the written element in one dimension. Reads are relative to the origins, so a footprint
 //!   depends on neither the names nor the order of the loops, and a section equals the corresponding loop;
 //! - *region*: the IF and CASE branches around a statement.
@@ -9,7 +10,7 @@
 //!
 //! Reads are followed through scalars but not through temporary arrays, because the union of several stencils hides a
 //! slip in one of them. Indices are sums over text, since two versions share no symbols and a module may be missing.
-//! Conditions, pointwise formulas and the order of statements are ignored, so equal footprints do not imply equal
+//! Pointwise formulas and conditions, and the order of statements, are ignored. So equal footprints do not imply equal
 //! results.
 
 mod difference;
@@ -19,6 +20,7 @@ mod pairing;
 use std::collections::BTreeMap;
 
 use camfort_diagnostics::edit::differences;
+use camfort_stencil::computations::RootKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::Algorithm;
 
@@ -27,6 +29,7 @@ use self::pairing::TargetFootprints;
 use crate::align::AlignedVersions;
 use crate::layout::ChangedArrays;
 use crate::layout::calls::{ProceduresByName, dummy_name};
+use crate::rules::FORMULA_CHANGED;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in, plus_scaled, renamed_text, shifted};
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
@@ -36,7 +39,7 @@ use crate::snapshot::{Provenance, UnitSnapshot, subscripts_text, unqualified_nam
 /// The differences between the footprints of two programs.
 #[derive(Clone, Debug, Default)]
 pub struct FootprintComparison {
-    /// The differences in each unit that exists in both versions with different statements.
+    /// The differences in each unit that exists in both versions with different statements or formulas.
     pub changes: Vec<Vec<FootprintChange>>,
     /// One sentence for each unit in which variables are assumed to be renamed.
     pub renamings: Vec<String>,
@@ -51,7 +54,9 @@ pub(crate) fn compare(
     let mut result = FootprintComparison::default();
     for units in versions.units.iter().map(|&(old, new)| [&versions.old.units[old], &versions.new.units[new]]) {
         let [Some(old), Some(new)] = units.map(|unit| unit.footprints.as_deref()) else { continue };
-        if old.text_hashes == new.text_hashes {
+        // The formulas of an unchanged unit may still use a named constant or a function that changed.
+        let has_same_text = old.text_hashes == new.text_hashes;
+        if has_same_text && !old.formulas().zip(new.formulas()).any(|(old, new)| old.has_other_arithmetic(new)) {
             continue;
         }
         let mut names = renamed_dummies(units);
@@ -69,7 +74,9 @@ pub(crate) fn compare(
         let reshaped_arrays =
             arrays_of(units[1]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();
         let old = &renamed_footprints(old, &names);
-        result.changes.push(UnitVersions { units, old, new, reshaped_arrays, calls }.changes());
+        let mut changes = UnitVersions { units, old, new, reshaped_arrays, calls }.changes();
+        changes.retain(|change| !has_same_text || change.finding.rule == &FORMULA_CHANGED);
+        result.changes.extend((!has_same_text || !changes.is_empty()).then_some(changes));
     }
     result
 }
@@ -107,7 +114,7 @@ fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) 
     for footprint in &mut unit.footprints {
         footprint.substitute(&value);
         footprint.target = renamed_text(&footprint.target, names);
-        if footprint.kind == FootprintKind::Assignment {
+        if matches!(footprint.kind, FootprintKind::Root(_)) {
             rename_reads(footprint, |name| Some(renamed_text(name, names)));
             footprint.formula.iter_mut().filter(|_| !names.is_empty()).for_each(|formula| formula.rename(names));
         }
@@ -120,7 +127,9 @@ fn rename_reads(footprint: &mut Footprint, name: impl Fn(&str) -> Option<String>
     let rename = |(read, provenance): (ElementRead, Provenance)| {
         Some((ElementRead { name: name(&read.name)?, ..read }, provenance))
     };
-    footprint.reads = std::mem::take(&mut footprint.reads).into_iter().filter_map(rename).collect();
+    for reads in [&mut footprint.reads, &mut footprint.sections] {
+        *reads = std::mem::take(reads).into_iter().filter_map(rename).collect();
+    }
 }
 
 /// Both versions of a unit, with the new names in both.
@@ -155,7 +164,13 @@ impl UnitVersions<'_, '_> {
                 continue;
             }
             for (old, new) in self.pair_footprints(&mut rest) {
-                changes.extend(difference::compare_pair(&old, &new, &rest));
+                match kind {
+                    FootprintKind::OPERANDS => changes.extend(difference::compare_operands(&old, &new, &rest)),
+                    FootprintKind::Root(RootKind::Accumulation) => {
+                        changes.extend(formula::compare_formulas(&old, &new))
+                    }
+                    _ => changes.extend(difference::compare_pair(&old, &new, &rest)),
+                }
             }
             unpaired.old.append(&mut rest.old);
             unpaired.new.append(&mut rest.new);
@@ -221,6 +236,7 @@ impl UnitVersions<'_, '_> {
         });
         for footprint in &mut footprints {
             footprint.reads.retain(|read, _| avoids_reshaped(&read.text()));
+            footprint.sections.retain(|read, _| avoids_reshaped(&read.text()));
             // The elements of a reshaped array have other subscripts now, and are identified by their order.
             let elements = footprint.formula.iter_mut().flat_map(|formula| &mut formula.elements);
             for (element, number) in elements.filter(|element| !avoids_reshaped(&element.text())).zip(0..) {

@@ -78,8 +78,13 @@ impl TargetFootprints {
     ) -> Vec<(Footprint, Footprint)> {
         let key = |footprint: &Footprint| {
             let reads = Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys());
-            let formula = footprint.formula.as_ref().filter(|_| compares_formulas).map(FootprintFormula::fingerprint);
-            (region(footprint.region_hash), footprint.range.clone(), reads, formula)
+            let details = compares_formulas.then(|| {
+                (
+                    footprint.formula.as_ref().map(FootprintFormula::fingerprint),
+                    Vec::from_iter(footprint.sections.keys().cloned()),
+                )
+            });
+            (region(footprint.region_hash), footprint.range.clone(), reads, details)
         };
         let mut candidates: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
         for (position, old) in self.old.drain(..).enumerate() {
@@ -110,7 +115,8 @@ fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     let region = if old.region_hash == new.region_hash { 100 } else { 0 };
     let is_related = match new.kind {
         FootprintKind::Call => reads >= 50 || region > 0 && (reads > 0 || new.reads.len() == 1),
-        FootprintKind::Assignment | FootprintKind::Bounds => arrays >= 50 || region > 0 && (arrays > 0 || range == 100),
+        FootprintKind::OPERANDS => arrays >= 50,
+        FootprintKind::Root(_) | FootprintKind::Bounds => arrays >= 50 || region > 0 && (arrays > 0 || range == 100),
     };
     (is_related && old.range.len() == new.range.len()).then_some(reads + arrays + range + 2 * region)
 }
@@ -143,7 +149,7 @@ fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
 /// Returns the only dimension in which two assignments of one region differ, and the union of their ranges there, if
 /// one range continues the other.
 pub(super) fn adjacent_union(first: &Footprint, second: &Footprint) -> Option<(usize, SymbolicSubscript)> {
-    let is_comparable = first.kind == FootprintKind::Assignment
+    let is_comparable = first.kind == FootprintKind::ASSIGNMENT
         && first.region_hash == second.region_hash
         && first.range.len() == second.range.len();
     let mut differing_dimensions =

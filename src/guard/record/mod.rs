@@ -30,6 +30,7 @@ use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::units::record_units;
 use crate::rules;
 use crate::snapshot::{Snapshot, UnitSnapshot};
+use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
 use camfort_stencil::slips;
 
 /// The options of `guard`.
@@ -60,16 +61,18 @@ impl Analysis for Guard {
     const NAME: &'static str = "guard";
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = GuardOptions;
-    type Summary = ();
+    type Summary = FileReadSummaries;
     type Outcome = RecordedFile;
 
     fn new(options: GuardOptions) -> Self {
         Guard { options }
     }
 
-    fn summarise(&self, _: &FileView<'_>, _: &SummaryLookup<'_, ()>) {}
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
+        camfort_stencil::summarise(view, summaries)
+    }
 
-    fn analyse(&self, view: &FileView<'_>, _: &Context<'_, ()>) -> RecordedFile {
+    fn analyse(&self, view: &FileView<'_>, _: &Context<'_, FileReadSummaries>) -> RecordedFile {
         let tree = view.tree();
         RecordedFile {
             units: record_units(tree, view.names(), &paths::text(view.path())),
@@ -141,7 +144,7 @@ impl ProgramRecorder<'_> {
         program: &Program,
         indexed_paths: &[PathBuf],
         files: &[SourceFile],
-        adapt: &(impl Fn(&SourceFile, &FileView<'_>, &mut [UnitSnapshot]) + Sync),
+        adapt: &(impl Fn(&SourceFile, &FileView<'_>, &dyn SummaryLibrary, &mut [UnitSnapshot]) + Sync),
     ) -> (RecordedProgram, Project) {
         let project = self.driver.build_project(
             &program.paths(),
@@ -157,7 +160,7 @@ impl ProgramRecorder<'_> {
         let record = |file: &SourceFile, view: &FileView<'_>| {
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
-            adapt(file, view, &mut recorded_file.units);
+            session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
             let is_changed = !self.options.paper && recorded_file.units.iter().any(|unit| unit.footprints.is_some());
             let views = if is_changed { configuration_views(view) } else { Vec::new() };
             (recorded_file, Coverage::new(view), Vec::from_iter(views.iter().flat_map(slips::file_slips)))
@@ -192,14 +195,15 @@ impl ProgramRecorder<'_> {
         let (relevance_of, changed_words) = self.file_relevance(old_program, new_program);
         let relevance =
             |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
-        let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
-            units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
-            if relevance(file) == Relevance::SharesNames {
-                retain_affected_uses(units, &changed_words);
-            } else {
-                footprints::record_footprints(view, units);
-            }
-        };
+        let adapt =
+            |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
+                units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
+                if relevance(file) == Relevance::SharesNames {
+                    retain_affected_uses(units, &changed_words);
+                } else {
+                    footprints::record_footprints(view, library, units);
+                }
+            };
         let compared_files = |program: &Program| -> Vec<SourceFile> {
             program.files.iter().filter(|file| relevance(file) >= Relevance::SharesNames).cloned().collect()
         };
@@ -214,10 +218,11 @@ impl ProgramRecorder<'_> {
         let (recorded_now, project) =
             self.record_files(new_program, &indexed_paths(new_program), &compared_files(new_program), &adapt);
         let units_now = units_by_key(&recorded_now.snapshot);
-        let adapt_and_share = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
-            adapt(file, view, units);
-            units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
-        };
+        let adapt_and_share =
+            |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
+                adapt(file, view, library, units);
+                units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
+            };
         let (mut recorded_before, _) =
             self.record_files(old_program, &indexed_paths(old_program), &compared_files(old_program), &adapt_and_share);
         drop(units_now);

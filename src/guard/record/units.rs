@@ -18,7 +18,7 @@ use rustc_hash::FxHashMap;
 
 use super::collect::UseCollector;
 use super::definitions::integer_definitions;
-use super::footprints::UnitValues;
+use super::footprints::{UnitValues, comparison_context, comparison_flow};
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, TextualSum, sum_of};
 use crate::snapshot::{
     ArrayDeclaration, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
@@ -32,7 +32,10 @@ pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<
         unit.iter().for_each(|&unit| statements_by_unit[unit].push(id));
     }
     let record_unit = |(id, statements): (UnitId, Vec<StatementId>)| {
-        let values = LazyCell::new(|| UnitValues::new(&recorder, id, statements.clone()));
+        let (flow, no_bounds) =
+            (LazyCell::new(|| comparison_flow(&recorder, id, statements.clone())), Default::default());
+        let scalars = LazyCell::new(|| comparison_context(&recorder, &flow, &no_bounds));
+        let values = LazyCell::new(|| UnitValues::new(&recorder, &scalars));
         let mut unit = UnitSnapshot {
             name: tree.unit_path(id),
             kind: tree.units[id].kind,

@@ -1,8 +1,9 @@
 //! Footprints as plain data, and the substitution of their indices.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_stencil::computations::RootKind;
 use camfort_stencil::formula::{ElementId, Formula, NodeId, Operation, text_hash};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -24,21 +25,33 @@ pub struct UnitFootprints {
     pub(crate) temporaries: FxHashSet<String>,
 }
 
+impl UnitFootprints {
+    pub(crate) fn formulas(&self) -> impl Iterator<Item = &FootprintFormula> {
+        self.footprints.iter().flat_map(|footprint| &footprint.formula)
+    }
+}
+
 /// The kind of statement that a footprint describes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum FootprintKind {
-    Assignment,
+    /// An assignment, or the operands of another statement.
+    Root(RootKind),
     /// A declaration or an allocation. The range holds the bounds, and there are no reads.
     Bounds,
     /// A procedure reference. Each argument is a read, with the dummy argument as its name and the value as its index.
     Call,
 }
 
+impl FootprintKind {
+    pub(crate) const ASSIGNMENT: Self = FootprintKind::Root(RootKind::Assignment);
+    pub(crate) const OPERANDS: Self = FootprintKind::Root(RootKind::Operands);
+}
+
 /// The elements that one statement writes and reads.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Footprint {
     pub kind: FootprintKind,
-    /// The variable or procedure, without subscripts: `grid%t`.
+    /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a phrase such as `condition`.
     pub target: String,
     /// The values of each origin over all iterations.
     pub range: Vec<SymbolicSubscript>,
@@ -47,7 +60,11 @@ pub(crate) struct Footprint {
     /// The loop of each dimension, if it has one.
     pub loops: Vec<Option<Provenance>>,
     pub reads: BTreeMap<ElementRead, Provenance>,
-    /// The arithmetic of an assignment that reads a neighbour.
+    /// The sections that correspond to the left side, with both their ends.
+    pub sections: BTreeMap<ElementRead, Provenance>,
+    /// The number of array references that make the reads.
+    pub reference_count: usize,
+    /// The arithmetic of a statement that may read a neighbour.
     pub formula: Option<FootprintFormula>,
     /// The arrays that a specification comment describes for the assignment.
     pub specified_arrays: Vec<String>,
@@ -86,12 +103,25 @@ pub(crate) struct FootprintFormula {
 impl FootprintFormula {
     /// Returns a number that is equal for formulas that compute the same function of the same elements.
     pub(crate) fn fingerprint(&self) -> u64 {
-        self.fingerprint_of(&self.formula)
+        self.fingerprints_of(&self.formula).last().copied().unwrap_or(0)
     }
 
-    pub(crate) fn fingerprint_of(&self, formula: &Formula) -> u64 {
+    /// Returns the fingerprint of each node of a formula that has these elements.
+    pub(crate) fn fingerprints_of(&self, formula: &Formula) -> IndexVec<NodeId, u64> {
         let hashes: IndexVec<ElementId, u64> = self.elements.iter().map(|element| text_hash(&element.text())).collect();
-        formula.fingerprint(&|element| hashes[element])
+        formula.fingerprints(&|element| hashes[element])
+    }
+
+    /// Returns whether two formulas differ, and not because one has a function inlined that the other only names.
+    pub(crate) fn has_other_arithmetic(&self, other: &FootprintFormula) -> bool {
+        let [own_functions, other_functions] =
+            [self, other].map(|own| {
+                let nodes = own.formula.nodes.iter();
+                BTreeSet::from_iter(nodes.filter_map(|node| {
+                    if let Operation::Opaque(name, _) = &node.operation { Some(name) } else { None }
+                }))
+            });
+        self.formula != other.formula && own_functions == other_functions && self.fingerprint() != other.fingerprint()
     }
 
     /// Renames the arrays and the scalars.
@@ -110,18 +140,22 @@ impl Footprint {
     pub(crate) fn substitute(&mut self, value: &dyn Fn(&str) -> Option<TextualSum>) {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
         self.range.iter_mut().chain(&mut self.target_subscripts).for_each(|index| *index = change(index));
-        self.reads = self.reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
+        for reads in [&mut self.reads, &mut self.sections] {
+            *reads = reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
+        }
         self.formula
             .iter_mut()
             .flat_map(|formula| &mut formula.elements)
             .for_each(|element| *element = element.map(change));
     }
 
-    /// Returns whether some array is read at an offset from an origin, or at two elements.
-    pub(crate) fn reads_neighbour(&self) -> bool {
-        let (reads, later_reads) = (self.reads.keys(), self.reads.keys().skip(1));
-        reads.clone().any(|read| read.indices.iter().any(is_shifted_origin))
-            || reads.zip(later_reads).any(|(read, next)| read.name == next.name && read.indices != next.indices)
+    /// Returns the words for the statement in a sentence: `'v'` or `the condition`. `article` starts a phrase.
+    pub(crate) fn subject(&self, article: &str) -> String {
+        if self.kind == FootprintKind::OPERANDS {
+            format!("{article} {}", self.target)
+        } else {
+            format!("'{}'", self.target)
+        }
     }
 
     /// Returns the reads for a comparison with `other`. An origin that has a single value in either footprint is
@@ -130,6 +164,12 @@ impl Footprint {
         let values = self.origin_values(other);
         let sweep = |read: &ElementRead| read.map(|index| swept_over_origins(index, &values));
         self.reads.iter().map(|(read, provenance)| (sweep(read), provenance.clone())).collect()
+    }
+
+    /// Returns the elements that some of the reads cover over all iterations.
+    pub(crate) fn swept_reads(&self, is_wanted: impl Fn(&ElementRead) -> bool) -> BTreeSet<ElementRead> {
+        let reads = self.reads.keys().filter(|read| is_wanted(read));
+        reads.map(|read| read.map(|index| swept_over_origins(index, &self.range))).collect()
     }
 
     /// Returns the formula, with its elements in the form of [`Self::reads_for_comparison`].
@@ -213,12 +253,33 @@ pub(crate) fn contiguous_union(left: &SymbolicSubscript, right: &SymbolicSubscri
 }
 
 /// Replaces atoms, and names inside the other atoms.
-fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
+pub(crate) fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
     sum.terms().fold(TextualSum::constant(sum.constant_term()), |result, (atom, coefficient)| {
-        let substitute_inside =
-            || TextualSum::atom(replace_names(atom, &|name| value(name).as_ref().map(operand_text)));
+        let substitute_inside = || {
+            let text = replace_names(atom, &|name| value(name).as_ref().map(operand_text));
+            TextualSum::atom(without_redundant_parentheses(text))
+        };
         plus_scaled(&result, coefficient, &value(atom).unwrap_or_else(substitute_inside))
     })
+}
+
+/// Removes the parentheses around a whole subscript, so that `next((i+1))` equals `next(i+1)`.
+fn without_redundant_parentheses(text: String) -> String {
+    let (mut openings, mut redundant) = (Vec::new(), Vec::new());
+    for (index, parenthesis) in text.match_indices(['(', ')']) {
+        if parenthesis == "(" {
+            openings.push(index);
+        } else if let Some(start) = openings.pop()
+            && text[..start].ends_with(['(', ','])
+            && text[index + 1..].starts_with([')', ','])
+        {
+            redundant.extend([start, index]);
+        }
+    }
+    if redundant.is_empty() {
+        return text;
+    }
+    text.char_indices().filter(|(index, _)| !redundant.contains(index)).map(|(_, character)| character).collect()
 }
 
 /// Replaces atoms in an index, or in the bounds and the stride of a section.

@@ -1,6 +1,7 @@
 //! The read summaries of a file's procedures that hold in every build.
 
 use std::hash::Hash;
+use std::sync::Arc;
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::procedures::FileProcedures;
@@ -16,7 +17,7 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
     views.extend(has_conditional_line(view).then(|| view.in_openmp_build()));
     let (mut merged, mut varying_names) = (FileReadSummaries::default(), FxHashSet::default());
     for view in views.iter().map(FileView::in_any_build) {
-        let (tree, summaries) = (view.tree(), file_summaries(view.tree(), view.names(), library));
+        let (tree, mut summaries) = (view.tree(), file_summaries(view.tree(), view.names(), library));
         let summarised: FxHashSet<&str> =
             summaries.functions.keys().chain(summaries.subroutines.keys()).map(|(_, name)| name.as_str()).collect();
         let variations = (!summarised.is_empty()).then(|| Variations::new(&view));
@@ -24,6 +25,12 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
             let text = tree.names.text(name);
             if !summarised.contains(text) || variations.as_ref().is_some_and(|found| found.has_procedure(name)) {
                 varying_names.insert(text.to_owned());
+            }
+        }
+        for (name, summary) in &mut summaries.functions {
+            // The reads may be the same in all builds although the arithmetic is not.
+            if let Some(other) = merged.functions.get_mut(name).filter(|other| other.formula != summary.formula) {
+                (Arc::make_mut(other).formula, Arc::make_mut(summary).formula) = (None, None);
             }
         }
         let differing_functions = merge(&mut merged.functions, summaries.functions);

@@ -76,7 +76,8 @@ pub fn check(
         checked_statements: BTreeMap::new(),
         reported_overlong: BTreeSet::new(),
     };
-    let mut verdicts = vec![Verdict::Holds; input.specifications.attached.len()];
+    // The verdict on each specification so far. It holds only if some of its claims were checked, and they all hold.
+    let mut verdicts: Vec<Option<Verdict>> = vec![None; input.specifications.attached.len()];
     let mut groups: BTreeMap<(ComputationId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
         for variable in &attachment.specification.variables {
@@ -85,7 +86,7 @@ pub fn check(
                     groups.entry((claim.computation.id(), claim.array.key().clone())).or_default().push(claim);
                 }
                 Err(finding) => {
-                    verdicts[number] = verdicts[number].max(Verdict::from_rule(finding.rule));
+                    verdicts[number] = verdicts[number].max(Some(Verdict::from_rule(finding.rule)));
                     checker.record_missing(attachment, variable, &finding);
                     let mut finding = AttributedFinding::for_statement(*finding, attachment.statement, &[number]);
                     let claim = StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable));
@@ -102,7 +103,7 @@ pub fn check(
         let finding_count = checker.findings.len();
         let verdict = checker.check_claims(claims.clone());
         checker.findings[finding_count..].iter_mut().for_each(|finding| record_stale_claims(input, &claims, finding));
-        numbers.into_iter().for_each(|number| verdicts[number] = verdicts[number].max(verdict));
+        numbers.into_iter().for_each(|number| verdicts[number] = verdicts[number].max(Some(verdict)));
     }
     let mut findings = checker.findings;
     findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
@@ -120,6 +121,7 @@ pub fn check(
     let location = |attachment: &AttachedSpecification| {
         Location::from_span(&input.scopes.tree.source.texts, whole_span(&attachment.text))
     };
+    let verdicts = verdicts.into_iter().map(|verdict| verdict.unwrap_or(Verdict::NotChecked));
     let verdicts = SpecificationVerdicts {
         specification_count: verdicts.len() + input.specifications.invalid_count + in_inactive_branches,
         invalid_count: input.specifications.invalid_count,
@@ -350,7 +352,7 @@ impl<'s> Checker<'s, '_> {
 
     /// Checks all claims that the comments above one statement make about one array, and returns their verdict.
     fn check_claims(&mut self, claims: Vec<Claim<'s>>) -> Verdict {
-        let Some(first) = claims.first().copied() else { return Verdict::Holds };
+        let Some(first) = claims.first().copied() else { return Verdict::NotChecked };
         let access = match first.array.access {
             Ok(access) => access,
             Err(undescribed) => {

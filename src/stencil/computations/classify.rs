@@ -350,7 +350,7 @@ fn combine(
 
 /// Classifies the subscripts on the left side of a root assignment.
 pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
-    let Root { position, written: ref references, .. } = *root;
+    let (position, references) = (root.position, &root.statement.written);
     let mut left = LeftSide {
         kind: ComputationKind::Access,
         axes: BTreeMap::new(),

@@ -4,14 +4,15 @@ use std::rc::Rc;
 
 use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
 
+use super::lower::LoweredStatement;
 use super::subscript::ArrayReference;
 
 /// An iteration distance, shared by all reads at that distance.
-pub(super) type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
+pub type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
 
 /// An array read whose value flows into the root assignment of a computation.
 #[derive(Clone, Debug)]
-pub(super) struct Contribution {
+pub struct Contribution {
     pub read: Rc<ArrayReference>,
     /// The position of the statement that contains the read.
     pub position: FlowPosition,
@@ -23,16 +24,15 @@ pub(super) struct Contribution {
 
 /// The root assignment of a computation, with all array reads whose values flow into it.
 #[derive(Clone, Debug)]
-pub(super) struct Root {
+pub struct Root {
     pub position: FlowPosition,
     /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
     /// section. Any other assignment is described only at the caller's request.
     pub is_root: bool,
     /// Whether the root is an assignment, and not the operands of a statement.
     pub is_assignment: bool,
-    /// The array reference on the left side of the assignment; the list is empty for a scalar. In paper mode there is
-    /// one entry for each subscripted part, so two for `a(i)%b(j)`.
-    pub written: Vec<Rc<ArrayReference>>,
+    /// The root's own statement.
+    pub statement: Rc<LoweredStatement>,
     /// The array reads that flow into the assignment, in source order.
     pub contributions: Vec<Contribution>,
     /// The positions of unparsed statements that may define a scalar that flows to the root.
@@ -53,13 +53,13 @@ pub(super) struct Root {
 }
 
 impl Root {
-    /// Creates the root at a position, with no contributions yet.
-    pub(super) fn new(position: FlowPosition) -> Self {
+    /// Creates the root for the statement at a position, with no contributions yet.
+    pub(super) fn new(position: FlowPosition, statement: Rc<LoweredStatement>) -> Self {
         Root {
             position,
             is_root: true,
             is_assignment: true,
-            written: Vec::new(),
+            statement,
             contributions: Vec::new(),
             unparsed: Vec::new(),
             is_incomplete: false,

@@ -13,9 +13,9 @@ use super::contribution::{Contribution, Root};
 use super::origins::{GridDimensions, common_parts};
 use super::relative::{relate, relate_as_in_paper};
 use super::roots::has_two_elements;
+use super::splice::{SplicedFormula, splice};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
-use super::weights::RootFormula;
 use super::{
     ArrayAccess, BaseKind, ClassifiedRead, Computation, Description, Interpretation, LeftSide, Reason, RelativeRead,
     UndescribedArray,
@@ -29,7 +29,7 @@ type ArrayReads<'r> = Vec<&'r Contribution>;
 /// Groups the reads that flow to a root by array. The arrays are in the order of their first reads.
 pub(super) fn group_by_array<'r>(unit: &UnitContext<'_>, root: &'r Root) -> Vec<ArrayReads<'r>> {
     // The subscripts of an associate name cannot be compared with a left side whose own name was replaced.
-    let keeps_aliases = unit.uses_origins && root.written.iter().all(|target| target.ordinal == 0);
+    let keeps_aliases = unit.uses_origins && root.statement.written.iter().all(|target| target.ordinal == 0);
     let (mut groups, mut group_indices): (Vec<ArrayReads<'r>>, _) = (Vec::new(), FxHashMap::default());
     for contribution in root.contributions.iter().filter(|contribution| keeps_aliases || !contribution.read.is_alias) {
         let index = *group_indices.entry(&contribution.read.array).or_insert(groups.len());
@@ -101,7 +101,7 @@ pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
         let mut counters = unit.values.flow.induction_variables(unit.values.common_loop(root.position, position));
         !counters.any(|(_, counter)| index.form == IndexSum::atom(IndexAtom::Variable(counter.symbol)))
     };
-    let on_left = root.written.iter().flat_map(|target| values_of(target));
+    let on_left = root.statement.written.iter().flat_map(|target| values_of(target));
     let fixed_on_left: Vec<&Index> = on_left.filter(|index| is_fixed(root.position, index)).collect();
     let is_in_place = |Contribution { read, position, distance, .. }: &Contribution| {
         let is_on_left = |index: &Index| fixed_on_left.iter().all(|left| left.form == index.form);
@@ -109,7 +109,7 @@ pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
             && read.subscripts.iter().all(has_no_offset)
             && values_of(read).all(|index| is_on_left(index) || !is_fixed(*position, index))
     };
-    root.written.iter().flat_map(|target| &target.subscripts).all(has_no_offset)
+    root.statement.written.iter().flat_map(|target| &target.subscripts).all(has_no_offset)
         && root.contributions.iter().all(is_in_place)
         && !has_two_elements(root.contributions.iter().map(|contribution| &*contribution.read))
 }
@@ -123,14 +123,17 @@ pub(super) fn describe(
     needs_formula: bool,
 ) -> Computation {
     let formula = match needs_formula && root.is_assignment {
-        true => RootFormula::new(unit, root).ok_or(Obstacle::TooLarge),
+        true => splice(unit, root.position, &root.statement).ok_or(Obstacle::TooLarge),
         false => Err(Obstacle::NoFormula),
     };
-    let element = |contribution: &Contribution| formula.as_ref().ok()?.element(contribution);
+    let elements = formula.as_ref().map(SplicedFormula::elements_by_read).unwrap_or_default();
+    let element = |contribution: &Contribution| elements.get(&(contribution.read.id, &contribution.distance)).copied();
     let mut left = left_side(unit, root);
     let reads: Vec<_> =
         by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions, &element)).collect();
-    let formula = formula.map(|formula| Box::new(formula.on_grid(&left, reads.iter().flatten().map(Vec::as_slice))));
+    let own_reads = by_array.iter().zip(&reads).filter(|(contributions, _)| !contributions[0].read.is_alias);
+    let own_reads = own_reads.filter_map(|(_, reads)| reads.as_deref().ok());
+    let formula = formula.map(|formula| Box::new(formula.on_grid(&left, own_reads)));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
     let statement = unit.values.flow.statements[root.position];
     // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.
@@ -201,7 +204,7 @@ pub(super) fn describe(
 
 /// Returns whether all reads of an array are in statements that set the scalars from which a root's subscripts count.
 fn supplies_origins(unit: &UnitContext<'_>, root: &Root, contributions: &[&Contribution]) -> bool {
-    let references = root.contributions.iter().map(|contribution| &contribution.read).chain(&root.written);
+    let references = root.contributions.iter().map(|contribution| &contribution.read).chain(&root.statement.written);
     let indices = references.flat_map(|reference| values_of(reference));
     let origins: BTreeSet<SymbolId> = indices.filter_map(|index| Some(index.derivation.source?.0)).collect();
     contributions.iter().all(|contribution| {

@@ -89,7 +89,7 @@ fn survey_reads(
 
 /// Returns the form of each subscript on the left side of a root assignment, or `None` if the left side is a scalar.
 fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
-    let Root { position, written: ref references, .. } = *root;
+    let (position, references) = (root.position, &root.statement.written);
     let classifier = Classifier { unit, root: position, left: None, position, distance: &[] };
     let form = |subscript: &Subscript| {
         // The sections of the left side define the axes.

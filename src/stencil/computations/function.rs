@@ -2,24 +2,27 @@
 //!
 //! A function without side effects is summarised as a computation whose root is its result. Each read is expressed
 //! relative to the dummy arguments ([`FunctionReads`]). A reference to the function then reads the corresponding
-//! elements of the actual arguments. A subroutine is summarised in the same way, once for each scalar that it assigns
-//! ([`SubroutineReads`]).
+//! elements of the actual arguments, and combines them by the function's formula. A subroutine is summarised in the
+//! same way, once for each scalar that it assigns ([`SubroutineReads`]).
 //!
 //! Summaries are built from the summaries of callees. Recursive procedures have no summary, nor do procedures whose
 //! result depends on their local arrays. Summaries from other files come from a [`SummaryLibrary`].
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
-use camfort_semantics::names::{BoundProcedure, PassedObject, Shape, SymbolId};
+use camfort_semantics::names::{BoundProcedure, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
 use camfort_source::Span;
-use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, UnitId};
+use camfort_syntax::{
+    Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, NameTable, Reference, Tree, UnitId,
+};
 use rustc_hash::FxHashMap;
 
 use super::Reason;
+use crate::formula::{Formula, NodeId};
 use crate::indices::{IndexSum, LowerBounds};
 
 /// The array reads on which one result of a procedure depends.
@@ -34,9 +37,45 @@ pub struct FunctionReads {
     pub nonlocal_scalars: Vec<String>,
     /// The scalar dummy arguments on whose values the result depends, by their positions.
     pub used_scalar_dummies: BTreeSet<usize>,
+    /// The arithmetic of the result, if the procedure computes it without branches, loops or unknown calls.
+    pub formula: Option<FunctionFormula>,
+}
+
+/// The result of a function in terms of its reads and its inputs.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FunctionFormula {
+    /// The operations. An element is an index into the function's reads.
+    pub formula: Formula,
+    /// The symbols that are variables.
+    pub variables: BTreeMap<NodeId, FreeVariable>,
+}
+
+/// A scalar whose value a function takes from its caller.
+#[derive(Clone, PartialEq, Debug)]
+pub enum FreeVariable {
+    /// A dummy argument, by its position.
+    Dummy(usize),
+    /// Any other variable, by the path of the unit that declares it and its name there: `grid::dx`.
+    Nonlocal(String),
+}
+
+/// Returns the text that identifies a variable in every file: the path of its declaring unit, and its name there.
+pub(super) fn variable_path(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
+    let variable = resolved.symbol(symbol);
+    let origin = variable.use_associated.then(|| resolved.origin(tree, symbol)).flatten();
+    match (origin, resolved.scope_kind(variable.scope)) {
+        (Some(origin), _) => format!("{}::{}", origin.module, origin.name),
+        (None, ScopeKind::Unit(owner)) => format!("{}::{}", tree.unit_path(owner), tree.names.text(variable.name)),
+        (None, _) => format!("{symbol:?}"),
+    }
 }
 
 impl FunctionReads {
+    /// Returns the position of the dummy argument for the actual argument at a position.
+    pub(super) fn dummy_index(&self, position: usize, actual: &Argument, names: &NameTable) -> Option<usize> {
+        actual.dummy_index(position, self.dummies.iter().map(|dummy| dummy.name.as_str()), names)
+    }
+
     /// Returns whether the procedure reads a dummy array, or an array component of a dummy structure.
     pub fn reads_dummy(&self, dummy: usize) -> bool {
         self.reads.iter().any(|read| matches!(read.base, FunctionArray::Dummy(position) if position == dummy))
@@ -149,7 +188,7 @@ impl SummaryLibrary for NoLibrary {
 }
 
 /// The read summaries of the procedures that a file can reference.
-pub(super) struct ReadSummaries<'t> {
+pub struct ReadSummaries<'t> {
     pub procedures: &'t FileProcedures<'t>,
     /// The procedures of other files.
     pub(super) library: &'t dyn SummaryLibrary,
@@ -161,7 +200,7 @@ pub(super) struct ReadSummaries<'t> {
 
 impl<'t> ReadSummaries<'t> {
     /// Creates the lookup of read summaries for a file. `library` supplies the summaries of procedures in other files.
-    pub(super) fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn SummaryLibrary) -> Self {
+    pub fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn SummaryLibrary) -> Self {
         let lower_bounds = LowerBounds::new(procedures.tree, procedures.resolved);
         let (function_summaries, subroutine_summaries) = (Summaries::default(), Summaries::default());
         ReadSummaries { procedures, library, lower_bounds, function_summaries, subroutine_summaries }

@@ -10,43 +10,41 @@
 //!
 //! Entry point: [`computations`]; result: a list of [`Computation`]. Reads are [`Offsets`], the paper's subscript
 //! schemes.
+//!
+//! `lower` turns each statement into reads and operations. `search` follows the scalars of a root to all its reads, and
+//! `splice` to its formula. `describe` then classifies the reads, and relates them to the left side. `compared`
+//! gives the same reads and formulas to `guard`.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
-mod alignment;
-mod call;
-mod called;
 mod classify;
+mod compared;
 mod computation;
-mod constructor;
 mod contribution;
 mod coordinate;
 mod describe;
-mod designator;
-mod dimension;
 mod dump;
 mod forms;
 mod function;
 mod lines;
-mod operands;
+mod lower;
 mod origins;
-mod passed;
-mod reader;
-mod reads;
 mod reason;
 mod relative;
 mod roots;
 mod search;
-mod section;
+mod splice;
 mod subscript;
 mod summarise;
 mod unit;
 mod weights;
 
+pub use compared::RootKind;
 pub use computation::{
     ArrayAccess, Computation, ComputationId, ConstantNames, Description, Offsets, OpenSubscript, RelativeRead,
     UndescribedArray, parts_of,
 };
+pub use contribution::{Contribution, Root, SharedDistance};
 pub use coordinate::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenReference, WrittenSubscript,
 };
@@ -54,15 +52,17 @@ pub use dump::dump;
 pub use forms::{IndexForm, SurveyComputation, SurveyRead};
 pub use function::{
     FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
-    NoLibrary, SummaryLibrary,
+    NoLibrary, ReadSummaries, SummaryLibrary,
 };
 pub use lines::statements_on_line;
-pub use operands::has_specifiable_operands;
+pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands};
 pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
-pub use subscript::{ArrayReference, Subscript, SubscriptKind};
+pub use splice::SplicedFormula;
+pub use subscript::{ArrayReference, ReadId, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
+pub use unit::UnitContext;
 pub use weights::GridFormula;
 
 use std::collections::BTreeSet;
@@ -72,14 +72,11 @@ use camfort_semantics::names::{ExpressionContext, Resolved};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::{StatementId, StatementKind, Tree, UnitId};
 
-use crate::indices::{ScalarMemo, ValueContext};
-use contribution::Root;
-use function::ReadSummaries;
+use crate::indices::ValueContext;
+use lower::is_array_valued;
 use origins::GridDimensions;
-use reads::is_array_valued;
 use roots::may_read_neighbour;
 use search::FlowSearch;
-use unit::UnitContext;
 
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
 pub fn loop_computations(
@@ -296,14 +293,9 @@ fn for_each_unit(
         let flow = unit_flow(tree, resolved, unit, statements.clone(), summaries.conservative_effects(unit));
         let names_in_unparsed = describe::names_in_unparsed(tree, resolved, &flow);
         let values = ValueContext {
-            tree,
-            resolved,
-            flow: &flow,
             paper_mode: model == Model::Paper,
             changed_by_internal: &changed_by_internal,
-            lower_bounds: &summaries.lower_bounds,
-            is_summarising: false,
-            memo: ScalarMemo::default(),
+            ..ValueContext::new(tree, resolved, &flow, &summaries.lower_bounds)
         };
         visit(&UnitContext::new(values, &names_in_unparsed, &summaries, model == Model::Origins));
     }

@@ -9,9 +9,8 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
-use super::operands::{has_specifiable_operands, is_in_association, operand_references, operands};
+use super::lower::{has_specifiable_operands, is_array_valued, is_in_association, lower_operands, operands};
 use super::origins::is_shifted;
-use super::reads::is_array_valued;
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
@@ -131,8 +130,8 @@ impl UnitContext<'_> {
             if !is_specifiable && !operands(tree, kind, true).into_iter().any(has_subscripts) {
                 continue;
             }
-            let reads = operand_references(self, position, !is_specifiable);
-            let has_two_elements = has_two_elements(reads.iter());
+            let lowered = lower_operands(self, position, !is_specifiable);
+            let has_two_elements = has_two_elements(lowered.reads.iter().map(|read| &**read));
             let may_be_neighbour = |subscript: &Subscript| {
                 subscript
                     .values()
@@ -141,12 +140,12 @@ impl UnitContext<'_> {
                     || matches!(subscript.kind, SubscriptKind::Aligned { offset: Ok(offset), .. } if offset != 0)
             };
             if !has_two_elements
-                && (!is_specifiable || !reads.iter().flat_map(|read| &read.subscripts).any(may_be_neighbour))
+                && (!is_specifiable || !lowered.reads.iter().flat_map(|read| &read.subscripts).any(may_be_neighbour))
             {
                 continue;
             }
             let mut computation =
-                Computation { is_origin_root: true, ..describe(&search.operand_reads(position, reads)) };
+                Computation { is_origin_root: true, ..describe(&search.operand_reads(position, lowered)) };
             if !is_specifiable {
                 computation.withdraw(|_| Some((Reason::NotAComputation, tree.statements[statement].span)));
             }
@@ -167,12 +166,12 @@ impl UnitContext<'_> {
             self.values.assignment(position).map(|_| search.contributions(position).0)
         } else {
             let has_operands = !self.values.paper_mode && has_specifiable_operands(kind);
-            has_operands.then(|| search.operand_reads(position, operand_references(self, position, false)))
+            has_operands.then(|| search.operand_reads(position, lower_operands(self, position, false)))
         };
         root.map(|root| Root { is_root: false, ..root })
     }
 
-    fn defines_scalar(&self, position: FlowPosition) -> bool {
+    pub(super) fn defines_scalar(&self, position: FlowPosition) -> bool {
         let definitions = self.values.flow.effects.definitions_at(position);
         definitions.iter().any(|definition| definition.kind == DefinitionKind::Assignment)
     }

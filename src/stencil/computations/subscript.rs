@@ -1,4 +1,4 @@
-//! Collects the reads of subscripted array references.
+//! Array references with the values of their subscripts.
 
 use std::borrow::Cow;
 
@@ -7,7 +7,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::{Name, Part, StatementId};
 
-use super::Reason;
+use super::{Reason, SectionRange};
 use crate::indices::Index;
 
 /// One subscript with its span.
@@ -23,12 +23,15 @@ pub struct Subscript {
     pub exact: Option<Box<Index>>,
     /// Whether the subscript is a section whose length differs from that of the left side, or seems to.
     pub has_other_length: bool,
+    /// The indices of a section. They are recorded only for the comparison of two versions.
+    pub section: Option<Box<SectionRange>>,
 }
 
 impl Subscript {
     /// Creates a subscript that is not a named constant.
     pub fn new(kind: SubscriptKind, span: Span) -> Self {
-        Subscript { kind, span, constant_name: None, name_with_offset: None, exact: None, has_other_length: false }
+        let (constant_name, name_with_offset, exact, has_other_length, section) = Default::default();
+        Subscript { kind, span, constant_name, name_with_offset, exact, has_other_length, section }
     }
 
     /// Returns the values of the subscript, unless it is aligned with the left side or cannot be described.
@@ -60,9 +63,15 @@ pub enum SubscriptKind {
     Unaligned(Reason),
 }
 
+/// The number of a read among all reads of its program unit.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ReadId(pub(super) u32);
+
 /// A reference to an array, or to something that may be one.
 #[derive(Clone, Debug)]
 pub struct ArrayReference {
+    /// The identity by which the search for reads and a formula refer to the same read. An alias shares it.
+    pub id: ReadId,
     pub array: ArrayKey,
     /// The array's name as spelt in this reference.
     pub spelling: String,
@@ -84,30 +93,6 @@ pub struct ArrayReference {
     /// Whether this repeats another read under the associate name of a section, so that a specification may use either
     /// name.
     pub is_alias: bool,
-}
-
-impl ArrayReference {
-    /// Creates a direct read of a known array.
-    pub(super) fn new(
-        array: ArrayKey,
-        spelling: String,
-        span: Span,
-        statement: StatementId,
-        subscripts: Vec<Subscript>,
-    ) -> Self {
-        ArrayReference {
-            array,
-            spelling,
-            span,
-            ordinal: 0,
-            statement,
-            subscripts,
-            is_known_array: true,
-            is_passed_to_unknown: false,
-            is_factor: false,
-            is_alias: false,
-        }
-    }
 }
 
 /// Returns the names in a reference as the source spells them, such as `Grid%T`.

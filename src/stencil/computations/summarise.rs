@@ -1,30 +1,37 @@
 //! Computes the read summaries of a file's procedures ([`super::function`]).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use camfort_semantics::flow::{BlockId, Effects, FlowPosition, UnitFlow, VariableId, Variables, unit_flow};
-use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{
     ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
 };
-use camfort_source::limits;
+use camfort_source::{Span, limits};
 use camfort_syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
+use oxc_index::index_vec;
 use rustc_hash::FxHashSet;
 
 use super::contribution::{Contribution, Root};
 use super::function::{
-    FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
-    OutputArgument, ReadSummaries, SubroutineReads, SummaryLibrary, leading_extents,
+    FileReadSummaries, FreeVariable, FunctionArray, FunctionDummy, FunctionFormula, FunctionIndex, FunctionRead,
+    FunctionReads, FunctionSubscript, OutputArgument, ReadSummaries, SubroutineReads, SummaryLibrary, leading_extents,
+    variable_path,
 };
+use super::lower::{LoweredStatement, ScalarUse};
 use super::search::FlowSearch;
+use super::splice::{SplicedFormula, splice};
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
 use super::{Reason, describe};
-use crate::indices::{Index, IndexAtom, IndexSum, ScalarMemo, ValueContext};
+use crate::formula::{ElementId, Node, NodeId, Operation};
+use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
 
 /// The maximum number of reads in a summary.
 const READS: usize = 256;
+/// The maximum number of nodes in the formula of a summary.
+const MAX_FUNCTION_NODES: usize = 512;
 
 impl<'t> ReadSummaries<'t> {
     /// Returns the reads of a function of this file.
@@ -114,16 +121,8 @@ impl<'t> ReadSummaries<'t> {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
         let names_in_unparsed = describe::names_in_unparsed(tree, resolved, &flow);
-        let values = ValueContext {
-            tree,
-            resolved,
-            flow: &flow,
-            paper_mode: false,
-            changed_by_internal: &BTreeSet::new(),
-            lower_bounds: &self.lower_bounds,
-            is_summarising: true,
-            memo: ScalarMemo::default(),
-        };
+        let values =
+            ValueContext { is_summarising: true, ..ValueContext::new(tree, resolved, &flow, &self.lower_bounds) };
         analyse(&UnitContext::new(values, &names_in_unparsed, self, false))
     }
 
@@ -176,7 +175,7 @@ impl<'t> ReadSummaries<'t> {
             let mut scalar_reads = |symbol: Option<SymbolId>| {
                 let variable = flow.effects.variables.get(symbol?, Vec::new()).filter(|_| !calls_internal)?;
                 let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
-                self.result_reads(unit, context, dummies, roots)
+                self.result_reads(unit, context, dummies, roots, None)
             };
             let outputs = dummies.iter().zip(known_outputs).map(|(&(_, symbol), known_output)| {
                 known_output
@@ -199,7 +198,8 @@ impl<'t> ReadSummaries<'t> {
             return None;
         }
         let result = subprogram.suffix.result.unwrap_or(subprogram.name);
-        let result = self.procedures.resolved.symbol(self.procedures.resolved.symbol_at(last, result.name)?);
+        let result_symbol = self.procedures.resolved.symbol_at(last, result.name)?;
+        let result = self.procedures.resolved.symbol(result_symbol);
         let is_structure = result.type_.is_none_or(|type_| type_.derived().is_some());
         if result.shape.is_some() || result.is_pointer || is_structure {
             return None;
@@ -207,20 +207,21 @@ impl<'t> ReadSummaries<'t> {
         let summary = self.with_unit_context(unit, effects, |context| {
             let mut search = FlowSearch::new(context);
             let roots = return_positions(context).map(|position| search.contributions(position).0);
-            self.result_reads(unit, context, &dummies, roots)
+            self.result_reads(unit, context, &dummies, roots, returned_formula(context, result_symbol))
         });
         // A function's arguments are read at the reference, whatever it does with them.
         summary.map(|reads| FunctionReads { used_scalar_dummies: (0..dummies.len()).collect(), ..reads })
     }
 
     /// Returns the array reads on which one result of a procedure depends. The reads are collected from every point at
-    /// which the procedure returns.
+    /// which the procedure returns. `formula` is the value of the result, if that is known.
     fn result_reads(
         &self,
         unit: UnitId,
         context: &UnitContext<'_>,
         dummies: &[(Name, Option<SymbolId>)],
         roots: impl Iterator<Item = Root>,
+        formula: Option<SplicedFormula>,
     ) -> Option<FunctionReads> {
         let mut contributions: Vec<Contribution> = Vec::new();
         let mut on_entry: BTreeSet<VariableId> = BTreeSet::new();
@@ -253,6 +254,8 @@ impl<'t> ReadSummaries<'t> {
         reads.extend(self.scalar_component_reads(variables, &on_entry, &position_of));
         let depends_on = on_entry.iter().filter_map(|&variable| position_of(variables.symbol(variable)));
         Some(FunctionReads {
+            formula: formula
+                .and_then(|formula| function_formula(context, formula, &contributions, &reads, &position_of)),
             dummies: self.describe_dummies(dummies),
             reads,
             nonlocal_scalars: self.nonlocal_scalars(unit, variables, &on_entry),
@@ -321,7 +324,11 @@ pub fn file_summaries(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLib
     for (unit, module, name) in procedures.public_procedures() {
         let name = (module.map(text), text(name));
         if let Some(summary) = read_summaries.function_summary(unit).filter(|summary| is_closed(summary)) {
-            summaries.functions.insert(name, summary);
+            let mut summary = Arc::unwrap_or_clone(summary);
+            for node in summary.formula.iter_mut().flat_map(|function| &mut function.formula.nodes) {
+                (node.is_foreign, node.span) = (true, Span::default());
+            }
+            summaries.functions.insert(name, Arc::new(summary));
         } else if let Some(summary) = read_summaries.subroutine_summary(unit) {
             let mut summary = Arc::unwrap_or_clone(summary);
             for output in &mut summary.outputs {
@@ -346,6 +353,55 @@ fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosit
     returns
         .map(|(position, _)| position)
         .filter(move |&position| reachable_blocks.contains(control.block_of[position].index()))
+}
+
+/// Returns the formula of a variable's value on return, if the procedure returns at one point outside its loops.
+fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<SplicedFormula> {
+    let (ValueContext { tree, flow, .. }, mut positions) = (&context.values, return_positions(context));
+    let position = positions.next()?;
+    if positions.next().is_some() || flow.loops.innermost(position).is_some() {
+        return None;
+    }
+    let scalar = ScalarUse { symbol, variable: flow.effects.variables.get(symbol, Vec::new()), position };
+    let node = Node::new(Operation::Symbol("".into()), tree.statements[flow.statements[position]].span, false);
+    let (nodes, scalars) = (index_vec![node], vec![(NodeId::new(0), scalar)]);
+    splice(context, position, &LoweredStatement { nodes, scalars, ..LoweredStatement::default() })
+}
+
+/// Expresses a formula in terms of a function's dummy arguments and its `reads`, which begin with the `contributions`.
+fn function_formula(
+    context: &UnitContext<'_>,
+    SplicedFormula { mut formula, elements, scalars }: SplicedFormula,
+    contributions: &[Contribution],
+    reads: &[FunctionRead],
+    position_of: &dyn Fn(SymbolId) -> Option<usize>,
+) -> Option<FunctionFormula> {
+    let ValueContext { tree, resolved, .. } = context.values;
+    for node in &mut formula.nodes {
+        if let Operation::Element(element) = &mut node.operation {
+            let index =
+                contributions.iter().position(|contribution| contribution.read.id == elements[*element].read.id);
+            *element = ElementId::new(index?);
+        }
+    }
+    let mut variables = BTreeMap::new();
+    for (id, ScalarUse { symbol, .. }) in scalars {
+        let node = &mut formula.nodes[id];
+        let Operation::Symbol(name) = &node.operation else { return None };
+        let components: Vec<String> = name.split('%').skip(1).map(str::to_owned).collect();
+        node.identity = 0;
+        match position_of(symbol) {
+            Some(dummy) if components.is_empty() => drop(variables.insert(id, FreeVariable::Dummy(dummy))),
+            Some(dummy) => {
+                let read = FunctionRead { base: FunctionArray::Dummy(dummy), components, subscripts: Vec::new() };
+                node.operation = Operation::Element(ElementId::new(reads.iter().position(|other| *other == read)?));
+            }
+            // An associate name may stand for a part of an argument.
+            None if matches!(resolved.symbol(symbol).kind, SymbolKind::AssociateName { .. }) => return None,
+            None => drop(variables.insert(id, FreeVariable::Nonlocal(variable_path(tree, resolved, symbol)))),
+        }
+    }
+    (!limits::exceeds!(formula.nodes.len(), MAX_FUNCTION_NODES)).then_some(FunctionFormula { formula, variables })
 }
 
 /// Returns a read of a function, expressed in terms of its dummy arguments.

@@ -2,22 +2,25 @@
 
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Name, StatementKind};
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::function::ReadSummaries;
-use crate::indices::ValueContext;
+use super::lower::{LoweredStatement, lower_assignment};
+use super::subscript::ReadId;
+use crate::indices::{Cache, ValueContext};
 
 /// The maximum number of function references and associate names that are inlined in one unit.
 const INLINED: usize = 1 << 14;
 
 /// The context for finding the array computations of one program unit.
-pub(super) struct UnitContext<'t> {
+pub struct UnitContext<'t> {
     /// The program unit, with the values of its scalar variables.
     pub values: ValueContext<'t>,
     /// The symbols of the names in each unparsed statement, by its position.
@@ -28,6 +31,12 @@ pub(super) struct UnitContext<'t> {
     pub uses_origins: bool,
     /// The names in the bounds of arrays, loops and sections, computed on first use.
     pub names_in_bounds: OnceCell<FxHashSet<Name>>,
+    /// The pointers that name a neighbour throughout the unit, each with its pointer assignment, computed on first use.
+    pub(super) neighbour_pointers: OnceCell<FxHashMap<SymbolId, FlowPosition>>,
+    /// The assignments to scalars that have been lowered.
+    lowered: Cache<FlowPosition, Option<Rc<LoweredStatement>>>,
+    /// The number of reads that have an identity so far.
+    read_count: Cell<u32>,
     /// The number of function references and associate names that have been inlined so far.
     inlined_count: Cell<usize>,
     /// The variables that are assigned or initialised, as opposed to only being passed to a function. The set is
@@ -43,16 +52,32 @@ impl<'t> UnitContext<'t> {
         functions: &'t ReadSummaries<'t>,
         uses_origins: bool,
     ) -> Self {
-        let (names_in_bounds, inlined_count, defined_variables) = Default::default();
+        let (names_in_bounds, neighbour_pointers, lowered, read_count, inlined_count, defined_variables) =
+            Default::default();
         UnitContext {
             values,
             names_in_unparsed,
             functions,
             uses_origins,
             names_in_bounds,
+            neighbour_pointers,
+            lowered,
+            read_count,
             inlined_count,
             defined_variables,
         }
+    }
+
+    /// Returns the assignment at a position in lowered form, or `None` for any other statement.
+    pub(super) fn assignment(&self, position: FlowPosition) -> Option<Rc<LoweredStatement>> {
+        let lower = || lower_assignment(self, position).map(Rc::new);
+        // Any other assignment flows to nothing, and so is needed only once.
+        if self.defines_scalar(position) { self.lowered.get_or_compute(position, lower) } else { lower() }
+    }
+
+    /// Returns the identity for a new read.
+    pub(super) fn next_read_id(&self) -> ReadId {
+        ReadId(self.read_count.replace(self.read_count.get() + 1))
     }
 
     /// Returns whether a local variable can get a value only by being passed as an argument to a function.

@@ -5,16 +5,15 @@ use std::collections::BTreeMap;
 use camfort_math::Budget;
 use camfort_math::operator::Point;
 use camfort_math::region::DecodedIndex;
-use camfort_semantics::flow::{FlowPosition, LoopId};
-use camfort_source::Span;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::contribution::{Contribution, Root};
+use super::contribution::SharedDistance;
 use super::origins::origin_on_left;
-use super::unit::UnitContext;
+use super::splice::SplicedFormula;
+use super::subscript::ReadId;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
-use crate::formula::{ArrayWeights, ElementId, ElementSite, Formula, GridRead, Inlining, Obstacle, Sample};
+use crate::formula::{ArrayWeights, ElementId, Formula, GridRead, Obstacle, Sample};
 use crate::indices::IndexSum;
 
 /// The formula of a computation, with the position of each element.
@@ -60,50 +59,10 @@ impl GridFormula {
     }
 }
 
-/// The reference of a statement that makes some reads, and the age of these reads.
-type ReadSite<'d> = (FlowPosition, Span, &'d [(LoopId, Option<i64>)]);
-
-/// The formula of a root, before its reads are classified.
-pub(super) struct RootFormula<'t> {
-    formula: Formula,
-    sites: IndexVec<ElementId, ElementSite<'t>>,
-    /// The element of each read that has one, by the address of its contribution.
-    elements: FxHashMap<*const Contribution, ElementId>,
-}
-
-impl<'t> RootFormula<'t> {
-    /// Returns the formula of a root assignment, unless it is too large.
-    ///
-    /// A function reference or a macro makes several reads at one span. They are paired with its elements in order, if
-    /// there are equally many.
-    pub(super) fn new(unit: &UnitContext<'t>, root: &Root) -> Option<Self> {
-        let (formula, sites) =
-            Formula::new(&unit.values, unit.functions.procedures, root.position, Inlining::WithReads)?;
-        let mut by_site: FxHashMap<ReadSite<'_>, (Vec<&Contribution>, Vec<ElementId>)> = FxHashMap::default();
-        for contribution in root.contributions.iter().filter(|contribution| !contribution.read.is_alias) {
-            let site = (contribution.position, contribution.read.span, &*contribution.distance);
-            by_site.entry(site).or_default().0.push(contribution);
-        }
-        for (element, site) in sites.iter_enumerated() {
-            by_site.entry((site.position, site.span, &site.distance)).or_default().1.push(element);
-        }
-        let mut elements = FxHashMap::default();
-        for (mut reads, site_elements) in by_site.into_values() {
-            if reads.len() > site_elements.len() {
-                // The other reads may be those of index arrays in the subscripts.
-                reads.retain(|read| {
-                    !unit.values.resolved.symbol(read.read.array.symbol).type_.is_some_and(|type_| type_.is_integer())
-                });
-            }
-            if reads.len() == site_elements.len() {
-                elements.extend(reads.into_iter().map(std::ptr::from_ref).zip(site_elements));
-            }
-        }
-        Some(RootFormula { formula, sites, elements })
-    }
-
-    pub(super) fn element(&self, contribution: &Contribution) -> Option<ElementId> {
-        self.elements.get(&std::ptr::from_ref(contribution)).copied()
+impl SplicedFormula {
+    /// Returns the element of each read that has one, by the read's identity and its age.
+    pub(super) fn elements_by_read(&self) -> FxHashMap<(ReadId, &SharedDistance), ElementId> {
+        self.elements.iter_enumerated().map(|(element, site)| ((site.read.id, &site.distance), element)).collect()
     }
 
     /// Places the elements on the grid, given the classified reads of each array. The result does not depend on how
@@ -120,19 +79,20 @@ impl<'t> RootFormula<'t> {
             }
         }
         let mut fields = BTreeMap::new();
-        let sample = |(element, site): (ElementId, &ElementSite<'_>)| {
+        let mut samples = IndexVec::with_capacity(self.elements.len());
+        for (element, site) in self.elements.iter_enumerated() {
             let (field, offsets) = match reads.get(&element).copied().flatten() {
                 Some((array, read)) => {
                     let (lines, offsets): (Vec<_>, Point) =
                         (0..read.coordinates.len()).map(|dimension| grid_line(left, read, dimension)).unzip();
                     (Ok((array, lines)), offsets)
                 }
-                None => (Err(Vec::from_iter(site.reference.parts.iter().map(|part| part.name.name))), Point::new()),
+                None => (Err(&site.read.array), Point::new()),
             };
             let next = fields.len();
-            Sample { field: *fields.entry(field).or_insert(next), offsets }
-        };
-        GridFormula { samples: self.sites.iter_enumerated().map(sample).collect(), formula: self.formula }
+            samples.push(Sample { field: *fields.entry(field).or_insert(next), offsets });
+        }
+        GridFormula { samples, formula: self.formula }
     }
 }
 

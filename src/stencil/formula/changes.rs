@@ -32,7 +32,7 @@ impl Formula {
     /// Returns the reversal of each sign, the innermost first.
     pub fn sign_changes(&self) -> impl Iterator<Item = CoefficientChange> {
         let is_small = !limits::exceeds!(self.nodes.len(), MAX_NODES);
-        let terms = self.used_nodes().filter(move |(_, node)| is_small && node.is_term);
+        let terms = self.used_nodes().filter(move |(_, node)| is_small && node.is_term && !node.is_foreign);
         terms.map(|(node, term)| CoefficientChange { node, coefficient: -term.coefficient })
     }
 
@@ -47,7 +47,8 @@ impl Formula {
         };
         let mut error_after =
             |change: &CoefficientChange| error(&self.with_coefficient(change.node, change.coefficient));
-        for (node, number) in self.used_nodes().filter(|(_, node)| node.operation == Operation::Number) {
+        let numbers = self.used_nodes().filter(|(_, node)| node.operation == Operation::Number && !node.is_foreign);
+        for (node, number) in numbers {
             // The error is nearly always a linear function of the number or of its reciprocal, which two values fix.
             let mut solutions = || {
                 let doubled = CoefficientChange { node, coefficient: number.coefficient.times(2.into())? };

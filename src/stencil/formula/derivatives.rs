@@ -12,7 +12,8 @@ use camfort_math::operator::{Monomial, Point, Polynomial, Rational, Variable};
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{ElementId, Formula, Node, NodeId, Obstacle, Operation};
+use super::fingerprint::{Values, opaque_value};
+use super::{ElementId, Formula, Node, NodeId, Obstacle, Operation, POWER, TRUNCATION};
 
 /// The position of an element in a field.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -58,7 +59,7 @@ struct Evaluation<'f> {
     samples: &'f IndexSlice<ElementId, [Sample]>,
     values: IndexVec<NodeId, Option<Polynomial>>,
     variables: FxHashMap<Factor<'f>, Variable>,
-    fingerprints: OnceCell<IndexVec<NodeId, u64>>,
+    fingerprints: OnceCell<Values>,
     budget: &'f mut Budget,
 }
 
@@ -110,8 +111,8 @@ fn check_linearity(formula: &Formula, depends: &IndexSlice<NodeId, [bool]>) -> R
         match &node.operation {
             Operation::Opaque(name, _) => {
                 let text = match &**name {
-                    "**" => "a root or a power".to_owned(),
-                    "int" => "a conversion to an integer".to_owned(),
+                    POWER => "a root or a power".to_owned(),
+                    TRUNCATION => "a conversion to an integer".to_owned(),
                     name if name.contains(' ') => name.to_owned(),
                     name => format!("'{name}'"),
                 };
@@ -174,7 +175,7 @@ impl<'f> Evaluation<'f> {
         *self.variables.entry(factor).or_insert(next)
     }
 
-    /// Returns the value of a node. The lowering limits the depth of this recursion.
+    /// Returns the value of a node. The depth of a formula is limited, and so is this recursion.
     fn value(&mut self, id: NodeId) -> Option<Polynomial> {
         if let Some(value) = &self.values[id] {
             return Some(value.clone());
@@ -207,14 +208,9 @@ impl<'f> Evaluation<'f> {
             }
             Operation::Opaque(name, arguments) => {
                 let uniform = |element: ElementId| samples[element].field as u64;
-                let fingerprints =
-                    self.fingerprints.get_or_init(|| formula.fingerprints(&uniform, |node| node.identity));
-                let identity = Factor::Opaque(Formula::call_fingerprint(
-                    name,
-                    formula.nodes[id].identity,
-                    arguments,
-                    fingerprints,
-                ));
+                let values = self.fingerprints.get_or_init(|| formula.values(&uniform, false));
+                let identity =
+                    Factor::Opaque(opaque_value(name, formula.nodes[id].identity, arguments, values).fingerprint());
                 Polynomial::variable(self.variable(identity))
             }
         };

@@ -1,22 +1,30 @@
-//! Compares formulas by evaluating them at a pseudo-random point, modulo a large prime.
+//! Compares formulas by evaluating them at two pseudo-random points, modulo a large prime.
 //!
 //! Equal rational functions have equal values there. Different ones of degree d have equal values with a probability of
 //! about d/2⁶¹ (Schwartz 1980, Zippel 1979). An opaque function is a hash of its arguments.
+//!
+//! ABS, MAX, MIN, MERGE, SIGN and the comparisons are all written with one function, the sign of a value. It is unknown
+//! too, except that a positive factor does not change it and a negative one reverses it. So `max(u, 0.)` equals
+//! `(u + abs(u))/2`, but for a real `u`, `u > 0` is not distinguished from `u >= 0`.
 
-use camfort_math::operator::Rational;
+use std::ops::{Add, Mul, Neg, Sub};
+
+use camfort_math::operator::{CheckedArithmetic, Rational};
 use oxc_index::IndexVec;
 
-use super::{CHOICE, ElementId, Formula, Node, NodeId, Operation};
+use super::{CHOICE, CONDITIONAL, ElementId, Formula, Node, NodeId, Operation};
 
 const PRIME: u64 = (1 << 61) - 1;
+/// The maximum number of values of which the greatest is expanded. The time is quadratic in that number.
+const MAX_CANDIDATES: usize = 32;
+
+/// The exact values of a function at the two points, and its value at a real point, of which only the sign is used.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Value([u64; 2], f64);
 
 /// Returns the pseudo-random value of a symbol.
 pub fn text_hash(text: &str) -> u64 {
     twox_hash::XxHash3_128::oneshot(text.as_bytes()) as u64
-}
-
-fn hash_pair(left: u64, right: u64) -> u64 {
-    twox_hash::XxHash3_128::oneshot(&(u128::from(left) << 64 | u128::from(right)).to_le_bytes()) as u64 % PRIME
 }
 
 fn product(left: u64, right: u64) -> u64 {
@@ -33,57 +41,195 @@ fn power(mut base: u64, exponent: i32) -> u64 {
     result
 }
 
-fn residue(number: Rational) -> u64 {
-    let [numerator, denominator] = [number.numer(), number.denom()].map(|part| part.rem_euclid(PRIME.into()) as u64);
-    if denominator == 1 { numerator } else { product(numerator, power(denominator, -1)) }
+impl Value {
+    const ZERO: Self = Value([0; 2], 0.0);
+    const ONE: Self = Value([1; 2], 1.0);
+    const HALF: Self = Value([PRIME.div_ceil(2); 2], 0.5);
+
+    fn random(left: u64, right: u64) -> Self {
+        let hash = twox_hash::XxHash3_128::oneshot(&(u128::from(left) << 64 | u128::from(right)).to_le_bytes());
+        let exact = [hash as u64 % PRIME, (hash >> 64) as u64 % PRIME];
+        Value(exact, 0.5 + exact[0] as f64 / PRIME as f64)
+    }
+
+    fn number(number: Rational) -> Self {
+        let [numerator, denominator] = [*number.numer(), *number.denom()];
+        let integer = |value: i128| Value([value.rem_euclid(PRIME.into()) as u64; 2], value as f64);
+        if denominator == 1 { integer(numerator) } else { integer(numerator) * integer(denominator).power(-1) }
+    }
+
+    /// Returns the number that identifies the function.
+    pub(super) fn fingerprint(self) -> u64 {
+        self.0[0]
+    }
+
+    fn power(self, exponent: i32) -> Self {
+        Value(self.0.map(|base| power(base, exponent)), self.1.powi(exponent))
+    }
+
+    /// Returns the sign. The ratio of the exact values identifies a function up to a constant factor, and the real
+    /// value follows the sign of that factor.
+    fn sign(self) -> Self {
+        let magnitude = match self.0 {
+            [0, 0] => Value::ZERO,
+            [first, second] if first == second => Value::ONE,
+            [first, second] => Value::random(0, product(first, power(second, -1))),
+        };
+        if self.1 < 0.0 { -magnitude } else { magnitude }
+    }
+
+    /// Returns 1 where the value is positive, and 0 where it is negative.
+    fn step(self) -> Self {
+        (Value::ONE + self.sign()) * Value::HALF
+    }
 }
+
+impl Add for Value {
+    type Output = Self;
+
+    fn add(self, other: Self) -> Self {
+        Value([0, 1].map(|point| (self.0[point] + other.0[point]) % PRIME), self.1 + other.1)
+    }
+}
+
+impl Neg for Value {
+    type Output = Self;
+
+    fn neg(self) -> Self {
+        Value(self.0.map(|value| (PRIME - value) % PRIME), -self.1)
+    }
+}
+
+impl Sub for Value {
+    type Output = Self;
+
+    fn sub(self, other: Self) -> Self {
+        self + -other
+    }
+}
+
+impl Mul for Value {
+    type Output = Self;
+
+    fn mul(self, other: Self) -> Self {
+        Value([0, 1].map(|point| product(self.0[point], other.0[point])), self.1 * other.1)
+    }
+}
+
+/// The value of each node so far.
+pub(super) type Values = IndexVec<NodeId, Value>;
 
 impl Formula {
     /// Returns a number that identifies the function that the formula computes, with symbols identified by their text.
     /// `element` returns a hash that identifies an element.
     pub fn fingerprint(&self, element: &dyn Fn(ElementId) -> u64) -> u64 {
-        self.fingerprints(element, |_| 0).last().copied().unwrap_or(0)
+        self.fingerprints(element).last().copied().unwrap_or(0)
     }
 
-    /// Returns the fingerprint of each node. `identity` distinguishes symbols and opaque operations with one text.
-    pub(super) fn fingerprints(
-        &self,
-        element: &dyn Fn(ElementId) -> u64,
-        identity: fn(&Node) -> u64,
-    ) -> IndexVec<NodeId, u64> {
-        let mut values: IndexVec<NodeId, u64> = IndexVec::with_capacity(self.nodes.len());
+    /// Returns the [fingerprint](Self::fingerprint) of each node.
+    pub fn fingerprints(&self, element: &dyn Fn(ElementId) -> u64) -> IndexVec<NodeId, u64> {
+        self.values(element, true).iter().map(|value| value.fingerprint()).collect()
+    }
+
+    /// Returns the value of each node. Unless `is_comparing` is set, symbols and opaque operations with one text are
+    /// distinguished by their identity, and no function is expanded: on uniform fields, too many would be equal.
+    pub(super) fn values(&self, element: &dyn Fn(ElementId) -> u64, is_comparing: bool) -> Values {
+        let mut values = Values::with_capacity(self.nodes.len());
         for node in &self.nodes {
+            let identity = if is_comparing { 0 } else { node.identity };
             let value = match &node.operation {
-                Operation::Number => 1,
-                Operation::Symbol(text) => hash_pair(identity(node), text_hash(text)),
-                Operation::Element(id) => hash_pair(1, element(*id)),
-                Operation::Sum(terms) => terms.iter().fold(0, |sum, &term| (sum + values[term]) % PRIME),
+                Operation::Number => Value::ONE,
+                Operation::Symbol(text) => Value::random(identity, text_hash(text)),
+                Operation::Element(id) => Value::random(1, element(*id)),
+                Operation::Sum(terms) => terms.iter().fold(Value::ZERO, |sum, &term| sum + values[term]),
                 Operation::Product(factors) => factors
                     .iter()
-                    .fold(1, |result, &(factor, exponent)| product(result, power(values[factor], exponent))),
+                    .fold(Value::ONE, |result, &(factor, exponent)| result * values[factor].power(exponent)),
                 Operation::Opaque(name, arguments) => {
-                    Formula::call_fingerprint(name, identity(node), arguments, &values)
+                    let expanded = is_comparing.then(|| self.expanded(name, arguments, &values)).flatten();
+                    expanded.unwrap_or_else(|| opaque_value(name, identity, arguments, &values))
                 }
                 Operation::Constant(_, definition) => values[*definition],
             };
-            values.push(product(residue(node.coefficient), value));
+            values.push(Value::number(node.coefficient) * value);
         }
         values
     }
 
-    /// Returns the fingerprint of an opaque operation, given the fingerprints of the nodes before it.
-    pub(super) fn call_fingerprint(
-        name: &str,
-        identity: u64,
-        arguments: &[NodeId],
-        values: &IndexVec<NodeId, u64>,
-    ) -> u64 {
-        let mut arguments: Vec<u64> = arguments.iter().map(|&argument| values[argument]).collect();
-        match name {
-            "max" | "min" | CHOICE => arguments.sort_unstable(),
-            "abs" => arguments.iter_mut().for_each(|argument| *argument = power(*argument, 2)),
-            _ => {}
-        }
-        arguments.into_iter().fold(hash_pair(identity, text_hash(name)), hash_pair)
+    /// Returns the value of a function that can be written with the sign. A condition is 1 where it is true.
+    fn expanded(&self, name: &str, arguments: &[NodeId], values: &Values) -> Option<Value> {
+        let operands: Vec<Value> = arguments.iter().map(|&argument| values[argument]).collect();
+        // Integers are often equal, so `k > 0` must differ from `k >= 0`.
+        let margin = if arguments.iter().all(|&id| self.nodes[id].is_integer) { Value::HALF } else { Value::ZERO };
+        let not = |condition| Value::ONE - condition;
+        Some(match (generic_name(name), &operands[..]) {
+            ("abs", &[value]) => value * value.sign(),
+            ("sign", &[value, sign]) => value * value.sign() * sign.sign(),
+            (">", &[left, right]) | ("<", &[right, left]) => (left - right - margin).step(),
+            (">=", &[left, right]) | ("<=", &[right, left]) => (left - right + margin).step(),
+            ("==", &[left, right]) => Value::random(2, (left - right).power(2).fingerprint()),
+            ("/=", _) => not(self.expanded("==", arguments, values)?),
+            (".not.", &[condition]) => not(condition),
+            (".and.", _) => operands.into_iter().reduce(Value::mul)?,
+            (".or.", _) => not(operands.into_iter().map(not).reduce(Value::mul)?),
+            ("merge", &[first, second, condition]) | (CONDITIONAL, &[condition, first, second]) => {
+                condition * first + not(condition) * second
+            }
+            ("max", _) => self.greatest(arguments, Rational::ONE, values)?,
+            ("min", _) => -self.greatest(arguments, -Rational::ONE, values)?,
+            _ => return None,
+        })
     }
+
+    /// Returns the greatest of some values, each times `factor`, unless there are too many.
+    fn greatest(&self, arguments: &[NodeId], factor: Rational, values: &Values) -> Option<Value> {
+        let (mut candidates, mut steps) = (Vec::new(), 0..8 * MAX_CANDIDATES);
+        let mut pending: Vec<_> = arguments.iter().map(|&argument| (argument, factor)).collect();
+        while let Some((id, outer_factor)) = pending.pop() {
+            let Node { coefficient, operation, .. } = &self.nodes[id];
+            let factor = steps.next().and(outer_factor.times(*coefficient))?;
+            let nested_name = if factor > Rational::ZERO { "max" } else { "min" };
+            let is_nested = matches!(operation, Operation::Opaque(name, _) if generic_name(name) == nested_name);
+            if is_nested || matches!(operation, Operation::Sum(terms) if terms.len() == 1) {
+                pending.extend(operation.operands().into_iter().map(|operand| (operand, factor)));
+            } else {
+                candidates.push(Value::number(outer_factor) * values[id]);
+            }
+        }
+        candidates.sort_unstable_by_key(|candidate| candidate.fingerprint());
+        candidates.dedup_by_key(|candidate| candidate.fingerprint());
+        // A candidate counts where it exceeds all others. It is measured from the mean, so that a common term can move
+        // into the function or out of it.
+        let count = Some(candidates.len()).filter(|count| (1..=MAX_CANDIDATES).contains(count))?;
+        let mean = candidates.iter().copied().reduce(Value::add)? * Value::number(Rational::new(1, count as i128));
+        let mut greatest = mean;
+        for &candidate in &candidates {
+            let others = candidates.iter().filter(|other| other.fingerprint() != candidate.fingerprint());
+            greatest = greatest + others.fold(candidate - mean, |term, &other| term * (candidate - other).step());
+        }
+        Some(greatest)
+    }
+}
+
+/// Returns the generic name of an intrinsic function that also has specific names in FORTRAN 77.
+fn generic_name(name: &str) -> &str {
+    match name {
+        "amax1" | "dmax1" | "max0" => "max",
+        "amin1" | "dmin1" | "min0" => "min",
+        "dabs" | "iabs" => "abs",
+        "dsign" | "isign" => "sign",
+        _ => name,
+    }
+}
+
+/// Returns the value of an unknown function, given the values of the nodes before it.
+pub(super) fn opaque_value(name: &str, identity: u64, arguments: &[NodeId], values: &Values) -> Value {
+    let mut arguments: Vec<Value> = arguments.iter().map(|&argument| values[argument]).collect();
+    match name {
+        "max" | "min" | CHOICE => arguments.sort_unstable_by_key(|argument| argument.fingerprint()),
+        "abs" => arguments.iter_mut().for_each(|argument| *argument = argument.power(2)),
+        _ => {}
+    }
+    let hash = |result: Value, argument: Value| Value::random(result.fingerprint(), argument.fingerprint());
+    arguments.into_iter().fold(Value::random(identity, text_hash(name)), hash)
 }

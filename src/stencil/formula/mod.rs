@@ -9,27 +9,23 @@
 //! - *weight* of an element: the derivative of the formula with respect to it, with each field frozen at one value;
 //! - *group*: the parts of an array's weights that have the same symbolic factor.
 //!
-//! Entry points: [`Formula::new`], then [`ArrayWeights::new`] or [`Formula::fingerprint`]. Both results depend only on
-//! the function that the formula computes, and not on its order, its factoring or its temporaries. Neither multiplies
-//! the whole formula out, which would take exponential time.
+//! This module knows no syntax: [`crate::computations`] builds the formulas. Entry points: [`ArrayWeights::new`] and
+//! [`Formula::fingerprint`]. Both results depend only on the function that the formula computes, and not on its order,
+//! its factoring or its temporaries. Neither multiplies the whole formula out, which would take exponential time.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
 mod changes;
 mod derivatives;
 mod fingerprint;
-mod functions;
-mod lower;
-mod scalars;
 mod weights;
 
 pub use changes::{CoefficientChange, TokenEdit};
 pub use derivatives::Sample;
 pub use fingerprint::text_hash;
-pub use lower::{ElementSite, Inlining};
 pub use weights::{ArrayWeights, GridRead, MAX_WEIGHT_STEPS, Occurrence, Reading, WrittenGroup};
 
-use camfort_math::operator::Rational;
+use camfort_math::operator::{Rational, simple_rational};
 use camfort_source::Span;
 use oxc_index::{IndexVec, define_index_type};
 use smallvec::SmallVec;
@@ -61,9 +57,42 @@ pub struct Node {
     pub span: Span,
     /// Whether the node is a term of a sum or a whole right side, and so has a sign of its own.
     pub is_term: bool,
+    pub is_integer: bool,
+    /// Whether the operation is written in another file. Its span is then that of the function reference.
+    pub is_foreign: bool,
     /// A number that distinguishes symbols, or opaque operations, that have the same text but may have different
     /// values: in another scope, after an assignment, or in another iteration. It means nothing outside one formula.
     pub identity: u64,
+}
+
+impl Node {
+    pub fn new(operation: Operation, span: Span, is_integer: bool) -> Self {
+        let coefficient = Rational::ONE;
+        Node { coefficient, operation, span, is_term: false, is_integer, is_foreign: false, identity: 0 }
+    }
+
+    /// Creates a number. Unless it is a simple fraction, it is a symbol that stands for its value.
+    pub fn number(value: f64, span: Span, is_integer: bool) -> Self {
+        let (coefficient, operation) = match simple_rational(value) {
+            Some(fraction) => (fraction, Operation::Number),
+            None => (Rational::from(value.signum() as i128), Operation::Symbol(format!("{:?}", value.abs()).into())),
+        };
+        Node { coefficient, ..Node::new(operation, span, is_integer) }
+    }
+
+    /// Returns a copy of the node for another formula, given the node that each operand has there.
+    pub fn with_operands(&self, counterpart: impl Fn(NodeId) -> NodeId) -> Self {
+        let mut node = self.clone();
+        let replace = |operand: &mut NodeId| *operand = counterpart(*operand);
+        match &mut node.operation {
+            Operation::Number | Operation::Symbol(_) | Operation::Element(_) => {}
+            Operation::Sum(terms) => terms.iter_mut().for_each(replace),
+            Operation::Product(factors) => factors.iter_mut().map(|(factor, _)| factor).for_each(replace),
+            Operation::Opaque(_, arguments) => arguments.iter_mut().for_each(replace),
+            Operation::Constant(_, definition) => replace(definition),
+        }
+        node
+    }
 }
 
 /// The kinds of operations in a formula.
@@ -84,7 +113,15 @@ pub enum Operation {
 }
 
 /// The name of the opaque operation that takes the value of one of its operands.
-const CHOICE: &str = "a choice between several values";
+pub(crate) const CHOICE: &str = "a choice between several values";
+/// The name of the opaque operation whose operands are conditions, each with its value, and then a last value.
+pub(crate) const CONDITIONAL: &str = "a conditional expression";
+/// The name of the opaque operation that raises its first operand to the power of its second.
+pub(crate) const POWER: &str = "**";
+/// The name of the opaque operation that converts its operand to an integer.
+pub(crate) const TRUNCATION: &str = "int";
+/// The maximum number of nodes in a formula.
+pub(crate) const MAX_NODES: usize = 2048;
 
 impl Operation {
     pub fn operands(&self) -> SmallVec<[NodeId; 4]> {

@@ -28,11 +28,36 @@ pub struct ValueContext<'t> {
     /// Whether the unit is analysed to summarise it for its callers. Its dummy arguments then stand for the caller's
     /// loop counters.
     pub is_summarising: bool,
+    /// Whether the unit is analysed to compare it with another version of itself. Named constants then keep their
+    /// names, because `nx` in place of `ny` is a slip even on a square grid.
+    pub is_comparing: bool,
     /// The cached values of the unit's scalars.
     pub memo: ScalarMemo,
 }
 
 impl<'t> ValueContext<'t> {
+    /// Creates the context in which `infer` and `check` evaluate a unit that has no internal procedures.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved, flow: &'t UnitFlow, lower_bounds: &'t LowerBounds<'t>) -> Self {
+        let (paper_mode, is_summarising, is_comparing, memo) = Default::default();
+        let changed_by_internal = const { &BTreeSet::new() };
+        ValueContext {
+            tree,
+            resolved,
+            flow,
+            paper_mode,
+            changed_by_internal,
+            lower_bounds,
+            is_summarising,
+            is_comparing,
+            memo,
+        }
+    }
+
+    /// Returns whether the reads in all loops flow to a statement, and not only those in the loops around it.
+    pub fn follows_all_loops(&self) -> bool {
+        self.is_summarising || self.is_comparing
+    }
+
     /// Returns the context for the expressions of the statement at a position.
     pub fn expression_context(&self, position: FlowPosition) -> ExpressionContext<'t> {
         self.statement_context(self.flow.statements[position])
@@ -63,6 +88,14 @@ impl<'t> ValueContext<'t> {
     /// Returns the induction variables of the loops around a position, innermost first.
     pub fn counters(&self, position: FlowPosition) -> impl Iterator<Item = (LoopId, InductionVariable)> + use<'t> {
         self.flow.induction_variables(self.flow.loops.innermost(position))
+    }
+
+    /// Returns whether a statement is in the innermost loop of a root, or directly in a loop around it. The reads of
+    /// any other statement are not part of the root's computation.
+    pub fn is_in_nest_of(&self, root: FlowPosition, position: FlowPosition) -> bool {
+        let loops = &self.flow.loops;
+        let (own_loop, root_loop) = (loops.innermost(position), loops.innermost(root));
+        own_loop == root_loop || loops.self_and_ancestors(root_loop).any(|id| Some(id) == own_loop)
     }
 
     /// Returns the innermost loop around both positions.

@@ -69,7 +69,7 @@ impl ValueContext<'_> {
     }
 
     /// Returns whether the statement at a position assigns a variable a value that depends on the old one.
-    fn is_update(&self, position: FlowPosition, variable: VariableId) -> bool {
+    pub(super) fn is_update(&self, position: FlowPosition, variable: VariableId) -> bool {
         self.assigned_scalar(position) == Some(variable)
             && self.use_index(position, variable).is_some_and(|index| self.flow.effects.uses[index].is_data_flow)
     }

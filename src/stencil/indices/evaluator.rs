@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::{FlowPosition, canonical_symbol, scalar_variable};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
-use camfort_semantics::sums::summands;
+use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::as_name;
 use camfort_syntax::intrinsics::{self, Evaluation};
@@ -76,10 +76,14 @@ impl<'a, 't> Evaluator<'a, 't> {
         sum
     }
 
+    fn integer_constant(&self, expression: &Expression) -> Option<i64> {
+        if self.values.is_comparing { integer_literal(expression) } else { self.context.integer_constant(expression) }
+    }
+
     /// Returns the value of a constant expression, or of a scalar that has the same value on all paths.
     fn constant_operand(&self, operand: &Expression) -> Option<i64> {
         if as_name(operand).is_none() {
-            return self.context.integer_constant(operand);
+            return self.integer_constant(operand);
         }
         let [value] = &self.summand(operand)?[..] else { return None };
         value.form.as_constant()
@@ -110,7 +114,7 @@ impl<'a, 't> Evaluator<'a, 't> {
 
     /// Returns the value of an expression if it is constant, and otherwise the whole expression as one opaque atom.
     pub(super) fn constant_or_opaque(&self, expression: &Expression) -> Vec<Index> {
-        match self.context.integer_constant(expression) {
+        match self.integer_constant(expression) {
             Some(value) => vec![Index::constant(value)],
             None => self.opaque(expression),
         }
@@ -138,7 +142,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         {
             return Some(values);
         } else if let Some((array, dimension)) = TrackedArray::from_dimension_inquiry(self.context, expression)
-            && self.context.integer_constant(expression).is_none()
+            && self.integer_constant(expression).is_none()
         {
             return Some(vec![self.values.lower_bounds.lower_bound(&array, dimension).to_index()]);
         }

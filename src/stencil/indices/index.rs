@@ -17,7 +17,7 @@ use super::opaque::OpaqueKey;
 pub(super) const VALUES: usize = 16;
 
 /// A summand of a subscript, without its coefficient.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum IndexAtom {
     /// A scalar variable.
     Variable(SymbolId),

@@ -42,6 +42,8 @@ pub struct ScalarMemo {
     pub(super) ranges: Cache<(LoopId, SymbolId), Rc<Range>>,
     /// The positions at which a variable with an alias changes, each with that variable.
     pub(super) alias_changes: OnceCell<Vec<(FlowPosition, SymbolId)>>,
+    /// The positions at which a scalar of a module or in COMMON is defined.
+    pub(super) nonlocal_changes: OnceCell<Vec<FlowPosition>>,
     /// The positions of the executable statements that a missing include file follows.
     pub(super) missing_includes: OnceCell<Vec<FlowPosition>>,
     /// The target and the source of each backward jump, sorted by target.

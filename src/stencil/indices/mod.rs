@@ -38,6 +38,6 @@ pub use context::ValueContext;
 pub use distance::{Distance, add_distances};
 pub use evaluator::{Bindings, Evaluator};
 pub use index::{Derivation, Index, IndexAtom, IndexSum, OpaqueDependencies, are_paired, computed, scaled_sums};
-pub use memo::ScalarMemo;
+pub use memo::{Cache, ScalarMemo};
 pub use opaque::{OpaqueKey, ReplacedValues};
 pub use range::substitute;

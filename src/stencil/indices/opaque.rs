@@ -8,7 +8,7 @@ use camfort_syntax::{StatementId, UnitId};
 use super::index::{IndexAtom, IndexSum};
 
 /// The identity of an opaque atom: atoms with equal keys have equal values. Texts are in lower case, without blanks.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum OpaqueKey {
     /// A non-linear expression, by its text, the values of the scalars in it that are replaced, and the latest version
     /// of its other variables.
@@ -38,7 +38,7 @@ pub enum OpaqueKey {
 }
 
 /// The values of a variable inside a non-linear expression.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum ReplacedValues {
     /// The possible values, in normal form.
     Listed(Vec<IndexSum>),

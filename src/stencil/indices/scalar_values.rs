@@ -117,7 +117,9 @@ impl<'t> ValueContext<'t> {
     fn right_side(&self, definition: Definition) -> Option<&'t Expression> {
         let is_whole = || self.assigned_scalar(definition.position) == Some(definition.variable);
         let (_, value) = self.assignment(definition.position)?;
-        (definition.kind == DefinitionKind::Assignment && is_whole()).then_some(value)
+        // If a comparison counted the steps `n = n + 1`, one more step would change all indices after it.
+        let is_step = self.is_comparing && self.is_update(definition.position, definition.variable);
+        (definition.kind == DefinitionKind::Assignment && is_whole() && !is_step).then_some(value)
     }
 
     /// Returns the scalar that the statement at a position assigns as a whole, perhaps as the action of a one-line IF.

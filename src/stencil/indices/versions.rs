@@ -65,6 +65,20 @@ impl ValueContext<'_> {
         })
     }
 
+    /// Returns a version for the variables that a callee uses but the unit does not name. A call may change them, and so
+    /// may the definition of a module or COMMON variable, which may be the same one under another name.
+    pub(crate) fn nonlocal_version(&self, position: FlowPosition) -> Option<FlowPosition> {
+        let effects = &self.flow.effects;
+        let changes = self.memo.nonlocal_changes.get_or_init(|| {
+            let is_shared = |variable: &Symbol| variable.in_common || variable.use_associated;
+            let definitions = effects.definitions.iter();
+            let shared =
+                definitions.filter(|change| is_shared(self.resolved.symbol(effects.variables.symbol(change.variable))));
+            shared.map(|change| change.position).collect()
+        });
+        self.version_from(position, &|limit| last_up_to(&effects.calls, limit).max(last_up_to(changes, limit)))
+    }
+
     fn version_from(&self, position: FlowPosition, last_change: LastChange<'_>) -> Option<FlowPosition> {
         let last_in_unit = last_change(self.flow.statements.last_idx())?;
         let previous = position.raw().checked_sub(1).and_then(|previous| last_change(FlowPosition::from_raw(previous)));

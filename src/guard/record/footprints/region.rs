@@ -39,7 +39,8 @@ impl GuardedRegion {
                 if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
                     add_conjuncts(&mut conjuncts, header_position, condition, is_taken);
                 } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
-                    region.add_condition(&values.context(header_position).text(statement.span), false);
+                    region
+                        .add_condition(&values.scalars.expression_context(header_position).text(statement.span), false);
                 }
             }
         }

@@ -1,28 +1,26 @@
-//! Evaluates the indices of a unit as sums over text, with index scalars replaced by their values.
+//! Writes the indices of a unit as sums over text, since two versions share no symbols.
 
-use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{
-    Definition, DefinitionKind, FlowPosition, SsaValue, UnitFlow, Use, assignment_of, canonical_symbol,
+    Definition, DefinitionKind, FlowPosition, UnitFlow, Use, VariableId, assignment_of, canonical_symbol,
     scalar_variable, unit_flow,
 };
-use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
+use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::effects;
-use camfort_source::limits;
+use camfort_semantics::sums::{constant_value, integer_literal};
+use camfort_semantics::values::ArrayKey;
+use camfort_stencil::indices::{
+    Evaluator, Index, IndexAtom, IndexSum, LowerBounds, OpaqueKey, ReplacedValues, ValueContext,
+};
+use camfort_syntax::forms::as_name;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{SumText, SymbolicSubscript, TextualSum, names_in, operand_text, sum_with, text_of};
-use crate::snapshot::footprints::{substituted_subscript, triplet};
-use crate::snapshot::subscripts_text;
-
-/// The maximum length of the text that replaces a scalar. Repeated substitution could double it with each assignment.
-const MAX_VALUE_LENGTH: usize = 80;
-/// The maximum number of definitions that are followed from one use of a scalar.
-const MAX_DEFINITIONS: usize = 256;
+use crate::snapshot::affine::{SumText, SymbolicSubscript, TextualSum, names_in, plus_scaled, sum_with, text_of};
+use crate::snapshot::footprints::{inquiry_atom, substituted, triplet};
 
 /// The variable of one counted loop.
 pub(super) struct Counter {
@@ -46,40 +44,63 @@ pub(super) fn counters_in(text: &str) -> BTreeSet<usize> {
     names_in(text).filter_map(as_counter).collect()
 }
 
+/// Returns the flow of a unit. It assumes less about calls than a verifier would, because a call that is added would
+/// otherwise turn every index after it from a value into a name.
+pub(crate) fn comparison_flow(file: &FileRecorder<'_>, unit: UnitId, statements: Vec<StatementId>) -> UnitFlow {
+    let FileRecorder { tree, resolved, .. } = *file;
+    let mut effects = effects(tree, resolved, &statements);
+    // The effects omit the scalars in loop bounds, allocations and most arguments.
+    for (position, &id) in (0..).map(FlowPosition::new).zip(&statements) {
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+            let scalar = scalar_variable(tree, resolved, id, reference).filter(|_| access != Access::Assigned);
+            let variable = scalar.and_then(|(symbol, components)| effects.variables.get(symbol, components));
+            effects.uses.extend(variable.map(|variable| Use { position, variable, is_data_flow: false }));
+        });
+    }
+    effects.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.is_data_flow));
+    effects.uses.dedup_by_key(|usage| (usage.position, usage.variable));
+    // Bounds are often passed to callees without INTENT, which rarely change them. A number may be only a default.
+    let mut is_bound: FxHashMap<VariableId, bool> = FxHashMap::default();
+    for Definition { position, variable, kind, .. } in effects.definitions.iter().copied() {
+        let assignment = assignment_of(&tree.statements[statements[position.index()]].kind);
+        if let Some((_, value, _)) = assignment.filter(|_| kind == DefinitionKind::Assignment) {
+            let is_integer =
+                resolved.symbol(effects.variables.symbol(variable)).type_.is_some_and(|type_| type_.is_integer());
+            *is_bound.entry(variable).or_insert(is_integer) &= constant_value(value, &integer_literal).is_none();
+        }
+    }
+    effects.definitions.retain(|definition| {
+        let is_passed = matches!(definition.kind, DefinitionKind::CallArgument | DefinitionKind::FunctionArgument);
+        !is_passed || definition.kills || is_bound.get(&definition.variable) != Some(&true)
+    });
+    effects.calls.clear();
+    unit_flow(tree, resolved, unit, statements, effects)
+}
+
+/// Returns the context for the values of a unit. `no_bounds` is empty, so that the lower bound of an allocated array
+/// stays a symbol. The comparison then gives it the same value in both versions.
+pub(crate) fn comparison_context<'t>(
+    file: &FileRecorder<'t>,
+    flow: &'t UnitFlow,
+    no_bounds: &'t LowerBounds<'t>,
+) -> ValueContext<'t> {
+    ValueContext { is_comparing: true, ..ValueContext::new(file.tree, file.resolved, flow, no_bounds) }
+}
+
 /// The loop counters and index scalars of a unit.
 pub(crate) struct UnitValues<'t> {
     pub file: &'t FileRecorder<'t>,
-    pub flow: UnitFlow,
+    pub flow: &'t UnitFlow,
+    pub scalars: &'t ValueContext<'t>,
     /// The counters in source order.
     pub(super) counters: Vec<Counter>,
-    /// The named constants in the expressions that were evaluated.
-    pub constants: RefCell<FxHashMap<String, i64>>,
-    /// The value that each assignment to an index scalar stores.
-    assigned_values: FxHashMap<FlowPosition, TextualSum>,
 }
 
 impl<'t> UnitValues<'t> {
-    /// Evaluates the loop headers and scalar assignments of a unit in source order.
-    pub(crate) fn new(file: &'t FileRecorder<'t>, unit: UnitId, statements: Vec<StatementId>) -> Self {
-        let FileRecorder { tree, resolved, .. } = *file;
-        let mut effects = effects(tree, resolved, &statements);
-        // The effects omit the scalars in loop bounds, allocations and most arguments.
-        for (position, &id) in (0..).map(FlowPosition::new).zip(&statements) {
-            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-                let scalar = scalar_variable(tree, resolved, id, reference).filter(|_| access != Access::Assigned);
-                let variable = scalar.and_then(|(symbol, components)| effects.variables.get(symbol, components));
-                effects.uses.extend(variable.map(|variable| Use { position, variable, is_data_flow: false }));
-            });
-        }
-        effects.uses.sort_unstable();
-        effects.uses.dedup_by_key(|variable_use| (variable_use.position, variable_use.variable));
-        let flow = unit_flow(tree, resolved, unit, statements, effects);
-        let (counters, constants, assigned_values) = Default::default();
-        let mut values = UnitValues { file, flow, counters, constants, assigned_values };
-        for position in values.flow.statements.indices() {
-            values.open_loops(position);
-            values.assigned_values.extend(values.index_value(position).map(|value| (position, value)));
-        }
+    /// Evaluates the loop headers of a unit in source order.
+    pub(crate) fn new(file: &'t FileRecorder<'t>, scalars: &'t ValueContext<'t>) -> Self {
+        let mut values = UnitValues { file, flow: scalars.flow, scalars, counters: Vec::new() };
+        scalars.flow.statements.indices().for_each(|position| values.open_loops(position));
         values
     }
 
@@ -87,13 +108,19 @@ impl<'t> UnitValues<'t> {
         &self.file.tree.statements[self.flow.statements[position]]
     }
 
-    pub(super) fn context(&self, position: FlowPosition) -> ExpressionContext<'t> {
-        self.file.context(self.flow.statements[position])
-    }
-
     pub(super) fn symbol(&self, position: FlowPosition, name: Name) -> Option<SymbolId> {
         let resolved = self.file.resolved;
         resolved.symbol_at(self.flow.statements[position], name).map(|symbol| canonical_symbol(resolved, symbol))
+    }
+
+    pub(super) fn name(&self, symbol: SymbolId) -> &'t str {
+        self.file.tree.names.text(self.file.resolved.symbol(symbol).name)
+    }
+
+    /// Returns the lower-case names of an array: `grid%t`.
+    pub(super) fn array_name(&self, array: &ArrayKey) -> String {
+        let components = array.components.iter().map(|&name| self.file.text(name));
+        [self.name(array.symbol)].into_iter().chain(components).collect::<Vec<_>>().join("%")
     }
 
     fn open_loops(&mut self, header: FlowPosition) {
@@ -131,37 +158,6 @@ impl<'t> UnitValues<'t> {
         headers.flat_map(move |header| counters_before(header)..counters_before(header + 1))
     }
 
-    /// Returns the value that a statement assigns to an integer scalar, unless the name describes the value better.
-    fn index_value(&self, position: FlowPosition) -> Option<TextualSum> {
-        let (target, value, _) = assignment_of(&self.statement(position).kind)?;
-        let name = target.as_name()?.name;
-        self.file.resolved.symbol(self.symbol(position, name)?).type_.filter(|type_| type_.is_integer())?;
-        let sum = self.evaluate(position, value);
-        let text = SumText(&sum).to_string();
-        let is_recursive = names_in(&text).any(|mentioned_name| mentioned_name == self.file.text(name));
-        (!is_recursive && !limits::exceeds!(text.len(), MAX_VALUE_LENGTH)).then_some(sum)
-    }
-
-    /// Returns the index of the use of a scalar in the unit's effects.
-    pub(super) fn use_index(&self, position: FlowPosition, scalar: &Reference) -> Option<usize> {
-        let (symbol, components) =
-            scalar_variable(self.file.tree, self.file.resolved, self.flow.statements[position], scalar)?;
-        let variable = self.flow.effects.variables.get(symbol, components)?;
-        self.flow.uses_at(position).find(|&use_index| self.flow.effects.uses[use_index].variable == variable)
-    }
-
-    /// Returns the definitions that reach a use.
-    pub(super) fn definitions(&self, use_index: usize) -> impl Iterator<Item = Definition> {
-        let definitions = self.flow.reaching_at_most(use_index, MAX_DEFINITIONS);
-        if definitions.is_none() {
-            limits::report!(MAX_DEFINITIONS);
-        }
-        definitions
-            .into_iter()
-            .flatten()
-            .map(|reaching_definition| self.flow.effects.definitions[reaching_definition.definition])
-    }
-
     /// Returns whether a variable has no value on entry to the unit.
     pub(super) fn is_local(&self, symbol: SymbolId) -> bool {
         let variable = self.file.resolved.symbol(symbol);
@@ -171,16 +167,9 @@ impl<'t> UnitValues<'t> {
     }
 
     pub(super) fn evaluate(&self, position: FlowPosition, expression: &Expression) -> TextualSum {
-        sum_with(expression, &self.file.tree.names, &|operand| {
-            let reference =
-                if let ExpressionKind::Reference(reference) = &operand.kind { Some(reference) } else { None };
-            let value = reference.and_then(|reference| self.scalar_value(position, reference));
-            value.unwrap_or_else(|| {
-                let text = reference.map(|reference| self.reference_text(position, reference));
-                let text = text.or_else(|| self.product_text(position, operand));
-                TextualSum::atom(text.unwrap_or_else(|| text_of(operand, &self.file.tree.names)))
-            })
-        })
+        let evaluator = Evaluator::new(self.scalars, position);
+        let values = evaluator.evaluate(expression);
+        self.choice(position, &values, (values.len() > 1).then(|| evaluator.exact(expression)).as_ref())
     }
 
     pub(super) fn evaluate_subscript(&self, position: FlowPosition, argument: &Argument) -> SymbolicSubscript {
@@ -191,82 +180,64 @@ impl<'t> UnitValues<'t> {
     /// array references, whose text a new layout could change.
     pub(crate) fn evaluate_in_names(&self, position: FlowPosition, index: &Expression) -> TextualSum {
         let names = &self.file.tree.names;
-        let plain_value = |operand: &Expression| {
-            let ExpressionKind::Reference(reference) = &operand.kind else { return None };
-            let value = self.scalar_value(position, reference)?;
-            let is_plain = !value.atoms().any(|atom| atom.contains(['(', '{']));
-            let value = substituted_subscript(&SymbolicSubscript::Index(value), &|atom| self.counter_name(atom));
-            value.upper().filter(|_| is_plain).cloned()
-        };
         sum_with(index, names, &|operand| {
-            plain_value(operand).unwrap_or_else(|| TextualSum::atom(text_of(operand, names)))
-        })
-    }
-
-    fn reference_text(&self, position: FlowPosition, reference: &Reference) -> String {
-        let part_text = |part: &Part| {
-            let arguments = part.lists.iter().flat_map(|list| &list.items);
-            let subscripts: Vec<_> = arguments.map(|argument| self.evaluate_subscript(position, argument)).collect();
-            self.file.text(part.name.name).to_owned()
-                + &subscripts_text(part.lists.first().map(|_| subscripts.as_slice()))
-        };
-        reference.parts.iter().map(part_text).collect::<Vec<_>>().join("%")
-    }
-
-    fn product_text(&self, position: FlowPosition, product: &Expression) -> Option<String> {
-        let ExpressionKind::Binary(operations) = &product.kind else { return None };
-        let factor = |operand: &Expression| match operand_text(&self.evaluate(position, operand)) {
-            text if text.contains(['*', '/']) => format!("({text})"),
-            text => text,
-        };
-        operations.rest.iter().try_fold(factor(&operations.first), |text, (operator, operand)| match operator {
-            BinaryOperator::Multiply => Some(text + "*" + &factor(operand)),
-            BinaryOperator::Divide => Some(text + "/" + &factor(operand)),
-            BinaryOperator::Power => Some(text + "**" + &factor(operand)),
-            _ => None,
-        })
-    }
-
-    /// Returns the value of a counter or an index scalar. Any other name stands for itself.
-    fn scalar_value(&self, position: FlowPosition, reference: &Reference) -> Option<TextualSum> {
-        let name = reference.as_name()?.name;
-        if let Some(counter) = self.active_counters(position).find(|&counter| self.counters[counter].name == name) {
-            return Some(TextualSum::atom(counter_atom(counter)));
-        }
-        let symbol = self.symbol(position, name)?;
-        if let SymbolKind::Parameter(Some(value)) = self.file.resolved.symbol(symbol).kind {
-            self.constants.borrow_mut().insert(self.file.text(name).to_owned(), value);
-        }
-        let use_index = self.use_index(position, reference)?;
-        let is_overwritten =
-            matches!(self.flow.values.all[self.flow.values.value_by_use[use_index]?], SsaValue::Defined(_));
-        (is_overwritten || self.is_local(symbol)).then(|| self.reaching_value(position, use_index))?
-    }
-
-    /// Returns the value that earlier assignments give to a use. A periodic index has several values: `{i-1|n}`.
-    fn reaching_value(&self, position: FlowPosition, use_index: usize) -> Option<TextualSum> {
-        let (mut values, mut is_passed) = (BTreeSet::new(), false);
-        for definition in self.definitions(use_index) {
-            match definition.kind {
-                DefinitionKind::CallArgument | DefinitionKind::FunctionArgument if !definition.kills => {
-                    is_passed = true
-                }
-                DefinitionKind::Assignment if definition.position < position => {
-                    values.insert(self.assigned_values.get(&definition.position)?);
-                }
-                _ => return None,
+            let is_plain = |value: &TextualSum| !value.atoms().any(|atom| atom.contains(['(', '{']));
+            match as_name(operand).map(|_| self.evaluate(position, operand)).filter(is_plain) {
+                Some(value) => substituted(&value, &|atom| self.counter_name(atom)),
+                None => TextualSum::atom(text_of(operand, names)),
             }
+        })
+    }
+
+    /// Returns an index that has one of several values. `exact` is the index as it is written. It is preferred, unless
+    /// its scalars hide how it moves with the loops, as a periodic index does: `{i-1|n}`.
+    pub(super) fn choice(&self, position: FlowPosition, values: &[Index], exact: Option<&Index>) -> TextualSum {
+        let mut sums: BTreeSet<TextualSum> = values.iter().map(|value| self.sum(position, &value.form)).collect();
+        if sums.len() == 1 {
+            return sums.pop_first().unwrap_or_default();
         }
-        let text = values.iter().map(|value| SumText(value).to_string()).collect::<Vec<_>>().join("|");
-        let counters = counters_in(&text);
-        // Bounds are often passed to callees without INTENT, which rarely change them. A number may be only a default.
-        let is_default = is_passed && values.iter().any(|value| value.as_constant().is_some());
-        if is_default || !counters.is_subset(&self.active_counters(position).collect()) {
-            return None;
-        }
-        match values.len() {
-            1 => values.pop_first().cloned(),
-            _ => (!counters.is_empty()).then(|| TextualSum::atom(format!("{{{text}}}"))),
-        }
+        let list = sums.iter().map(|sum| SumText(sum).to_string()).collect::<Vec<_>>().join("|");
+        let is_complete = |exact: &TextualSum| counters_in(&list).is_subset(&counters_in(&SumText(exact).to_string()));
+        let exact = exact.map(|exact| self.sum(position, &exact.form)).filter(is_complete);
+        exact.unwrap_or_else(|| TextualSum::atom(format!("{{{list}}}")))
+    }
+
+    pub(super) fn sum(&self, position: FlowPosition, form: &IndexSum) -> TextualSum {
+        form.terms().fold(TextualSum::constant(form.constant_term()), |sum, (atom, coefficient)| {
+            plus_scaled(&sum, coefficient, &self.atom(position, atom))
+        })
+    }
+
+    fn atom(&self, position: FlowPosition, atom: &IndexAtom) -> TextualSum {
+        let key = match atom {
+            IndexAtom::Variable(symbol) => return self.expression(position, self.name(*symbol), &[]),
+            IndexAtom::Opaque(key) => &**key,
+        };
+        TextualSum::atom(match key {
+            OpaqueKey::Expression(text, scalars, _) => return self.expression(position, text, scalars),
+            OpaqueKey::Scalar(symbol, _) => self.name(*symbol).to_owned(),
+            OpaqueKey::LowerBound(symbol, components, dimension) => {
+                inquiry_atom("lbound", &format!("{}{components}", self.name(*symbol)), *dimension)
+            }
+            // The other keys stand for many indices, such as those of an implied DO.
+            _ => "*".to_owned(),
+        })
+    }
+
+    /// Returns the text of an expression, with its counters as atoms and with the given values of its scalars.
+    pub(super) fn expression(
+        &self,
+        position: FlowPosition,
+        text: &str,
+        scalars: &[(SymbolId, ReplacedValues)],
+    ) -> TextualSum {
+        substituted(&TextualSum::atom(text.to_owned()), &|name| {
+            let scalar = scalars.iter().find(|(symbol, _)| self.name(*symbol) == name);
+            if let Some((_, ReplacedValues::Listed(values))) = scalar {
+                return (values.len() == 1).then(|| self.sum(position, &values[0]));
+            }
+            let is_named = |&counter: &usize| self.file.text(self.counters[counter].name) == name;
+            self.active_counters(position).find(is_named).map(|counter| TextualSum::atom(counter_atom(counter)))
+        })
     }
 }

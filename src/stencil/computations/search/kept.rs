@@ -25,7 +25,7 @@ impl FlowSearch<'_, '_> {
         let previous = self.path_summaries.last().copied().unwrap_or_default();
         let has_same_variable =
             matches!(&self.state.path[..], [.., consumer, own] if consumer.variable == own.variable);
-        let is_addition = own_reads.is_arithmetic && !own_reads.reads.is_empty();
+        let is_addition = own_reads.is_arithmetic && !own_reads.statement.reads.is_empty();
         let updates_from = match (own_reads.is_arithmetic, has_same_variable) {
             (false, _) => level + 1,
             (true, false) => level,

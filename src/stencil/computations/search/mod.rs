@@ -44,9 +44,8 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
 
-use super::called::{SubroutineCall, passed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
-use super::reads::assignment_references;
+use super::lower::{CallReads, LoweredStatement, SubroutineCall, passed_reads};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::indices::Index;
@@ -103,9 +102,7 @@ pub(super) struct FlowSearch<'a, 't> {
 /// The array reads that occur in a node's own statement.
 #[derive(Default)]
 struct StatementReads {
-    /// The left side of an assignment, if it is an array.
-    written: Vec<Rc<ArrayReference>>,
-    reads: Vec<Rc<ArrayReference>>,
+    statement: Rc<LoweredStatement>,
     /// Whether the node is an assignment whose right side is not a selection with MERGE.
     is_arithmetic: bool,
     /// For a call, the scalars that flow into its result, if they are known.
@@ -157,9 +154,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.search_from(FlowNode::ReturnedValue(position, variable), None)
     }
 
-    /// Returns the reads that flow into the operands of the statement at a position, which has the reads `own_reads`.
-    pub(super) fn operand_reads(&mut self, position: FlowPosition, own_reads: Vec<ArrayReference>) -> Root {
-        let own_reads = StatementReads { reads: into_shared(own_reads), ..StatementReads::default() };
+    /// Returns the reads that flow into the operands of the statement at a position.
+    pub(super) fn operand_reads(&mut self, position: FlowPosition, operands: LoweredStatement) -> Root {
+        let own_reads = StatementReads { statement: Rc::new(operands), ..StatementReads::default() };
         Root { is_assignment: false, ..self.search_from(FlowNode::Operands(position), Some(Rc::new(own_reads))) }
     }
 
@@ -201,8 +198,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
-        let mut root = Root::new(self.nodes.get(node).position());
-        root.written = self.statement_reads(node).written.clone();
+        let mut root = Root::new(self.nodes.get(node).position(), Rc::clone(&self.statement_reads(node).statement));
         let mut visited = Vec::new();
         self.state.record_visit(node, 0);
         self.enter(&mut root, node, variable, 0);
@@ -252,7 +248,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         });
         let is_absorbed = |&node: &FlowNodeId| {
             let position = self.nodes.get(node).position();
-            let reads = self.statement_reads[node].iter().flat_map(|own_reads| &own_reads.reads);
+            let reads = self.statement_reads[node].iter().flat_map(|own_reads| &own_reads.statement.reads);
             reads.into_iter().all(|read| belongs_to_root(self.unit, root.position, position, read))
         };
         let mut pending: Vec<FlowNodeId> = visited.iter().copied().filter(|node| !is_absorbed(node)).collect();
@@ -398,7 +394,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         };
         let root_position = root.position;
         let relevant_reads =
-            own_reads.reads.iter().filter(|read| belongs_to_root(self.unit, root_position, position, read));
+            own_reads.statement.reads.iter().filter(|read| belongs_to_root(self.unit, root_position, position, read));
         root.contributions.extend(relevant_reads.map(contribution));
         let inflow = self.reaching_definitions(node).unwrap_or_else(|| {
             root.is_incomplete = true;
@@ -418,24 +414,25 @@ impl<'a, 't> FlowSearch<'a, 't> {
         let unit = self.unit;
         let own_reads = match self.nodes.get(node) {
             FlowNode::Statement(position) => match unit.values.assignment(position) {
-                Some((target, value)) => {
-                    let (writes, reads) = assignment_references(unit, position, target, value);
-                    let (written, reads) = (into_shared(writes), into_shared(reads));
+                Some((_, value)) => {
+                    let statement = unit.assignment(position).unwrap_or_default();
                     let call =
                         as_reference(value).and_then(|call| unit.values.expression_context(position).intrinsic(call));
                     let is_arithmetic =
                         call.is_none_or(|(function, _)| function.evaluation != Some(Evaluation::Choice));
-                    StatementReads { written, reads, is_arithmetic, ..StatementReads::default() }
+                    StatementReads { statement, is_arithmetic, ..StatementReads::default() }
                 }
                 None => StatementReads::default(),
             },
             FlowNode::CallResult(position, variable) => {
                 let call = SubroutineCall::at_position(unit, position, variable);
-                let Some(call_reads) = call.as_ref().and_then(|call| call.reads_flowing_into(variable)) else {
+                let Some(CallReads { reads, input_scalars }) =
+                    call.as_ref().and_then(|call| call.reads_flowing_into(variable))
+                else {
                     return self.unknown_call_reads(node, position, call.as_ref());
                 };
-                let (reads, input_scalars) = (into_shared(call_reads.reads), Some(call_reads.input_scalars));
-                StatementReads { reads, input_scalars, ..StatementReads::default() }
+                let (statement, input_scalars) = (without_formula(reads), Some(input_scalars));
+                StatementReads { statement, input_scalars, ..StatementReads::default() }
             }
             FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => StatementReads::default(),
         };
@@ -450,8 +447,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<StatementReads> {
         let own_reads = self.unknown_calls.entry(position).or_insert_with(|| {
-            let reads = into_shared(passed_reads(self.unit, position, call));
-            Rc::new(StatementReads { reads, unknown_call: Some(node), ..StatementReads::default() })
+            let statement = without_formula(passed_reads(self.unit, position, call));
+            Rc::new(StatementReads { statement, unknown_call: Some(node), ..StatementReads::default() })
         });
         Rc::clone(self.statement_reads[node].insert(Rc::clone(own_reads)))
     }
@@ -488,8 +485,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 }
 
-fn into_shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
-    references.into_iter().map(Rc::new).collect()
+fn without_formula(reads: Vec<ArrayReference>) -> Rc<LoweredStatement> {
+    Rc::new(LoweredStatement { reads: reads.into_iter().map(Rc::new).collect(), ..LoweredStatement::default() })
 }
 
 /// Returns the key for sorting and deduplicating the reads that flow to a root.
@@ -502,7 +499,7 @@ fn contribution_key(contribution: &Contribution) -> (FlowPosition, Span, u32, &A
 /// loop, or vary with a loop around both the read and the root.
 fn belongs_to_root(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
     let loops = &unit.values.flow.loops;
-    let is_near = unit.values.is_summarising || loops.innermost(root) == loops.innermost(position);
+    let is_near = unit.values.follows_all_loops() || loops.innermost(root) == loops.innermost(position);
     let is_set_in_loop = |value: &Index| {
         let common_loops = loops.self_and_ancestors(unit.values.common_loop(root, position));
         common_loops

@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use camfort_semantics::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
 use oxc_index::define_index_type;
 
-use crate::computations::called::defined_by_functions;
+use crate::computations::lower::defined_by_functions;
 use crate::computations::unit::UnitContext;
 
 define_index_type! {

@@ -21,8 +21,8 @@ impl FlowSearch<'_, '_> {
     pub(super) fn mark_passed_to_unknown(&mut self, root: &mut Root) {
         let mut calls = std::mem::take(&mut self.state.unknown_calls);
         root.has_unknown_call = !calls.is_empty();
-        // The procedure gets no summary in that case, so the reads do not matter.
-        if calls.is_empty() || self.unit.values.is_summarising {
+        // The procedure gets no summary in that case, and a comparison treats the arguments of each call by themselves.
+        if calls.is_empty() || self.unit.values.follows_all_loops() {
             return;
         }
         calls.sort_unstable();
@@ -42,7 +42,7 @@ impl FlowSearch<'_, '_> {
             let position = self.nodes.get(node).position();
             let own_reads = self.statement_reads[node].as_ref();
             let own_reads = own_reads.filter(|reads| reads.unknown_call.is_none_or(|call| call == node));
-            let reads = own_reads.into_iter().flat_map(|own_reads| &own_reads.reads);
+            let reads = own_reads.into_iter().flat_map(|own_reads| &own_reads.statement.reads);
             let relevant_reads = reads.filter(|read| belongs_to_root(self.unit, root.position, position, read));
             root.contributions.extend(relevant_reads.map(|read| Contribution {
                 read: Rc::clone(read),
@@ -66,7 +66,7 @@ impl FlowSearch<'_, '_> {
             let mut contributions: Vec<Contribution> = Vec::new();
             let assignments = definitions.filter(|definition| definition.kind == DefinitionKind::Assignment);
             for position in assignments.map(|definition| definition.position) {
-                for read in &self.statement_reads(self.nodes.statement(position)).reads {
+                for read in &self.statement_reads(self.nodes.statement(position)).statement.reads {
                     if !limits::reached!(MISSED, contributions.len() >= MISSED)
                         && contributions.iter().all(|contribution| contribution.read.array != read.array)
                     {

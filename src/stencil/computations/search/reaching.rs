@@ -12,8 +12,8 @@ use fixedbitset::FixedBitSet;
 
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
-use crate::computations::called::SubroutineCall;
-use crate::computations::operands::{is_in_association, operands};
+use crate::computations::lower::SubroutineCall;
+use crate::computations::lower::{is_in_association, operands};
 use crate::computations::unit::UnitContext;
 use crate::indices::ValueContext;
 
@@ -79,7 +79,7 @@ pub(super) fn reaching_definitions(
                 let is_carried = !distance.is_empty() && !is_current;
                 let may_be_history = match is_carried {
                     true => consumer.is_none_or(|consumer| definition.position <= consumer),
-                    false => !unit.values.is_summarising && reaching.scope != enclosing_loop,
+                    false => !unit.values.follows_all_loops() && reaching.scope != enclosing_loop,
                 };
                 inflow.edges.push(FlowEdge { node, variable, distance: distances.intern(&distance), may_be_history });
             }
@@ -222,7 +222,7 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
 fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, position: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defining_loop = loops.innermost(position);
-    unit.values.is_summarising
+    unit.values.follows_all_loops()
         || defining_loop == use_loop
         || defining_loop.is_some_and(|id| loops.self_and_ancestors(use_loop).any(|enclosing_loop| enclosing_loop == id))
 }

@@ -16,7 +16,6 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::TestRunner;
 
-use crate::computations::called::{CallReads, SubroutineCall};
 use crate::computations::search::reaching::collect_unvisited_inputs;
 use crate::computations::search::*;
 use crate::computations::{Model, NoLibrary, for_each_unit};
@@ -310,9 +309,8 @@ impl<'a, 't> AllPaths<'a, 't> {
             }
             FlowNode::CallResult(..) => self.known_call_reads(node).unwrap_or_default().reads,
             FlowNode::Statement(_) | FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => {
-                let assignment = self.unit.values.assignment(position);
-                assignment
-                    .map_or(Vec::new(), |(target, value)| assignment_references(self.unit, position, target, value).1)
+                let statement = self.unit.assignment(position).unwrap_or_default();
+                statement.reads.iter().map(|read| ArrayReference::clone(read)).collect()
             }
         }
     }

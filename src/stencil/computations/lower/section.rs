@@ -8,12 +8,12 @@ use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
 use smallvec::SmallVec;
 
-use super::Reason;
+use super::Lowering;
 use super::alignment::Alignment;
 use super::designator::Dimensions;
 use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
-use super::reader::ReadCollector;
-use super::subscript::{Subscript, SubscriptKind, spelling};
+use crate::computations::Reason;
+use crate::computations::subscript::{Subscript, SubscriptKind, spelling};
 use crate::indices::{
     Bindings, Evaluator, Index, IndexAtom, IndexSum, LowerBound, OpaqueDependencies, OpaqueKey, TrackedArray,
     TrackedArrayKey,
@@ -22,7 +22,7 @@ use crate::indices::{
 /// The maximum length of an array section that is expanded into individual reads.
 const MAX_WINDOW_LENGTH: i64 = 64;
 
-impl ReadCollector<'_, '_> {
+impl Lowering<'_, '_> {
     /// Returns the array dimensions of all parts of a reference, in order. The parts must already be classified.
     pub(super) fn dimensions<'e>(&self, reference: &'e Reference, classes: &[PartClass]) -> Dimensions<'e> {
         let context = self.context();
@@ -48,7 +48,7 @@ impl ReadCollector<'_, '_> {
             };
             for (dimension, subscript) in subscripts.items.iter().enumerate() {
                 let kind = match &subscript.value {
-                    ArgumentValue::Section(section) if rank.is_some() => {
+                    ArgumentValue::Section(section) if rank.is_some() || self.values().is_comparing => {
                         DimensionKind::Section(self.section_range(section, default_start(dimension)), Some(section))
                     }
                     ArgumentValue::Expression(index) if rank.is_some() && context.is_array(index) => {

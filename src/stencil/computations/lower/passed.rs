@@ -8,10 +8,10 @@ use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, UnitId};
 
-use super::Reason;
+use super::Lowering;
 use super::alignment::Alignments;
-use super::reader::ReadCollector;
-use super::subscript::{ArrayReference, Subscript, SubscriptKind};
+use crate::computations::Reason;
+use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind};
 
 /// The rank of a dummy argument, if it is known.
 enum DummyRank {
@@ -21,7 +21,7 @@ enum DummyRank {
     Unknown,
 }
 
-impl ReadCollector<'_, '_> {
+impl Lowering<'_, '_> {
     /// Collects the reads in the arguments of a function that has no summary.
     pub(super) fn collect_unsummarised_call(
         &mut self,
@@ -59,8 +59,7 @@ impl ReadCollector<'_, '_> {
             let names = std::iter::once(context.resolved.symbol(symbol).name).chain(components.iter().copied());
             let spelling = names.map(|name| context.tree.names.text(name)).collect::<Vec<_>>().join("%");
             let subscripts = vec![Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span)];
-            let read =
-                ArrayReference::new(ArrayKey { symbol, components }, spelling, span, context.statement, subscripts);
+            let read = self.new_read(ArrayKey { symbol, components }, spelling, span, subscripts);
             self.reads.push(ArrayReference { ordinal, is_passed_to_unknown: true, ..read });
         }
     }

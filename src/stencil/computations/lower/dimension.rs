@@ -3,12 +3,12 @@
 use camfort_source::Span;
 use camfort_syntax::{Expression, Section};
 
-use super::subscript::Subscript;
+use crate::computations::subscript::Subscript;
 use crate::indices::Index;
 
 /// The indices of an array section.
 #[derive(Clone, Default, Debug)]
-pub(super) struct SectionRange {
+pub struct SectionRange {
     /// The first index, or `None` if it is unknown. It may be a symbol for the lower bound of the dimension.
     pub lower: Option<Index>,
     /// The limit, if it is written.

@@ -1,4 +1,4 @@
-//! The array that a reference denotes, through any associate names.
+//! The array that a reference denotes, through any associate names and pointers to sections.
 //!
 //! After `associate (ahead => old(3:n))`, the reference `ahead(i)` denotes `old(i+2)`. Reads are attributed to the
 //! selector's array, so that they cannot escape its specification under another name.
@@ -10,10 +10,10 @@ use camfort_source::Span;
 use camfort_syntax::{ExpressionKind, Reference, StatementId};
 use smallvec::SmallVec;
 
-use super::Reason;
+use super::Lowering;
 use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
-use super::reader::ReadCollector;
-use super::subscript::{Subscript, SubscriptKind, spelling};
+use crate::computations::Reason;
+use crate::computations::subscript::{Subscript, SubscriptKind, spelling};
 use crate::indices::{Index, computed};
 
 /// The dimensions of all parts of a reference, in order.
@@ -28,17 +28,19 @@ pub(super) struct Designator<'e> {
     pub is_composed: bool,
 }
 
-/// Returns the selector of an associate name if it is a part of a variable, with the statement that associates them.
-pub(super) fn variable_selector(context: ExpressionContext<'_>, symbol: SymbolId) -> Option<(StatementId, &Reference)> {
-    let ExpressionContext { tree, resolved, .. } = context;
-    let (statement, selector) = selector_of(tree, resolved, canonical_symbol(resolved, symbol))?;
-    let ExpressionKind::Reference(reference) = &selector.kind else { return None };
-    let classes = resolved.classify(tree, statement, reference);
-    let is_variable = classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar));
-    is_variable.then_some((statement, reference))
-}
+impl<'t> Lowering<'_, 't> {
+    /// Returns the part of a variable that an associate name or a pointer denotes, with the statement that associates
+    /// them.
+    pub(super) fn variable_selector(&self, symbol: SymbolId) -> Option<(StatementId, &'t Reference)> {
+        let ExpressionContext { tree, resolved, .. } = self.context();
+        let (statement, selector) =
+            selector_of(tree, resolved, canonical_symbol(resolved, symbol)).or_else(|| self.pointer_target(symbol))?;
+        let ExpressionKind::Reference(reference) = &selector.kind else { return None };
+        let classes = resolved.classify(tree, statement, reference);
+        let is_variable = classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar));
+        is_variable.then_some((statement, reference))
+    }
 
-impl<'t> ReadCollector<'_, 't> {
     /// Returns the designator of a reference whose first name is `symbol`, without replacing an associate name.
     pub(super) fn written_designator<'e>(
         &self,
@@ -63,15 +65,14 @@ impl<'t> ReadCollector<'_, 't> {
         reference: &Reference,
         span: Span,
     ) -> Option<Designator<'e>> {
-        let (statement, selector) = variable_selector(self.context(), written.key.symbol)?;
+        let (statement, selector) = self.variable_selector(written.key.symbol)?;
         let context = ExpressionContext { statement, ..self.context() };
         let classes = context.resolved.classify(context.tree, statement, selector);
         let symbol = context.resolved.symbol_at(statement, selector.parts.first()?.name.name)?;
-        let mut target = None;
-        self.inline_selector(statement, span, |collector| {
-            let written_target = collector.written_designator(symbol, selector, &classes);
-            collector.collect_subscript_reads(selector, &classes);
-            target = Some(collector.resolved_designator(&written_target, selector, span).unwrap_or(written_target));
+        let target = self.inline_selector(statement, span, |lowering| {
+            let written_target = lowering.written_designator(symbol, selector, &classes);
+            lowering.collect_subscript_reads(selector, &classes);
+            lowering.resolved_designator(&written_target, selector, span).unwrap_or(written_target)
         });
         let Designator { mut key, spelling: mut name, dimensions: target_dimensions, is_composed } = target?;
         // The name of a whole array has its bounds, and the name of a section counts from 1.

@@ -10,10 +10,9 @@ use camfort_syntax::{
 
 use super::alignment::{Alignment, Alignments};
 use super::dimension::SectionRange;
-use super::reader::ReadCollector;
-use super::reads::number_macro_reads;
-use super::subscript::ArrayReference;
-use super::unit::UnitContext;
+use super::{LoweredStatement, Lowering};
+use crate::computations::unit::UnitContext;
+use crate::formula::Operation;
 
 /// Returns whether a specification can describe the operands of a statement: it selects, repeats or calls.
 pub fn has_specifiable_operands(kind: &StatementKind) -> bool {
@@ -29,7 +28,7 @@ fn has_mask(kind: &StatementKind) -> bool {
 
 /// Returns the outermost expressions of a statement that are not part of an assignment or a selector. Those of its
 /// action are included if that is a CALL, or if `includes_any_action` is set.
-pub(super) fn operands<'t>(tree: &'t Tree, kind: &'t StatementKind, includes_any_action: bool) -> Vec<&'t Expression> {
+pub(crate) fn operands<'t>(tree: &'t Tree, kind: &'t StatementKind, includes_any_action: bool) -> Vec<&'t Expression> {
     let mut collector = OperandCollector { names: &tree.names, operands: Vec::new(), includes_any_action };
     collector.statement(kind);
     collector.operands
@@ -75,49 +74,52 @@ impl<'t> StatementVisitor<'t> for OperandCollector<'t> {
     fn unparsed_statement(&mut self) {}
 }
 
-/// Returns the array reads in the operands of the statement at a position.
-pub(super) fn operand_references(
+/// Lowers the operands of the statement at a position. The result is an unknown function of them.
+pub(crate) fn lower_operands(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     includes_any_action: bool,
-) -> Vec<ArrayReference> {
-    let mut collector = ReadCollector::new(unit, position);
-    let context = collector.context();
+) -> LoweredStatement {
+    let mut lowering = Lowering::new(unit, position);
+    let context = lowering.context();
     let kind = &context.tree.statements[context.statement].kind;
+    let is_call = matches!(kind.executed_statement(), StatementKind::Call { .. });
     for operand in operands(context.tree, kind, includes_any_action) {
         let rank = has_mask(kind).then(|| context.resolved.rank(context.tree, context.statement, operand)).flatten();
         if let Some(rank) = rank {
-            collector.axes = mask_axes(unit, position, rank.into());
-            collector.limits = vec![None; rank.into()];
+            lowering.axes = mask_axes(unit, position, rank.into());
+            lowering.limits = vec![None; rank.into()];
         }
         let alignments = rank.map_or(Alignments::Uniform(Alignment::Reduced), |rank| Alignments::aligned(rank.into()));
-        collector.collect_expression(operand, &alignments);
+        let read_count = lowering.reads.len();
+        let value = lowering.lower_expression(operand, &alignments);
+        // An option that is added to a call is not a change of its stencil.
+        lowering.arithmetic.operands.extend((!is_call || lowering.reads.len() > read_count).then_some(value));
     }
     if let StatementKind::Call { procedure } = kind.executed_statement() {
         let callee = procedure.parts.first().filter(|_| procedure.parts.len() == 1);
         let callee: Option<SymbolId> =
             callee.and_then(|part| context.resolved.symbol_at(context.statement, part.name.name));
-        callee.into_iter().for_each(|callee| collector.mark_sequence_association(callee, procedure));
+        callee.into_iter().for_each(|callee| lowering.mark_sequence_association(callee, procedure));
     }
-    if context.is_from_macro() {
-        number_macro_reads(&mut collector.reads);
-    }
-    collector.reads
+    let operation = Operation::Opaque("the operands".into(), std::mem::take(&mut lowering.arithmetic.operands));
+    lowering.push(operation, context.tree.statements[context.statement].span, false);
+    lowering.finish(Vec::new())
 }
 
 /// Returns the sections that a mask is aligned with: those of the first assignment that it controls.
 fn mask_axes(unit: &UnitContext<'_>, position: FlowPosition, rank: usize) -> Vec<SectionRange> {
     let controlled = [position, position + 1].into_iter().find_map(|position| {
         let (target, _) = unit.values.assignment(position)?;
-        let mut collector = ReadCollector::new(unit, position);
-        collector.collect_target(target);
-        Some(collector.axes)
+        let mut lowering = Lowering::new(unit, position);
+        lowering.collect_target(target);
+        Some(lowering.axes)
     });
     controlled.filter(|axes| axes.len() == rank).unwrap_or_else(|| vec![SectionRange::default(); rank])
 }
 
 /// Returns whether a statement is inside a construct that has associate names.
-pub(super) fn is_in_association(tree: &Tree, statement: StatementId) -> bool {
+pub(crate) fn is_in_association(tree: &Tree, statement: StatementId) -> bool {
     let mut enclosing = tree.construct_ids_around(statement);
     enclosing.any(|id| {
         tree.constructs[id]

@@ -1,7 +1,7 @@
 //! Finds the reads on which the scalar results of a CALL depend.
 //!
-//! If the callee has a summary ([`super::function::SubroutineReads`]), it lists the reads for each result. Any other
-//! callee may read unknown elements of each of its arguments.
+//! If the callee has a summary ([`SubroutineReads`]), it lists the reads for each result. Any other callee may read
+//! unknown elements of each of its arguments.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -14,18 +14,18 @@ use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
 use thin_vec::ThinVec;
 
+use super::Lowering;
 use super::alignment::Alignments;
-use super::function::{
+use crate::computations::function::{
     FunctionDummy, FunctionReads, OutputArgument, SubroutineReads, object_argument, with_passed_object,
 };
-use super::reader::ReadCollector;
-use super::subscript::ArrayReference;
-use super::unit::UnitContext;
+use crate::computations::subscript::ArrayReference;
+use crate::computations::unit::UnitContext;
 use crate::indices::ValueContext;
 
 /// The array reads of a CALL that flow into one variable that the CALL assigns.
 #[derive(Default)]
-pub(super) struct CallReads {
+pub(crate) struct CallReads {
     pub reads: Vec<ArrayReference>,
     /// The scalars that flow into the variable.
     pub input_scalars: BTreeSet<VariableId>,
@@ -34,7 +34,7 @@ pub(super) struct CallReads {
 /// Returns the variables that the functions in a statement assign through their arguments. An argument counts if its
 /// INTENT declares it as an output, or if nothing else defines the variable. Any impure function may change any
 /// argument, but few do, and assuming so would lose about one specification in a hundred.
-pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<SymbolId> {
+pub(crate) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<SymbolId> {
     let ValueContext { tree, resolved, flow, .. } = unit.values;
     let statement = flow.statements[position];
     let mut symbols = Vec::new();
@@ -71,26 +71,26 @@ fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Ve
 
 /// Returns the array reads that the procedures called by a statement may make through their arguments. The procedures
 /// are the subroutine of a CALL, or the functions that any other statement references.
-pub(super) fn passed_reads(
+pub(crate) fn passed_reads(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     call: Option<&SubroutineCall<'_, '_>>,
 ) -> Vec<ArrayReference> {
     let ValueContext { tree, flow, .. } = unit.values;
-    let mut collector = ReadCollector::new(unit, position);
+    let mut lowering = Lowering::new(unit, position);
     if let Some(call) = call {
-        call.read_arguments(&mut collector);
+        call.read_arguments(&mut lowering);
     } else {
         let arguments = function_references(unit, position).into_iter().flat_map(Reference::arguments);
-        arguments.for_each(|argument| collector.collect_argument(&argument.value, &Alignments::unknown()));
+        arguments.for_each(|argument| lowering.collect_argument(&argument.value, &Alignments::unknown()));
     }
     let callees = unit.functions.procedures.callees_at(flow.unit, position);
-    collector.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
-    collector.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
-    collector.reads
+    lowering.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
+    lowering.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
+    lowering.reads
 }
 
-pub(super) struct SubroutineCall<'a, 't> {
+pub(crate) struct SubroutineCall<'a, 't> {
     unit: &'a UnitContext<'t>,
     position: FlowPosition,
     name: &'t str,
@@ -105,7 +105,7 @@ pub(super) struct SubroutineCall<'a, 't> {
 
 impl<'a, 't> SubroutineCall<'a, 't> {
     /// Returns whether the statement at a position is a CALL.
-    pub(super) fn is_at(unit: &UnitContext<'t>, position: FlowPosition) -> bool {
+    pub(crate) fn is_at(unit: &UnitContext<'t>, position: FlowPosition) -> bool {
         Self::statement_at(unit, position).is_some()
     }
 
@@ -119,7 +119,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
 
     /// Returns the CALL statement at a position, or `None` for any other statement. `variable` is the variable whose
     /// new value is being traced through the call.
-    pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition, variable: VariableId) -> Option<Self> {
+    pub(crate) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition, variable: VariableId) -> Option<Self> {
         let (procedure, span) = Self::statement_at(unit, position)?;
         let ValueContext { tree, resolved, flow, .. } = unit.values;
         let statement = flow.statements[position];
@@ -165,7 +165,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     }
 
     /// Returns the reads that flow into a variable that the call may define, or `None` if they are unknown.
-    pub(super) fn reads_flowing_into(&self, variable: VariableId) -> Option<CallReads> {
+    pub(crate) fn reads_flowing_into(&self, variable: VariableId) -> Option<CallReads> {
         let summary = self.summary.as_deref()?;
         let mut call_reads = CallReads::default();
         let mut is_argument = false;
@@ -205,11 +205,11 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     /// Returns the array reads on which one result of the callee depends, or `None` if an element or section is passed
     /// to a dummy array.
     fn result_reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
-        let mut collector = ReadCollector::new(self.unit, self.position);
-        if !collector.is_expressible_in_caller(summary) {
+        let mut lowering = Lowering::new(self.unit, self.position);
+        if !lowering.is_expressible_in_caller(summary) {
             return None;
         }
-        collector.collect_summarised(summary, self.name, &self.list, self.span);
+        lowering.lower_summarised(summary, self.name, &self.list, self.span, false);
         let arrays = self.list.items.iter().enumerate().filter_map(|(position, actual)| {
             let dummy = summary.dummies.get(self.dummy_index(&summary.dummies, position, actual)?)?;
             let reference = actual.reference()?;
@@ -218,10 +218,10 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             (is_part && !dummy.lower_bounds.is_empty()).then_some(key)
         });
         for array in arrays {
-            let array_reads = collector.reads.iter_mut().filter(|read| read.array == array);
+            let array_reads = lowering.reads.iter_mut().filter(|read| read.array == array);
             array_reads.for_each(|read| read.is_passed_to_unknown = true);
         }
-        Some(collector.reads)
+        Some(lowering.reads)
     }
 
     /// Returns the caller's scalar variables that occur in the actual arguments on which one result of the callee
@@ -239,11 +239,11 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         variables
     }
 
-    /// Records in `collector` every array element that the callee may read through its arguments.
-    fn read_arguments(&self, collector: &mut ReadCollector<'_, '_>) {
+    /// Records in `lowering` every array element that the callee may read through its arguments.
+    fn read_arguments(&self, lowering: &mut Lowering<'_, '_>) {
         for (position, actual) in self.list.items.iter().enumerate() {
             if self.intent(position, actual) != Some(Intent::Out) {
-                collector.collect_argument(&actual.value, &Alignments::unknown());
+                lowering.collect_argument(&actual.value, &Alignments::unknown());
             }
         }
     }

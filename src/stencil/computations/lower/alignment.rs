@@ -1,13 +1,17 @@
-//! The alignment of an expression's dimensions, and its transformation by intrinsic functions.
+//! Lowers intrinsic functions, which transform the alignment of an expression's dimensions. The table in
+//! [`camfort_syntax::intrinsics`] gives each function its [`ResultShape`].
 //!
 //! The *alignment* of a dimension records which section (axis) of the left side it corresponds to. In
 //! `b(:) = sum(a, dim=2)`, dimension 1 of `a` is aligned with the section of `b`, and dimension 2 is reduced.
 
+use camfort_semantics::names::TypeCategory;
 use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
-use camfort_syntax::{ArgumentList, BinaryOperator, Expression, ExpressionKind, UnaryOperator};
+use camfort_syntax::{Argument, ArgumentList, BinaryOperator, Expression, ExpressionKind, UnaryOperator};
+use smallvec::{SmallVec, smallvec};
 
-use super::Reason;
-use super::reader::ReadCollector;
+use super::Lowering;
+use crate::computations::Reason;
+use crate::formula::{Node, NodeId, Operation, POWER};
 
 /// How one dimension of an array expression corresponds to the array sections on the left side of the assignment.
 #[derive(Clone, Debug)]
@@ -65,24 +69,43 @@ impl Alignments {
     }
 }
 
-impl ReadCollector<'_, '_> {
-    pub(super) fn collect_intrinsic(
+impl Lowering<'_, '_> {
+    /// Lowers the reference `whole` to an intrinsic function.
+    pub(super) fn lower_intrinsic(
         &mut self,
+        whole: &Expression,
         function: &Intrinsic,
         argument_list: &ArgumentList,
         alignments: &Alignments,
-    ) {
+    ) -> NodeId {
+        let (context, span) = (self.context(), whole.span);
+        let mut operands = self.operands_of(|lowering| lowering.collect_intrinsic(function, argument_list, alignments));
+        let is_complex =
+            |argument| context.type_of(argument).is_some_and(|type_| type_.category == TypeCategory::Complex);
+        match (function.name, &operands[..]) {
+            ("real" | "dble" | "float" | "dfloat" | "sngl", &[operand])
+                if !argument_list.items.iter().filter_map(Argument::expression).any(is_complex) =>
+            {
+                self.push(Operation::Sum(smallvec![operand]), span, false)
+            }
+            ("sqrt", [_]) => {
+                operands.push(self.push_node(Node::number(0.5, span, false)));
+                self.push(Operation::Opaque(POWER.into(), operands), span, false)
+            }
+            (_, &[operand]) if self.is_rearrangement(function) => self.copy(operand, span),
+            _ => self.push(Operation::Opaque(function.name.into(), operands), span, self.has_integer_value(whole)),
+        }
+    }
+
+    /// Collects the arguments of an intrinsic function in the order of its dummy arguments, without the kind.
+    fn collect_intrinsic(&mut self, function: &Intrinsic, argument_list: &ArgumentList, alignments: &Alignments) {
         let context = self.context();
         let argument = |keyword: &str| function.argument(keyword, argument_list, &context.tree.names);
         // The argument in the position of DIM may be the mask instead.
         let dimension = || argument("dim").filter(|dim| !self.is_logical(dim)).map(|dim| context.integer_constant(dim));
         let array_alignments = match function.shape {
-            ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => {
-                return self.collect_arguments(argument_list, alignments);
-            }
-            ResultShape::Sequence if argument_list.items.len() == function.arguments.len() => {
-                return self.collect_arguments(argument_list, alignments);
-            }
+            ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => alignments.clone(),
+            ResultShape::Sequence if argument_list.items.len() == function.arguments.len() => alignments.clone(),
             ResultShape::Shifted => {
                 let shift_amount = argument("shift").and_then(|shift| context.integer_constant(shift));
                 shift_source(alignments, dimension().unwrap_or(Some(1)), shift_amount)
@@ -107,13 +130,34 @@ impl ReadCollector<'_, '_> {
             | ResultShape::Unknown => Alignments::unknown(),
         };
         let moves_elements = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
-        let other_alignments = if moves_elements { Alignments::unknown() } else { array_alignments.clone() };
-        let array = function.arguments.first().and_then(|first| argument(first.name));
-        for item in argument_list.items.iter() {
-            let Some(argument) = item.expression() else { continue };
-            let is_array = array.is_some_and(|array| std::ptr::eq(array, argument));
-            self.collect_expression(argument, if is_array { &array_alignments } else { &other_alignments });
+        let other_alignments = if moves_elements { &Alignments::unknown() } else { &array_alignments };
+        let dummy_index = |(position, actual): (usize, &'_ Argument)| {
+            actual.dummy_index(position, function.arguments.iter().map(|dummy| dummy.name), &context.tree.names)
+        };
+        let mut actuals: SmallVec<[_; 4]> = argument_list
+            .items
+            .iter()
+            .enumerate()
+            .map(|actual| (dummy_index(actual).unwrap_or(usize::MAX), actual.1))
+            .collect();
+        actuals.sort_by_key(|&(index, _)| index);
+        for (index, actual) in actuals {
+            let is_kind = function.arguments.get(index).is_some_and(|dummy| dummy.name == "kind");
+            if index == 0 {
+                self.collect_argument(&actual.value, &array_alignments);
+            } else if is_kind || self.is_rearrangement(function) {
+                self.reads_only(|lowering| lowering.collect_argument(&actual.value, other_alignments));
+            } else {
+                self.collect_argument(&actual.value, other_alignments);
+            }
         }
+    }
+
+    /// Returns whether the offsets of a function's reads describe all that it does. A shift also treats the boundary in
+    /// its own way, which matters to a comparison of two versions but not to the weights.
+    fn is_rearrangement(&self, function: &Intrinsic) -> bool {
+        matches!(function.shape, ResultShape::Spread | ResultShape::Transposed)
+            || function.shape == ResultShape::Shifted && !self.values().is_comparing
     }
 
     /// Collects the reads of a matrix product, which reads a row of the first factor and a column of the second for

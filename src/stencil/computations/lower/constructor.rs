@@ -8,12 +8,12 @@ use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::{Expression, ExpressionKind, ImpliedDo};
 
-use super::Reason;
+use super::Lowering;
 use super::alignment::{Alignment, Alignments};
 use super::dimension::{DimensionKind, SectionRange};
-use super::reader::ReadCollector;
 use super::section::is_one;
-use super::subscript::{Subscript, SubscriptKind};
+use crate::computations::Reason;
+use crate::computations::subscript::{Subscript, SubscriptKind};
 use crate::indices::{Bindings, Index, OpaqueDependencies, OpaqueKey};
 
 /// The section of the assignment's left side that an array constructor corresponds to, and the constructor's shift
@@ -24,7 +24,7 @@ struct Placement {
     shift: i64,
 }
 
-impl ReadCollector<'_, '_> {
+impl Lowering<'_, '_> {
     /// Collects the reads in an array constructor.
     pub(super) fn collect_constructor(&mut self, values: &[Expression], alignments: &Alignments) {
         let Alignment::Aligned { axis, shift: Ok(shift) } = alignments.dimension(0, 1) else {
@@ -93,12 +93,15 @@ impl ReadCollector<'_, '_> {
         let Some(counter_value) = counter_value.or_else(unknown_index) else { return };
         let mut bindings: Bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         bindings.insert(symbol, vec![counter_value]);
-        let mut collector = self.with_bindings(&bindings);
-        for item in &implied_do.items {
-            let is_scalar = collector.context().is_scalar(item);
-            collector.collect_expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unknown() });
-        }
-        let mut reads = collector.reads;
+        let first_read = self.reads.len();
+        self.with_bindings(&bindings, |lowering| {
+            for item in &implied_do.items {
+                let is_scalar = lowering.context().is_scalar(item);
+                lowering
+                    .collect_expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unknown() });
+            }
+        });
+        let mut reads = self.reads.split_off(first_read);
         for subscript in reads.iter_mut().flat_map(|read| &mut read.subscripts) {
             self.align(subscript, placement.axis, symbol);
         }

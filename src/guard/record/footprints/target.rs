@@ -1,0 +1,268 @@
+//! Expresses the reads of a statement through the origins of its target.
+
+use std::sync::Arc;
+
+use camfort_semantics::flow::FlowPosition;
+use camfort_source::limits;
+use camfort_stencil::computations::{
+    ArrayReference, Contribution, Reason, Root, RootKind, SplicedFormula, Subscript, SubscriptKind,
+};
+use camfort_stencil::indices::Index;
+use camfort_syntax::StatementKind;
+use rustc_hash::FxHashMap;
+
+use super::region::GuardedRegion;
+use super::values::{UnitValues, as_counter, counter_atom, counters_in};
+use crate::record::collect::reference_span;
+use crate::snapshot::Provenance;
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
+use crate::snapshot::footprints::{
+    ElementRead, Footprint, FootprintFormula, FootprintKind, inquiry_atom, origin_atom, substituted_subscript,
+    swept_range, triplet,
+};
+
+/// The length of text beyond which the counters in an index are not replaced. Each replacement may multiply it.
+const MAX_INDEX_LENGTH: usize = 1024;
+
+/// The elements that a statement writes.
+pub(super) struct Target<'v, 't> {
+    values: &'v UnitValues<'t>,
+    name: String,
+    /// The subscripts in terms of the counters.
+    indices: Vec<SymbolicSubscript>,
+    region: GuardedRegion,
+    /// For each atom that a subscript determines, the dimension of that subscript and the atom's value.
+    origins: FxHashMap<String, (usize, TextualSum)>,
+}
+
+/// Returns the footprint of a root. `regions` caches the hash of the conditions around each statement.
+pub(super) fn root_footprint(
+    values: &UnitValues<'_>,
+    root: &Root,
+    kind: RootKind,
+    formula: Option<SplicedFormula>,
+    regions: &mut FxHashMap<FlowPosition, u64>,
+) -> Footprint {
+    let (file, position, written) = (values.file, root.position, root.statement.written.first().map(|left| &**left));
+    let left_side = values.scalars.assignment(position).filter(|_| kind != RootKind::Operands).map(|sides| sides.0);
+    let (name, indices) = match (written, left_side) {
+        (Some(array), _) => (values.array_name(&array.array), written_indices(values, position, array)),
+        (None, Some(scalar)) => {
+            (scalar.parts.iter().map(|part| file.text(part.name.name)).collect::<Vec<_>>().join("%"), Vec::new())
+        }
+        (None, None) => operands_target(values, position),
+    };
+    let target = Target::new(values, position, name, indices);
+    let span = left_side.map_or(values.statement(position).span, reference_span);
+    let mut footprint = target.footprint(FootprintKind::Root(kind), file.provenance(span));
+    // If several statements read an element, the location nearest to the root is retained.
+    let mut contributions: Vec<&Contribution> = root.contributions.iter().filter(|site| has_elements(site)).collect();
+    contributions.sort_by_key(|site| site.position.raw().abs_diff(position.raw()));
+    footprint.reference_count = contributions.len();
+    for site in contributions {
+        let hash =
+            *regions.entry(site.position).or_insert_with(|| GuardedRegion::new(values, site.position).conditions_hash);
+        let region_hash = if hash == target.region.conditions_hash { 0 } else { hash };
+        let provenance = || file.provenance(site.read.span);
+        footprint.reads.entry(ElementRead { region_hash, ..target.read(site, written) }).or_insert_with(provenance);
+        if written.is_some()
+            && site.read.subscripts.iter().any(|index| matches!(index.kind, SubscriptKind::Aligned { .. }))
+        {
+            footprint.sections.entry(target.read(site, None)).or_insert_with(provenance);
+        }
+    }
+    footprint.formula = formula.map(|SplicedFormula { formula, elements, .. }| FootprintFormula {
+        elements: elements.iter().map(|site| target.read(site, written)).collect(),
+        locations: Arc::new(formula.nodes.iter().map(|node| file.provenance(node.span)).collect()),
+        formula: Arc::new(formula),
+    });
+    footprint
+}
+
+/// Returns whether a read is neither another name for a read, nor a guess about the reads of a callee.
+fn has_elements(site: &Contribution) -> bool {
+    let is_guess = |subscript: &Subscript| matches!(subscript.kind, SubscriptKind::Other(Reason::ProcedureInFlow));
+    !site.read.is_alias && !site.read.subscripts.iter().any(is_guess)
+}
+
+/// Returns a phrase for the operands of a statement, and the counters that take the place of a left side. They are
+/// sorted by name, so that an interchange of the loops changes nothing.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other statement with operands selects by them")]
+fn operands_target(values: &UnitValues<'_>, position: FlowPosition) -> (String, Vec<SymbolicSubscript>) {
+    let name = match values.statement(position).kind.executed_statement() {
+        StatementKind::Call { procedure } => {
+            format!("call of '{}'", procedure.parts.last().map_or("", |part| values.file.text(part.name.name)))
+        }
+        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "loop header".to_owned(),
+        _ => "condition".to_owned(),
+    };
+    let mut counters: Vec<usize> = values.active_counters(position).collect();
+    counters.sort_by_key(|&counter| values.file.text(values.counters[counter].name));
+    (
+        name,
+        counters.into_iter().map(|counter| SymbolicSubscript::Index(TextualSum::atom(counter_atom(counter)))).collect(),
+    )
+}
+
+/// Returns the subscripts of a reference in terms of the counters, with LBOUND and UBOUND for omitted bounds.
+fn written_indices(values: &UnitValues<'_>, position: FlowPosition, array: &ArrayReference) -> Vec<SymbolicSubscript> {
+    let sum = |index: &Index| values.sum(position, &index.form);
+    let index = |(dimension, subscript): (usize, &Subscript)| match (&subscript.section, &subscript.kind) {
+        (Some(_), _) => {
+            let [first, last, stride] = section(values, position, array, dimension);
+            triplet(first, last, Some(stride))
+        }
+        (None, SubscriptKind::Index(indices)) => {
+            SymbolicSubscript::Index(values.choice(position, indices, subscript.exact.as_deref()))
+        }
+        (None, SubscriptKind::Window(indices)) if let [first, .., last] = &indices[..] => {
+            triplet(sum(first), sum(last), None)
+        }
+        (None, _) => {
+            let text = values.scalars.expression_context(position).text(subscript.span);
+            SymbolicSubscript::Index(values.expression(position, &text, &[]))
+        }
+    };
+    array.subscripts.iter().enumerate().map(index).collect()
+}
+
+/// Returns the first index, the limit and the stride of a section.
+fn section(
+    values: &UnitValues<'_>,
+    position: FlowPosition,
+    array: &ArrayReference,
+    dimension: usize,
+) -> [TextualSum; 3] {
+    let range = array.subscripts[dimension].section.as_deref();
+    let sum = |index: Option<&Index>| index.map(|index| values.sum(position, &index.form));
+    let bound = |function| TextualSum::atom(inquiry_atom(function, &values.array_name(&array.array), dimension));
+    [
+        sum(range.and_then(|range| range.lower.as_ref().filter(|_| !range.is_lower_omitted)))
+            .unwrap_or_else(|| bound("lbound")),
+        sum(range.and_then(|range| range.upper.as_ref())).unwrap_or_else(|| bound("ubound")),
+        sum(range.and_then(|range| range.stride.as_ref())).unwrap_or_else(|| TextualSum::constant(1)),
+    ]
+}
+
+impl<'v, 't> Target<'v, 't> {
+    /// Creates a target. It solves `origin = index` for the atom that varies fastest in each index, which is a counter
+    /// or an element of an index list.
+    pub(super) fn new(
+        values: &'v UnitValues<'t>,
+        position: FlowPosition,
+        name: String,
+        indices: Vec<SymbolicSubscript>,
+    ) -> Self {
+        let mut origins = FxHashMap::default();
+        for (dimension, index) in indices.iter().enumerate() {
+            let SymbolicSubscript::Index(index) = index else { continue };
+            let varying_terms =
+                index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));
+            if let Some((_, atom, sign @ (1 | -1))) = varying_terms.max() {
+                let excess = plus_scaled(&TextualSum::atom(origin_atom(dimension)), -1, index);
+                let solution = plus_scaled(&TextualSum::atom(atom.clone()), sign, &excess);
+                origins.entry(atom.clone()).or_insert((dimension, solution));
+            }
+        }
+        Target { values, name, indices, region: GuardedRegion::new(values, position), origins }
+    }
+
+    /// Returns a footprint without reads.
+    pub(super) fn footprint(&self, kind: FootprintKind, location: Provenance) -> Footprint {
+        let (values, indices) = (self.values, self.indices.iter());
+        let header = |index: &SymbolicSubscript| {
+            let counter = values.counters.get(counters_in(&index.to_string()).pop_last()?)?;
+            Some(values.file.provenance(values.statement(counter.header).span))
+        };
+        let (reads, sections, reference_count, formula, specified_arrays) = Default::default();
+        Footprint {
+            kind,
+            target: self.name.clone(),
+            range: indices
+                .clone()
+                .zip(0..)
+                .map(|(index, dimension)| self.without_counters(index, Some(dimension)))
+                .collect(),
+            target_subscripts: indices
+                .clone()
+                .map(|index| substituted_subscript(index, &|atom| values.counter_name(atom)))
+                .collect(),
+            loops: indices.map(header).collect(),
+            reads,
+            sections,
+            reference_count,
+            formula,
+            specified_arrays,
+            region_hash: self.region.residual_hash,
+            location,
+        }
+    }
+
+    /// Returns the element that a reference reads for the origin. A section that corresponds to one of the left side
+    /// `written` becomes an offset from the origin.
+    fn read(&self, site: &Contribution, written: Option<&ArrayReference>) -> ElementRead {
+        let values = self.values;
+        // A scalar may carry the read from an earlier iteration.
+        let earlier_value = |atom: &str| {
+            let header = values.counters.get(as_counter(atom)?)?.header;
+            let mut loops = site.distance.iter().map(|&(id, iterations)| (&values.flow.loops.loops[id], iterations));
+            let (carrier, iterations) = loops.find(|(carrier, _)| carrier.first_position == header)?;
+            Some(shifted(&TextualSum::atom(atom.to_owned()), carrier.variables.first()?.change_over(-iterations?)?))
+        };
+        let mut indices = written_indices(values, site.position, &site.read);
+        for (dimension, index) in indices.iter_mut().enumerate() {
+            let aligned =
+                written.and_then(|left| self.aligned_index(site, dimension, left)).map(SymbolicSubscript::Index);
+            let earlier_index = substituted_subscript(aligned.as_ref().unwrap_or(index), &earlier_value);
+            *index = self.without_counters(&earlier_index, None);
+        }
+        ElementRead { name: values.array_name(&site.read.array), indices, region_hash: 0 }
+    }
+
+    fn aligned_index(&self, site: &Contribution, dimension: usize, left: &ArrayReference) -> Option<TextualSum> {
+        let subscript = &site.read.subscripts[dimension];
+        let SubscriptKind::Aligned { axis, offset, .. } = subscript.kind else { return None };
+        let is_on_axis = |own: &Subscript| matches!(own.kind, SubscriptKind::Aligned { axis: own, .. } if own == axis);
+        let left_dimension = left.subscripts.iter().position(is_on_axis)?;
+        let origin = TextualSum::atom(origin_atom(left_dimension));
+        let is_whole = |subscript: &Subscript| {
+            subscript.section.as_ref().is_some_and(|range| range.is_lower_omitted && range.stride.is_none())
+        };
+        // Two whole dimensions are assumed to start at the same index, unless their declarations are known.
+        if offset.is_ok() || is_whole(subscript) && is_whole(&left.subscripts[left_dimension]) {
+            return Some(shifted(&origin, offset.unwrap_or(0)));
+        }
+        let [first, _, stride] = section(self.values, site.position, &site.read, dimension);
+        let [start, _, step] = section(self.values, site.position, left, left_dimension);
+        let factor = if stride == step { 1 } else { stride.as_constant().filter(|_| step.as_constant() == Some(1))? };
+        Some(plus_scaled(&first, factor, &minus(&origin, &start)))
+    }
+
+    /// Replaces the counters in an index with their solutions, except for that of `own_dimension`, and the other
+    /// counters with their ranges.
+    pub(super) fn without_counters(
+        &self,
+        index: &SymbolicSubscript,
+        own_dimension: Option<usize>,
+    ) -> SymbolicSubscript {
+        let solution = |atom: &str| {
+            self.origins
+                .get(atom)
+                .filter(|(dimension, _)| Some(*dimension) != own_dimension)
+                .map(|(_, sum)| sum.clone())
+        };
+        let mut index = substituted_subscript(index, &solution);
+        // The range of a counter depends only on earlier counters, so the last counter goes first.
+        let mut counter_limit = self.values.counters.len();
+        while let text = index.to_string()
+            && !limits::exceeds!(text.len(), MAX_INDEX_LENGTH)
+            && let Some(&last) = counters_in(&text).range(..counter_limit).next_back()
+            && let Some(range) = self.region.range(self.values, last)
+        {
+            let atom = counter_atom(last);
+            index = swept_range(&index, &atom, solution(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
+            counter_limit = last;
+        }
+        substituted_subscript(&index, &|atom| self.values.counter_name(atom))
+    }
+}

@@ -1,0 +1,88 @@
+//! The statements of a unit with their reads and formulas, for a comparison with another version of the unit.
+//!
+//! A comparison needs no origins, and must describe every statement. So it takes the results of the search and the
+//! splice as they are, without classifying them.
+
+use std::collections::BTreeMap;
+
+use camfort_semantics::flow::FlowPosition;
+use camfort_source::limits;
+use fixedbitset::FixedBitSet;
+
+use super::contribution::Root;
+use super::describe::is_pointwise;
+use super::function::ReadSummaries;
+use super::lower::SubroutineCall;
+use super::search::FlowSearch;
+use super::splice::{SplicedFormula, splice};
+use super::unit::UnitContext;
+use crate::indices::ValueContext;
+
+/// The maximum number of reads that are followed from one statement. Beyond it, only the statement's own reads count.
+const MAX_READS: usize = 1024;
+
+/// The part that a root plays in its unit.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum RootKind {
+    /// An assignment whose value flows into no other assignment.
+    Assignment,
+    /// An assignment to a scalar, such as a sum, that is used outside its loop. Its reads belong to that use, but its
+    /// arithmetic is not part of any other formula.
+    Accumulation,
+    /// A condition, a mask, the bounds of a loop or the arguments of a CALL, without the reads of other loops.
+    Operands,
+}
+
+fn is_within_limits(root: &Root) -> bool {
+    !root.is_incomplete && !limits::exceeds!(root.contributions.len(), MAX_READS)
+}
+
+impl<'t> UnitContext<'t> {
+    /// Creates the context for a comparison. `values` must have [`ValueContext::is_comparing`] set.
+    pub fn for_comparison(values: ValueContext<'t>, functions: &'t ReadSummaries<'t>) -> Self {
+        UnitContext::new(values, const { &BTreeMap::new() }, functions, false)
+    }
+
+    /// Visits roots that together contain all assignments and operands of the unit. A root comes with its formula,
+    /// unless it is evidently pointwise or the formula is too large.
+    pub fn visit_compared_roots(&self, mut visit: impl FnMut(&Root, RootKind, Option<SplicedFormula>)) {
+        let (values, mut search) = (&self.values, FlowSearch::new(self));
+        let mut visit = |root: &Root, kind| {
+            let formula = (!is_pointwise(self, root)).then(|| splice(self, root.position, &root.statement));
+            visit(root, kind, formula.flatten());
+        };
+        let assignments = values.flow.statements.indices().filter(|&position| values.assignment(position).is_some());
+        let (scalars, arrays): (Vec<_>, Vec<_>) = assignments.partition(|&position| self.defines_scalar(position));
+        let mut has_user = FixedBitSet::with_capacity(values.flow.statements.len());
+        let mut is_in_formula = has_user.clone();
+        // A value usually flows forwards, so its user comes first in this order.
+        for position in arrays.into_iter().chain(scalars.into_iter().rev()) {
+            if is_in_formula[position.index()] {
+                continue;
+            }
+            let kind = if has_user[position.index()] { RootKind::Accumulation } else { RootKind::Assignment };
+            let (mut root, sources) = search.contributions(position);
+            if !is_within_limits(&root) {
+                root.contributions.retain(|contribution| contribution.position == position);
+            } else {
+                let is_spliced = |&source: &FlowPosition| {
+                    values.is_in_nest_of(position, source) || values.flow.loops.innermost(source).is_none()
+                };
+                has_user.extend(sources.iter().map(|source| source.index()));
+                is_in_formula.extend(sources.into_iter().filter(is_spliced).map(FlowPosition::index));
+            }
+            visit(&root, kind);
+        }
+        for position in values.flow.statements.indices() {
+            let Some(mut root) = self.non_root(&mut search, position, false) else { continue };
+            let is_followed = is_within_limits(&root);
+            root.contributions.retain(|read| {
+                read.position == position || is_followed && values.is_in_nest_of(position, read.position)
+            });
+            // Only a condition is computed from its scalars. A call merely passes them on.
+            if !root.statement.reads.is_empty() || !SubroutineCall::is_at(self, position) {
+                visit(&root, RootKind::Operands);
+            }
+        }
+    }
+}

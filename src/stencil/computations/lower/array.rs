@@ -1,0 +1,268 @@
+//! Records the references to arrays.
+
+use camfort_semantics::flow::{canonical_symbol, selector_of};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, TypeCategory};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference};
+
+use super::Lowering;
+use super::alignment::{Alignment, Alignments};
+use super::designator::{Designator, Dimensions};
+use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
+use crate::computations::Reason;
+use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
+use crate::formula::{NodeId, Operation};
+use crate::indices::Evaluator;
+
+impl Lowering<'_, '_> {
+    /// Takes the sections of a left side as the axes, collects the reads in its subscripts, and returns the arrays that
+    /// it writes.
+    pub(super) fn collect_target(&mut self, target: &Reference) -> Vec<ArrayReference> {
+        let span = self.context().tree.statements[self.context().statement].span;
+        let first_read = self.reads.len();
+        if !self.reads_only(|lowering| lowering.record_array(target, span, None)) {
+            return Vec::new();
+        } else if self.values().paper_mode {
+            return self.reads.extract_if(first_read.., |reference| reference.span == span).collect();
+        }
+        self.reads.pop().into_iter().collect()
+    }
+
+    /// Lowers a reference to an array. Returns `None` for a scalar or a function.
+    pub(super) fn lower_array(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> Option<NodeId> {
+        let ExpressionContext { tree, resolved, statement } = self.context();
+        let symbol = resolved.symbol_at(statement, reference.parts[0].name.name)?;
+        let (is_whole, mut selector_value) = (reference.as_name().is_some(), None);
+        // The associate name of an array expression is an array, and its elements carry the reads of that expression.
+        if let Some((association, selector)) = selector_of(tree, resolved, canonical_symbol(resolved, symbol))
+            && !self.values().paper_mode
+            && resolved.symbol(symbol).shape.is_some()
+            && self.variable_selector(symbol).is_none()
+        {
+            let alignments = if is_whole { alignments } else { &Alignments::unknown() };
+            let lower = |lowering: &mut Self| {
+                lowering.inline_selector(association, span, |lowering| lowering.lower_expression(selector, alignments))
+            };
+            // The weights of one element of the expression are unknown, but the associate name has its own.
+            if is_whole || self.values().is_comparing {
+                selector_value = lower(self);
+            } else {
+                self.reads_only(lower);
+            }
+        }
+        if !self.reads_only(|lowering| lowering.record_array(reference, span, Some(alignments))) {
+            return selector_value;
+        }
+        let mut read = self.reads.pop()?;
+        read.is_alias = is_whole && selector_value.is_some();
+        let (element, is_integer) = (self.add_read(read), self.is_integer(reference));
+        Some(match selector_value {
+            Some(value) if is_whole => self.copy(value, span),
+            Some(value) => {
+                let operands = vec![value, self.push(element, span, is_integer)];
+                self.push(Operation::Opaque("an associate name".into(), operands), span, is_integer)
+            }
+            None => self.push(element, span, is_integer),
+        })
+    }
+
+    /// If a reference denotes an array, records the reads in its subscripts and then the read of that array. Returns
+    /// `false` for a scalar or a function. `alignments` is `None` for a left side, which defines the axes.
+    fn record_array(&mut self, reference: &Reference, span: Span, alignments: Option<&Alignments>) -> bool {
+        let (context, paper_mode) = (self.context(), self.values().paper_mode);
+        let Some(first) = reference.parts.first() else { return false };
+        let Some(symbol) = context.resolved.symbol_at(context.statement, first.name.name) else { return false };
+        let is_associated = !paper_mode && self.variable_selector(symbol).is_some();
+        if !is_associated
+            && reference.as_name().is_some()
+            && !is_array(&context.resolved.classify_first_part(symbol, first))
+        {
+            return false;
+        }
+        let classes = context.resolved.classify(context.tree, context.statement, reference);
+        let mut unknown_lists = reference.parts.iter().zip(&classes).filter_map(unknown_list).peekable();
+        let has_unknown = unknown_lists.peek().is_some();
+        // A verifier must report that the name may be an array, but a comparison takes the likelier meaning.
+        let is_call =
+            classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::StructureConstructor))
+                || self.values().is_comparing && !unknown_lists.all(|list| may_be_subscripts(context, list));
+        if is_call || !is_associated && !has_unknown && !classes.iter().any(is_array) {
+            return false;
+        }
+        if paper_mode {
+            self.record_as_in_paper(symbol, reference, &classes, span);
+            return true;
+        }
+        let written = self.written_designator(symbol, reference, &classes);
+        let resolved = if is_associated { self.resolved_designator(&written, reference, span) } else { None };
+        let (designator, alias) = match resolved {
+            Some(resolved) if resolved.is_composed && is_array(&classes[0]) => (resolved, Some(written)),
+            resolved => (resolved.unwrap_or(written), None),
+        };
+        if designator.dimensions.is_empty() && !has_unknown {
+            return false;
+        }
+        if alignments.is_none() {
+            self.axes = designator.dimensions.iter().filter_map(axis).collect();
+            self.limits = vec![None; self.axes.len()];
+        }
+        let left_alignments = Alignments::aligned(if alignments.is_none() { self.axes.len() } else { 0 });
+        self.collect_subscript_reads(reference, &classes);
+        let Designator { key, spelling, dimensions, is_composed } = designator;
+        let alias = alias.zip(alignments).map(|(Designator { key, spelling, dimensions, .. }, alignments)| {
+            (key, spelling, self.subscripts(dimensions, alignments))
+        });
+        let subscripts = self.subscripts(dimensions, alignments.unwrap_or(&left_alignments));
+        let read = ArrayReference { is_known_array: !has_unknown, ..self.new_read(key, spelling, span, subscripts) };
+        if let Some((array, spelling, subscripts)) = alias {
+            self.reads.push(ArrayReference { array, spelling, subscripts, is_alias: true, ..read });
+        }
+        self.reads.push(ArrayReference { ordinal: is_composed.into(), ..read });
+        true
+    }
+
+    /// Records each subscripted part of a reference as an array of its own, as CamFort does.
+    fn record_as_in_paper(&mut self, symbol: SymbolId, reference: &Reference, classes: &[PartClass], span: Span) {
+        let (context, parts) = (self.context(), reference.parts.iter().zip(classes).enumerate());
+        for (index, (part, class)) in parts.filter(|(_, part)| is_array(part.1) || unknown_list(*part).is_some()) {
+            let (key, name) =
+                (ArrayKey::new(symbol, &reference.parts[..=index]), spelling(context, std::slice::from_ref(part)));
+            let subscripts = paper_subscripts(&self.evaluator, part, class);
+            self.reads
+                .push(ArrayReference { is_known_array: is_array(class), ..self.new_read(key, name, span, subscripts) });
+        }
+        let lists = reference.parts.iter().flat_map(|part| part.all_lists());
+        lists.for_each(|list| self.collect_arguments(list, &Alignments::scalar()));
+    }
+
+    /// Collects the reads in the subscripts of a reference, except in vector subscripts.
+    pub(super) fn collect_subscript_reads(&mut self, reference: &Reference, classes: &[PartClass]) {
+        for (part, class) in reference.parts.iter().zip(classes) {
+            let (is_array, is_unknown) = (matches!(class, PartClass::Array { .. }), *class == PartClass::Unknown);
+            for subscript in part.all_lists().flat_map(|list| &list.items) {
+                let first_read = self.reads.len();
+                match subscript.expression() {
+                    Some(index) if is_array && self.context().is_array(index) => {}
+                    Some(index) => {
+                        self.collect_expression(index, &Alignments::scalar());
+                        if classes.contains(&PartClass::Unknown) && !self.may_be_index(index) {
+                            self.mark_passed_to_unknown(first_read, index);
+                        }
+                    }
+                    None if is_unknown => self.collect_argument(&subscript.value, &Alignments::unknown()),
+                    None => self.collect_argument(&subscript.value, &Alignments::scalar()),
+                }
+            }
+        }
+    }
+
+    /// Returns the subscripts of an array's dimensions, given the alignments of its sections. Also collects the reads
+    /// in vector subscripts.
+    fn subscripts(&mut self, dimensions: Dimensions<'_>, alignments: &Alignments) -> Vec<Subscript> {
+        let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
+        let mut sections = (0..rank).map(|dimension| alignments.dimension(dimension, rank));
+        let mut alignment = || sections.next().unwrap_or(Alignment::Unknown(Reason::NonNeighbourIndex));
+        let subscript = |ReferenceDimension { kind, span }| match kind {
+            DimensionKind::Section(range, triplet) => {
+                let subscript = self.section_subscript(triplet, &range, &alignment(), span);
+                Subscript { section: self.values().is_comparing.then(|| Box::new(range)), ..subscript }
+            }
+            DimensionKind::Vector(index) => {
+                self.collect_expression(index, &Alignments::PerDimension(vec![alignment()]));
+                Subscript::new(SubscriptKind::Other(Reason::IndirectIndex), span)
+            }
+            DimensionKind::Index(subscript) => subscript,
+            DimensionKind::Unknown => Subscript::new(SubscriptKind::Other(Reason::NonNeighbourIndex), span),
+        };
+        dimensions.into_iter().map(subscript).collect()
+    }
+}
+
+fn is_array(class: &PartClass) -> bool {
+    matches!(class, PartClass::Array { .. })
+}
+
+/// Returns the list after a name that may be an array or a function.
+fn unknown_list<'p>((part, class): (&'p Part, &PartClass)) -> Option<&'p ArgumentList> {
+    part.lists.first().filter(|_| *class == PartClass::Unknown)
+}
+
+/// Returns whether the list after an unknown name has nothing that a subscript cannot be.
+fn may_be_subscripts(context: ExpressionContext<'_>, list: &ArgumentList) -> bool {
+    let is_matrix = |value: &Expression| {
+        let is_section = |subscript: &&Argument| subscript.expression().is_none();
+        context.rank(value) > Some(1)
+            || matches!(&value.kind, ExpressionKind::Reference(array) if array.arguments().filter(is_section).count() > 1)
+    };
+    let may_be_index = |value: &Expression| {
+        context.type_of(value).is_none_or(|type_| type_.category == TypeCategory::Integer)
+            && !context.is_derived(value)
+            && !is_matrix(value)
+    };
+    let may_be_subscript =
+        |argument: &Argument| argument.keyword.is_none() && argument.expression().is_none_or(may_be_index);
+    !list.items.is_empty() && list.items.iter().all(may_be_subscript)
+}
+
+/// Returns the indices of a dimension of a left side, if it has several.
+fn axis(dimension: &ReferenceDimension<'_>) -> Option<SectionRange> {
+    match &dimension.kind {
+        DimensionKind::Section(range, _) => Some(range.clone()),
+        DimensionKind::Vector(_) => Some(SectionRange::default()),
+        DimensionKind::Index(_) | DimensionKind::Unknown => None,
+    }
+}
+
+/// Returns the subscripts of one part of a reference, as CamFort interprets them.
+fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClass) -> Vec<Subscript> {
+    let rank = match class {
+        PartClass::Array { rank } => *rank,
+        PartClass::Unknown => 0,
+        PartClass::Scalar
+        | PartClass::Substring
+        | PartClass::Function
+        | PartClass::StatementFunction
+        | PartClass::Intrinsic
+        | PartClass::StructureConstructor
+        | PartClass::Constant => return Vec::new(),
+    };
+    let whole_dimension = SubscriptKind::Aligned { axis: 0, offset: Ok(0), value: None };
+    let subscript_kind = |subscript: &Argument| match &subscript.value {
+        ArgumentValue::Expression(expression) => SubscriptKind::Index(evaluator.evaluate(expression)),
+        ArgumentValue::Section(section) if section.stride.is_some() => SubscriptKind::Other(Reason::StridedSection),
+        ArgumentValue::Section(section) if section.lower.is_none() && section.upper.is_none() => {
+            whole_dimension.clone()
+        }
+        ArgumentValue::Section(_)
+        | ArgumentValue::AlternateReturn(_)
+        | ArgumentValue::Omitted
+        | ArgumentValue::Multiple(_) => SubscriptKind::Other(Reason::NonNeighbourIndex),
+    };
+    match part.lists.first() {
+        Some(list) => {
+            list.items.iter().map(|subscript| Subscript::new(subscript_kind(subscript), subscript.span)).collect()
+        }
+        None => (0..rank).map(|_| Subscript::new(whole_dimension.clone(), part.name.span)).collect(),
+    }
+}
+
+/// Returns whether the target of an assignment is a section or a whole array.
+pub(crate) fn is_array_valued(context: ExpressionContext<'_>, target: &Reference) -> bool {
+    let classes = context.resolved.classify(context.tree, context.statement, target);
+    target.parts.iter().zip(&classes).any(|(part, class)| match (class, part.lists.first()) {
+        (PartClass::Array { .. }, None) => true,
+        (PartClass::Array { .. }, Some(subscripts)) => {
+            subscripts.items.iter().any(|subscript| match &subscript.value {
+                ArgumentValue::Section(_) => true,
+                ArgumentValue::Multiple(operand) => matches!(**operand, ArgumentValue::Section(_)),
+                // A vector subscript.
+                ArgumentValue::Expression(index) => {
+                    matches!(index.kind, ExpressionKind::Reference(_)) && context.is_array(index)
+                }
+                ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => false,
+            })
+        }
+        _ => false,
+    })
+}

@@ -1,0 +1,334 @@
+//! Dispatches on the kinds of expressions and references.
+
+use camfort_semantics::flow::{canonical_symbol, selector_of};
+use camfort_semantics::names::{ExpressionContext, OperatorName, SymbolId, SymbolKind};
+use camfort_source::Span;
+use camfort_syntax::{
+    Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Literal, LiteralKind,
+    Name, Operations, Part, Reference, StatementId, UnaryOperator,
+};
+use smallvec::{SmallVec, smallvec};
+
+use super::alignment::{Alignments, operand_alignments};
+use super::{Lowering, ScalarUse};
+use crate::formula::{CONDITIONAL, Node, NodeId, Operation, POWER, TRUNCATION};
+use crate::indices::{Evaluator, Index, OpaqueKey};
+
+impl Lowering<'_, '_> {
+    /// Lowers an expression. `alignments` relates the expression's dimensions to the sections of the left side.
+    pub(super) fn lower_expression(&mut self, whole: &Expression, alignments: &Alignments) -> NodeId {
+        let (names, scalar) = (&self.context().tree.names, &Alignments::scalar());
+        match &whole.kind {
+            ExpressionKind::Literal(literal) => self.lower_literal(literal, whole.span),
+            ExpressionKind::Reference(reference) => self.lower_reference(whole, reference, alignments),
+            ExpressionKind::Parenthesised(operand) | ExpressionKind::PercentFunction(_, operand) => {
+                let operand = self.lower_expression(operand, alignments);
+                self.copy(operand, whole.span)
+            }
+            ExpressionKind::Unary(sign @ (UnaryOperator::Plus | UnaryOperator::Minus), operand) => {
+                self.lower_term(operand, alignments, *sign == UnaryOperator::Minus)
+            }
+            ExpressionKind::Unary(UnaryOperator::Not, operand) => {
+                self.opaque_of(".not.", whole, [&**operand], alignments)
+            }
+            ExpressionKind::Unary(UnaryOperator::Defined(name), operand) => {
+                self.opaque_of(names.text(*name), whole, [&**operand], &operand_alignments(alignments, true))
+            }
+            ExpressionKind::Binary(chain) => self.lower_chain(whole, chain, alignments),
+            ExpressionKind::Conditional(branches, last) => self.opaque(CONDITIONAL, whole, |lowering| {
+                for (condition, value) in branches {
+                    lowering.collect_expression(condition, scalar);
+                    lowering.collect_expression(value, alignments);
+                }
+                lowering.collect_expression(last, alignments);
+            }),
+            ExpressionKind::ArrayConstructor { values, .. } => {
+                self.opaque("an array constructor", whole, |lowering| lowering.collect_constructor(values, alignments))
+            }
+            ExpressionKind::ImpliedDo(implied_do) => {
+                self.opaque("an implied DO", whole, |lowering| lowering.collect_implied_do(implied_do, alignments))
+            }
+            ExpressionKind::Complex(parts) => self.opaque_of("cmplx", whole, [&parts.0, &parts.1], alignments),
+            ExpressionKind::Substring(parent, range) => self.opaque("a substring", whole, |lowering| {
+                lowering.collect_expression(parent, alignments);
+                lowering.collect_arguments(range, scalar);
+            }),
+            ExpressionKind::Repeat(count, value) => self.opaque_of("repeat", whole, [&**count, &**value], alignments),
+            ExpressionKind::Star | ExpressionKind::Nil => self.text_symbol(whole),
+        }
+    }
+
+    /// Adds an expression to the pending operands.
+    pub(super) fn collect_expression(&mut self, expression: &Expression, alignments: &Alignments) {
+        // Most subscripts consist of these two kinds, which read no array.
+        let reads_nothing = || {
+            matches!(expression.kind, ExpressionKind::Literal(_))
+                || matches!(&expression.kind, ExpressionKind::Reference(name) if self.is_plain_scalar(name))
+        };
+        if !(self.arithmetic.is_discarded && reads_nothing()) {
+            let operand = self.lower_expression(expression, alignments);
+            self.arithmetic.operands.push(operand);
+        }
+    }
+
+    /// Adds the expression `whole` as an unknown function of some expressions.
+    fn opaque_of<'e>(
+        &mut self,
+        name: &str,
+        whole: &Expression,
+        operands: impl IntoIterator<Item = &'e Expression>,
+        alignments: &Alignments,
+    ) -> NodeId {
+        self.opaque(name, whole, |lowering| {
+            operands.into_iter().for_each(|operand| lowering.collect_expression(operand, alignments));
+        })
+    }
+
+    fn lower_literal(&mut self, literal: &Literal, span: Span) -> NodeId {
+        let text = self.context().tree.names.text(literal.text);
+        let digits = || text.split('_').next().unwrap_or(text).replace(['d', 'q'], "e");
+        let node = match &literal.kind {
+            &LiteralKind::Integer(Some(value)) => Some(Node::number(value as f64, span, true)),
+            kind if *kind == LiteralKind::Real => digits().parse().ok().map(|value| Node::number(value, span, false)),
+            _ => None,
+        };
+        self.push_node(node.unwrap_or_else(|| Node::new(Operation::Symbol(text.into()), span, false)))
+    }
+
+    /// Lowers an expression that may have a sign before it.
+    pub(super) fn lower_term(&mut self, term: &Expression, alignments: &Alignments, is_negative: bool) -> NodeId {
+        let id = self.lower_expression(term, alignments);
+        let node = &mut self.arithmetic.nodes[id];
+        node.is_term = true;
+        if is_negative {
+            node.coefficient = -node.coefficient;
+        }
+        id
+    }
+
+    fn lower_chain(&mut self, whole: &Expression, chain: &Operations, alignments: &Alignments) -> NodeId {
+        let (context, span) = (self.context(), whole.span);
+        let has_defined_name = chain.rest.iter().any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_)));
+        let alignments = &operand_alignments(alignments, has_defined_name);
+        if self.arithmetic.is_discarded {
+            return self.opaque_of("", whole, chain.operands(), alignments);
+        }
+        match Some(chain.rest[0].0).filter(|_| !context.has_defined_operation(chain)) {
+            Some(BinaryOperator::Add | BinaryOperator::Subtract) => {
+                let mut terms = smallvec![self.lower_term(&chain.first, alignments, false)];
+                for (operator, operand) in &chain.rest {
+                    terms.push(self.lower_term(operand, alignments, *operator == BinaryOperator::Subtract));
+                }
+                self.combine(Operation::Sum(terms), span)
+            }
+            Some(BinaryOperator::Multiply | BinaryOperator::Divide) => {
+                let mut factors: SmallVec<[(NodeId, i32); 2]> =
+                    smallvec![(self.lower_expression(&chain.first, alignments), 1)];
+                for (operator, operand) in &chain.rest {
+                    let exponent = if *operator == BinaryOperator::Divide { -1 } else { 1 };
+                    factors.push((self.lower_expression(operand, alignments), exponent));
+                    if exponent < 0 && factors.iter().all(|&(factor, _)| self.arithmetic.nodes[factor].is_integer) {
+                        let quotient = self.push(Operation::Product(factors), span, false);
+                        factors = smallvec![(self.convert(quotient, true), 1)];
+                    }
+                }
+                self.combine(Operation::Product(factors), span)
+            }
+            Some(BinaryOperator::Power) => {
+                let operands: Vec<NodeId> =
+                    chain.operands().map(|operand| self.lower_expression(operand, alignments)).collect();
+                let power = |exponent, base| self.combine(Operation::Opaque(POWER.into(), vec![base, exponent]), span);
+                operands.into_iter().rev().reduce(power).expect("a chain has two operands")
+            }
+            _ => {
+                // The first spelling is the same for `<` and `.lt.`.
+                let name = |operator| OperatorName::binary(operator).spellings(&context.tree.names).swap_remove(0);
+                let mut names: Vec<String> = chain.rest.iter().map(|(operator, _)| name(*operator)).collect();
+                if names.iter().all(|name| *name == names[0]) {
+                    names.truncate(1);
+                }
+                self.opaque_of(&names.join(" "), whole, chain.operands(), alignments)
+            }
+        }
+    }
+
+    /// Adds an operation that is an integer if all its operands are.
+    fn combine(&mut self, operation: Operation, span: Span) -> NodeId {
+        let is_integer = operation.operands().iter().all(|&operand| self.arithmetic.nodes[operand].is_integer);
+        self.push(operation, span, is_integer)
+    }
+
+    /// Adds a use of a value. It needs a node of its own, because it may get a sign.
+    pub(super) fn copy(&mut self, value: NodeId, span: Span) -> NodeId {
+        self.combine(Operation::Sum(smallvec![value]), span)
+    }
+
+    /// Converts a value to the type of the variable that it is assigned to.
+    pub(super) fn convert(&mut self, value: NodeId, is_integer: bool) -> NodeId {
+        let Node { span, is_integer: was_integer, .. } = self.arithmetic.nodes[value];
+        if is_integer && !was_integer {
+            return self.push(Operation::Opaque(TRUNCATION.into(), vec![value]), span, true);
+        }
+        value
+    }
+
+    /// Adds an unknown value that is identified by its text.
+    pub(super) fn text_symbol(&mut self, expression: &Expression) -> NodeId {
+        let symbol = Operation::Symbol(self.context().text(expression.span).into());
+        // Unlike a literal, the same text may have another value in another procedure.
+        self.push_node(Node { identity: 1, ..Node::new(symbol, expression.span, self.has_integer_value(expression)) })
+    }
+
+    /// Collects an implied DO, whose variable is local to it (clause 19.4).
+    fn collect_implied_do(&mut self, implied_do: &ImpliedDo, alignments: &Alignments) {
+        let context = self.context();
+        let mut bindings = self.evaluator.bindings.cloned().unwrap_or_default();
+        if let Some(symbol) = context.resolved.symbol_at(context.statement, implied_do.variable.name) {
+            let name = context.tree.names.text(implied_do.variable.name);
+            let counter_value = Index::several(OpaqueKey::ImpliedDo(name.to_owned()));
+            bindings.insert(canonical_symbol(context.resolved, symbol), vec![counter_value]);
+        }
+        self.with_bindings(&bindings, |lowering| {
+            implied_do.items.iter().for_each(|item| lowering.collect_expression(item, alignments));
+        });
+        let bounds = [&implied_do.lower, &implied_do.upper].into_iter().chain(&implied_do.step);
+        bounds.for_each(|bound| self.collect_expression(bound, &Alignments::scalar()));
+    }
+
+    fn lower_reference(&mut self, whole: &Expression, reference: &Reference, alignments: &Alignments) -> NodeId {
+        let (context, span, paper_mode) = (self.context(), whole.span, self.values().paper_mode);
+        let ExpressionContext { tree, resolved, statement } = context;
+        let symbol = resolved.symbol_at(statement, reference.parts[0].name.name);
+        let argument = symbol.filter(|_| reference.as_name().is_some()).and_then(|symbol| self.arguments.get(&symbol));
+        if let Some(&value) = argument {
+            return self.copy(value, span);
+        }
+        if let Some(symbol) = symbol.filter(|_| self.is_plain_scalar(reference)) {
+            return self.lower_scalar(reference, (canonical_symbol(resolved, symbol), Vec::new()), span);
+        }
+        let is_constant = symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_)));
+        if is_constant && let Some(value) = resolved.real_constant(tree, statement, whole) {
+            // An element of a constant array is a read too, although the formula has its value.
+            if reference.as_name().is_none() {
+                self.reads_only(|lowering| lowering.lower_array(reference, span, alignments));
+            }
+            let name = if reference.as_name().is_some() { self.name_of(reference) } else { context.text(span) };
+            let number = self.push_node(Node::number(value, span, self.is_integer(reference)));
+            return self.combine(Operation::Constant(name.into(), number), span);
+        }
+        match context.intrinsic(reference) {
+            Some((function, list)) if function.is_inquiry() => {
+                let others = list.items.iter().skip(1).filter_map(Argument::expression);
+                self.reads_only(|lowering| {
+                    others.for_each(|other| lowering.collect_expression(other, &Alignments::scalar()))
+                });
+                return self.text_symbol(whole);
+            }
+            Some((function, list)) if !paper_mode => return self.lower_intrinsic(whole, function, list, alignments),
+            Some(_) | None => {}
+        }
+        if let Some(node) = self.lower_array(reference, span, alignments) {
+            return node;
+        }
+        if !paper_mode
+            && let Some(node) = self
+                .lower_selector(reference, span, alignments)
+                .or_else(|| self.lower_call(whole, reference, alignments))
+        {
+            return node;
+        }
+        let Some(symbol) = symbol.filter(|_| reference.parts.iter().all(|part| part.lists.is_empty())) else {
+            return self.lower_unsummarised(whole, reference, alignments);
+        };
+        // This is a component, a name from a missing module, or a constant whose value is unknown.
+        self.lower_scalar(
+            reference,
+            (canonical_symbol(resolved, symbol), resolved.component_path(&reference.parts)),
+            span,
+        )
+    }
+
+    /// Returns whether a reference is just the name of a scalar variable, and so reads no array. This is the most
+    /// common case.
+    fn is_plain_scalar(&self, reference: &Reference) -> bool {
+        let ExpressionContext { resolved, statement, .. } = self.context();
+        let symbol = reference.as_name().and_then(|name| resolved.symbol_at(statement, name.name));
+        symbol.is_some_and(|symbol| resolved.symbol(symbol).is_scalar_variable())
+    }
+
+    fn lower_scalar(&mut self, reference: &Reference, scalar: (SymbolId, Vec<Name>), span: Span) -> NodeId {
+        let node = Node::new(Operation::Symbol(self.name_of(reference).into()), span, self.is_integer(reference));
+        self.push_scalar(node, scalar)
+    }
+
+    /// Adds a symbol node for a scalar variable, which is given by its symbol and its components.
+    pub(super) fn push_scalar(&mut self, node: Node, (symbol, components): (SymbolId, Vec<Name>)) -> NodeId {
+        let (id, position) = (self.push_node(node), self.evaluator.position);
+        let variable = self.values().flow.effects.variables.get(symbol, components);
+        self.arithmetic.scalars.push((id, ScalarUse { symbol, variable, position }));
+        id
+    }
+
+    /// Returns the lower-case names of a reference, without its subscripts: `grid%dx`.
+    pub(super) fn name_of(&self, reference: &Reference) -> String {
+        let names = reference.parts.iter().map(|part| self.context().tree.names.text(part.name.name));
+        names.collect::<SmallVec<[&str; 2]>>().join("%")
+    }
+
+    pub(super) fn is_integer(&self, reference: &Reference) -> bool {
+        !self.arithmetic.is_discarded && self.context().declared_type(reference).is_some_and(|type_| type_.is_integer())
+    }
+
+    pub(super) fn collect_arguments(&mut self, argument_list: &ArgumentList, alignments: &Alignments) {
+        argument_list.items.iter().for_each(|argument| self.collect_argument(&argument.value, alignments));
+    }
+
+    pub(super) fn collect_argument(&mut self, value: &ArgumentValue, alignments: &Alignments) {
+        match value {
+            ArgumentValue::Expression(expression) => self.collect_expression(expression, alignments),
+            ArgumentValue::Section(section) => {
+                let bounds = section.lower.iter().chain(&section.upper).chain(&section.stride);
+                bounds.for_each(|bound| self.collect_expression(bound, &Alignments::scalar()));
+            }
+            ArgumentValue::Multiple(operand) => self.collect_argument(operand, &Alignments::unknown()),
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => {}
+        }
+    }
+
+    /// Lowers the expression that an associate name denotes.
+    fn lower_selector(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> Option<NodeId> {
+        let context = self.context();
+        let [Part { name, lists, .. }] = reference.parts.as_slice() else { return None };
+        let symbol = context.resolved.symbol_at(context.statement, name.name)?;
+        let (statement, selector) = selector_of(context.tree, context.resolved, symbol).filter(|_| lists.is_empty())?;
+        let value =
+            self.inline_selector(statement, span, |lowering| lowering.lower_expression(selector, alignments))?;
+        Some(self.copy(value, span))
+    }
+
+    /// Runs `lower` on the selector in `statement`, and attributes its reads to the associate name at `span`. Returns
+    /// `None` if the selector cannot be inlined.
+    pub(super) fn inline_selector<T>(
+        &mut self,
+        statement: StatementId,
+        span: Span,
+        lower: impl FnOnce(&mut Self) -> T,
+    ) -> Option<T> {
+        let values = self.values();
+        let position = values.flow.position(statement).filter(|_| self.unit.try_count_inlining())?;
+        let first_read = self.reads.len();
+        let saved_evaluator = std::mem::replace(&mut self.evaluator, Evaluator::new(values, position));
+        let result = lower(self);
+        self.evaluator = saved_evaluator;
+        self.attribute_reads(first_read, span);
+        Some(result)
+    }
+
+    /// Attributes the reads in `self.reads[first_read..]` to the reference at `span`, and numbers them in order.
+    pub(super) fn attribute_reads(&mut self, first_read: usize, span: Span) {
+        let statement = self.context().statement;
+        for (read, ordinal) in self.reads[first_read..].iter_mut().zip(1..) {
+            (read.span, read.statement, read.ordinal) = (span, statement, ordinal);
+        }
+    }
+}

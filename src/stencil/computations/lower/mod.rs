@@ -1,0 +1,244 @@
+//! Lowers one statement to its array reads and the arithmetic between them.
+//!
+//! This is the only walk over the expressions of a statement, and so the only place that knows sections, ASSOCIATE,
+//! pointers, intrinsic functions and calls. Regions, weights, `guard` and `survey` all use its result. A new way to
+//! read a neighbour therefore goes here: `expression` dispatches on the syntax, `array` records a read, `designator`
+//! and `pointer` find the array behind another name, `alignment` has the intrinsic functions, and `function_call` and
+//! `subroutine_call` have the calls.
+//!
+//! - *section*: a subscript with bounds, or a dimension of a whole array;
+//! - *axis* of an array assignment: a dimension of its left side that is a section. The sections of the right side are
+//!   *aligned* with these axes in order, following Fortran's conformance rule (clause 10.2.1.2);
+//! - *alignment* of a dimension of an expression: the axis that the dimension corresponds to, unless a function such as
+//!   SUM reduces that dimension.
+//!
+//! Entry points: [`lower_assignment`] and [`lower_operands`]; result: [`LoweredStatement`]. Scalars are not followed
+//! here: `search` finds the reads that flow through them, and `splice` their arithmetic.
+//!
+//! A method `lower_…` returns the node of an expression. A method `collect_…` adds its nodes to the pending operands,
+//! which [`Lowering::opaque`] or [`Lowering::reads_only`] consumes. So a read is either an operand of the result, or
+//! has no node and therefore no weight. An idiom whose arithmetic is not modelled cannot get a wrong one.
+//!
+//! For `guard`, [`ValueContext::is_comparing`] keeps a few details that do not matter to a specification.
+
+mod alignment;
+mod array;
+mod constructor;
+mod designator;
+mod dimension;
+mod expression;
+mod function_call;
+mod operands;
+mod passed;
+mod pointer;
+mod section;
+mod subroutine_call;
+
+pub(super) use array::is_array_valued;
+pub use dimension::SectionRange;
+pub use operands::has_specifiable_operands;
+pub(super) use operands::{is_in_association, lower_operands, operands};
+pub(super) use subroutine_call::{CallReads, SubroutineCall, defined_by_functions, passed_reads};
+
+use std::collections::BTreeMap;
+use std::mem::take;
+use std::rc::Rc;
+
+use camfort_semantics::flow::{FlowPosition, VariableId};
+use camfort_semantics::names::{ExpressionContext, SymbolId, TypeCategory};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::{Expression, StatementId};
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
+
+use super::subscript::{ArrayReference, Subscript};
+use super::unit::UnitContext;
+use crate::formula::{ElementId, MAX_NODES, Node, NodeId, Operation};
+use crate::indices::{Bindings, Evaluator, IndexSum, ValueContext};
+use alignment::Alignments;
+
+/// The reads and the arithmetic of one statement.
+#[derive(Default, Debug)]
+pub struct LoweredStatement {
+    /// The array reference on the left side of an assignment; the list is empty for a scalar. In paper mode there is
+    /// one entry for each subscripted part, so two for `a(i)%b(j)`.
+    pub written: Vec<Rc<ArrayReference>>,
+    /// The reads in the right side and in the subscripts of both sides. An element node holds an index into this list.
+    pub(super) reads: IndexVec<ElementId, Rc<ArrayReference>>,
+    /// The operations, each after its operands. The last one is the result. They mean nothing if there are more than
+    /// [`MAX_NODES`].
+    pub(super) nodes: IndexVec<NodeId, Node>,
+    /// The symbol nodes that are scalar variables, in order.
+    pub(super) scalars: Vec<(NodeId, ScalarUse)>,
+}
+
+/// A use of a scalar variable.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ScalarUse {
+    /// The symbol of the first name.
+    pub symbol: SymbolId,
+    /// The variable or component, if the unit's flow has it.
+    pub variable: Option<VariableId>,
+    /// The statement that evaluates the scalar. For a selector, this is the ASSOCIATE statement.
+    pub position: FlowPosition,
+}
+
+/// Lowers the assignment at a position. Returns `None` for any other statement.
+pub(super) fn lower_assignment(unit: &UnitContext<'_>, position: FlowPosition) -> Option<LoweredStatement> {
+    let (target, value) = unit.values.assignment(position)?;
+    let mut lowering = Lowering::new(unit, position);
+    let written = lowering.collect_target(target);
+    let value = lowering.lower_term(value, &Alignments::aligned(lowering.axes.len()), false);
+    lowering.convert(value, lowering.is_integer(target));
+    Some(lowering.finish(written))
+}
+
+/// The walk over one statement. Other files add its methods for each kind of expression.
+struct Lowering<'a, 't> {
+    unit: &'a UnitContext<'t>,
+    /// The evaluator for the subscripts of the statement.
+    evaluator: Evaluator<'a, 't>,
+    /// The sections on the left side.
+    axes: Vec<SectionRange>,
+    /// For each of these axes, the first index and the limit of the first section on it that has both.
+    limits: Vec<Option<(IndexSum, IndexSum)>>,
+    /// The values of the dummy arguments of the statement function that is being inlined.
+    arguments: BTreeMap<SymbolId, NodeId>,
+    /// The number of statement functions that are currently being inlined.
+    inlining_depth: usize,
+    reads: Vec<ArrayReference>,
+    arithmetic: Arithmetic,
+}
+
+/// The operations of a statement so far.
+#[derive(Default)]
+struct Arithmetic {
+    nodes: IndexVec<NodeId, Node>,
+    scalars: Vec<(NodeId, ScalarUse)>,
+    /// The pending operands.
+    operands: Vec<NodeId>,
+    /// Whether the nodes that are added now will be discarded, so that their details need not be computed.
+    is_discarded: bool,
+}
+
+impl<'a, 't> Lowering<'a, 't> {
+    /// Starts the walk over the statement at a position, with no sections of the left side recorded yet.
+    fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
+        let evaluator = Evaluator::new(&unit.values, position);
+        let (axes, limits, arguments, inlining_depth, reads, arithmetic) = Default::default();
+        Lowering { unit, evaluator, axes, limits, arguments, inlining_depth, reads, arithmetic }
+    }
+
+    /// Returns the statement, given the references on its left side.
+    fn finish(mut self, written: Vec<ArrayReference>) -> LoweredStatement {
+        if self.context().is_from_macro() {
+            number_macro_reads(&mut self.reads);
+        }
+        let Arithmetic { nodes, scalars, .. } = self.arithmetic;
+        let written = written.into_iter().map(Rc::new).collect();
+        LoweredStatement { written, reads: self.reads.into_iter().map(Rc::new).collect(), nodes, scalars }
+    }
+
+    fn values(&self) -> &'a ValueContext<'t> {
+        self.evaluator.values
+    }
+
+    fn context(&self) -> ExpressionContext<'t> {
+        self.evaluator.context
+    }
+
+    /// Lowers a part of the same statement, in which the variables in `bindings` have those values.
+    fn with_bindings<T>(&mut self, bindings: &Bindings, lower: impl FnOnce(&mut Lowering<'_, 't>) -> T) -> T {
+        let mut inner = Lowering {
+            evaluator: Evaluator { bindings: Some(bindings), ..self.evaluator },
+            axes: self.axes.clone(),
+            limits: Vec::new(),
+            arguments: self.arguments.clone(),
+            reads: take(&mut self.reads),
+            arithmetic: take(&mut self.arithmetic),
+            ..*self
+        };
+        let result = lower(&mut inner);
+        (self.reads, self.arithmetic) = (inner.reads, inner.arithmetic);
+        result
+    }
+
+    /// Adds a node. In a statement that is too large for a formula, the node replaces the last one.
+    fn push_node(&mut self, node: Node) -> NodeId {
+        self.arithmetic.nodes.truncate(MAX_NODES);
+        self.arithmetic.nodes.push(node)
+    }
+
+    fn push(&mut self, operation: Operation, span: Span, is_integer: bool) -> NodeId {
+        self.push_node(Node::new(operation, span, is_integer))
+    }
+
+    /// Creates a direct read of a known array.
+    fn new_read(&self, array: ArrayKey, spelling: String, span: Span, subscripts: Vec<Subscript>) -> ArrayReference {
+        ArrayReference {
+            id: self.unit.next_read_id(),
+            array,
+            spelling,
+            span,
+            ordinal: 0,
+            statement: self.context().statement,
+            subscripts,
+            is_known_array: true,
+            is_passed_to_unknown: false,
+            is_factor: false,
+            is_alias: false,
+        }
+    }
+
+    /// Records a read, and returns its element.
+    fn add_read(&mut self, read: ArrayReference) -> Operation {
+        self.reads.push(read);
+        Operation::Element(ElementId::new(self.reads.len() - 1))
+    }
+
+    /// Returns the operands that `collect` adds.
+    fn operands_of(&mut self, collect: impl FnOnce(&mut Self)) -> Vec<NodeId> {
+        let first = self.arithmetic.operands.len();
+        collect(self);
+        self.arithmetic.operands.split_off(first)
+    }
+
+    /// Adds the expression `whole` as an unknown function of the operands that `collect` adds.
+    fn opaque(&mut self, name: &str, whole: &Expression, collect: impl FnOnce(&mut Self)) -> NodeId {
+        let operands = self.operands_of(collect);
+        self.push(Operation::Opaque(name.into(), operands), whole.span, self.has_integer_value(whole))
+    }
+
+    /// Keeps the reads that `collect` records, but not their arithmetic. An example is the reads in a subscript.
+    fn reads_only<T>(&mut self, collect: impl FnOnce(&mut Self) -> T) -> T {
+        let Arithmetic { nodes, scalars, operands, is_discarded } = &mut self.arithmetic;
+        let counts = (nodes.len(), scalars.len(), operands.len());
+        let was_discarded = std::mem::replace(is_discarded, true);
+        let result = collect(self);
+        let Arithmetic { nodes, scalars, operands, is_discarded } = &mut self.arithmetic;
+        nodes.truncate(counts.0);
+        scalars.truncate(counts.1);
+        operands.truncate(counts.2);
+        *is_discarded = was_discarded;
+        result
+    }
+
+    fn has_integer_value(&self, expression: &Expression) -> bool {
+        !self.arithmetic.is_discarded
+            && self.context().type_of(expression).is_some_and(|type_| type_.category == TypeCategory::Integer)
+    }
+}
+
+/// Numbers the reads from one macro expansion in order, so that they can be distinguished although they share a span.
+fn number_macro_reads(reads: &mut [ArrayReference]) {
+    let mut read_counts: FxHashMap<(Span, StatementId), u32> = FxHashMap::default();
+    for read in &*reads {
+        *read_counts.entry((read.span, read.statement)).or_default() += 1;
+    }
+    for (read, ordinal) in reads.iter_mut().zip(1..) {
+        if read_counts.get(&(read.span, read.statement)).is_some_and(|count| *count > 1) {
+            read.ordinal = ordinal;
+        }
+    }
+}
