@@ -4,8 +4,8 @@
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::UnknownReason;
 use camfort_source::Span;
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId};
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Reference, StatementId};
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
@@ -123,41 +123,12 @@ fn reference_doubt(input: CheckInput<'_>, statement: StatementId, reference: &Re
 
 /// Returns the references in a statement with their spans.
 fn references<'s>(input: CheckInput<'s>, statement: StatementId) -> Vec<(&'s Reference, Span)> {
-    let tree = input.scopes.tree;
-    let mut collector = ReferenceCollector { names: &tree.names, references: Vec::new() };
-    walk_statement(&mut collector, &tree.statements[statement].kind);
-    collector.references
-}
-
-struct ReferenceCollector<'t> {
-    names: &'t NameTable,
-    references: Vec<(&'t Reference, Span)>,
-}
-
-impl<'t> Visitor<'t> for ReferenceCollector<'t> {
-    fn name(&mut self, _: Identifier, _: Access) {}
-
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
+    let (tree, mut references) = (input.scopes.tree, Vec::new());
+    walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
         if let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) {
             let end = last.lists.last().map_or(last.name.span.end, |list| list.span.end);
-            self.references.push((reference, Span::new(first.name.span.start, end)));
+            references.push((reference, Span::new(first.name.span.start, end)));
         }
-        walk_reference(self, reference, access);
-    }
-
-    fn expression(&mut self, expression: &'t Expression, access: Access) {
-        walk_expression(self, expression, access);
-    }
-}
-
-impl<'t> StatementVisitor<'t> for ReferenceCollector<'t> {
-    fn names(&self) -> &'t NameTable {
-        self.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
-    }
-
-    fn unparsed_statement(&mut self) {}
+    });
+    references
 }
