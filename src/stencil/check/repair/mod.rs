@@ -31,7 +31,6 @@ use crate::computations::{ClassifiedRead, Coordinate, WrittenForm, WrittenSubscr
 use crate::formula::TokenEdit;
 use crate::rules;
 use change::{Change, ChangeSite, Mistake};
-use order::Disorder;
 use world::{ArrayId, conforms};
 
 pub(super) use coefficient::attach_coefficient_hints;
@@ -196,7 +195,7 @@ fn most_likely<'c>(candidates: impl Iterator<Item = &'c Candidate> + Clone) -> V
     // One pair of reads in a different order is not enough evidence.
     let is_as_likely = |likelihood: &Likelihood| {
         (likelihood.deviation, likelihood.mistake) == (best.deviation, best.mistake)
-            && likelihood.disorder.0 <= best.disorder.0 + 1
+            && likelihood.disorder <= best.disorder + 1
     };
     candidates.filter(|(likelihood, _)| is_as_likely(likelihood)).collect()
 }
@@ -231,7 +230,8 @@ struct Likelihood {
     /// The change in the number of unconventional subscripts; see [`Conventions::deviation`].
     deviation: isize,
     mistake: Mistake,
-    disorder: Disorder,
+    /// See [`order::disorder`].
+    disorder: usize,
 }
 
 /// Returns whether every read that may be wrong is a candidate for a repair. If one is not, a change to another read

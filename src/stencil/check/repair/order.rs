@@ -6,19 +6,16 @@ use super::change::{Change, ChangeSite, Mistake};
 use super::world::{ArrayId, CheckedStatement};
 use crate::computations::{Axis, ClassifiedRead, Coordinate};
 
-/// A measure of how unusual the order of an array's reads is in the source. The number counts the pairs of reads that
-/// are written against the array's prevailing order (ascending or descending offsets), or the subscripts with an
-/// unusual loop variable. The flag is set if the prevailing order is the opposite of the order of the other arrays.
-pub(super) type Disorder = (usize, bool);
-
-/// Measures how much the order of the reads after a change differs from the rest of the computation. If two references
-/// are identical by mistake, either may be wrong. But programmers write the offsets of a statement in one direction, as
-/// in `a(i+1) - a(i-1)` next to `b(i+1) - b(i-1)`, and more often upwards than downwards.
-pub(super) fn disorder(statement: &CheckedStatement<'_>, change: &Change) -> Disorder {
-    let ChangeSite::Reference(array) = change.site else { return Disorder::default() };
-    let Some(new_reads) = change.changed.reads.get(&array) else { return Disorder::default() };
+/// Measures how unusual the reads of an array are after a change. If two references are identical by mistake, either
+/// may be wrong. But programmers write the offsets of an array in one direction, as in `a(i-1) + a(i) + a(i+1)`.
+///
+/// The result counts the pairs of reads that are written against the array's prevailing order (ascending or descending
+/// offsets), or the subscripts with an unusual loop variable.
+pub(super) fn disorder(statement: &CheckedStatement<'_>, change: &Change) -> usize {
+    let ChangeSite::Reference(array) = change.site else { return 0 };
+    let Some(new_reads) = change.changed.reads.get(&array) else { return 0 };
     if matches!(change.mistake, Mistake::Swap | Mistake::Variable) {
-        return (count_unusual_axes(statement, array, change.span, new_reads), false);
+        return count_unusual_axes(statement, array, change.span, new_reads);
     }
     let old_reads = statement.reads(array);
     let is_twin = |read: &ClassifiedRead| {
@@ -27,22 +24,10 @@ pub(super) fn disorder(statement: &CheckedStatement<'_>, change: &Change) -> Dis
         read.span != change.span && old_reads.iter().any(has_same_coordinates)
     };
     if !old_reads.iter().any(is_twin) {
-        return Disorder::default();
+        return 0;
     }
     let (upwards, downwards) = count_directions(new_reads);
-    let (mut up_in_others, mut down_in_others) = (0, 0);
-    for other_array in other_arrays(statement, array) {
-        let (ascending_count, descending_count) = count_directions(statement.reads(other_array));
-        up_in_others += ascending_count;
-        down_in_others += descending_count;
-    }
-    let is_downwards = downwards > upwards;
-    (upwards.min(downwards), is_downwards != (down_in_others > up_in_others))
-}
-
-/// Returns the arrays of a computation other than `array`.
-fn other_arrays<'j>(statement: &'j CheckedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
-    (0..statement.computation.arrays.len()).map(ArrayId::Read).filter(move |candidate| *candidate != array)
+    upwards.min(downwards)
 }
 
 /// Counts how often a subscript of the reference at `span` uses a different loop variable from the corresponding
@@ -59,7 +44,8 @@ fn count_unusual_axes(
         let pairs = changed_axes.iter().zip(other_axes);
         pairs.filter(|(left, right)| left.is_some() && right.is_some() && left != right).count()
     };
-    let other_reads = other_arrays(statement, array).flat_map(|other_array| statement.reads(other_array));
+    let other_arrays = (0..statement.computation.arrays.len()).map(ArrayId::Read).filter(|other| *other != array);
+    let other_reads = other_arrays.flat_map(|other_array| statement.reads(other_array));
     let compared_reads = other_reads.chain(new_reads.iter().filter(|read| read.span != span));
     compared_reads.map(|read| count_differences(&axes_of(read))).sum::<usize>()
         + count_differences(&statement.computation.left.subscripts)
