@@ -11,8 +11,6 @@ use super::tree::{RegionConstant, SpelledName};
 pub(super) struct ConstantForm {
     /// The keyword of the constant, such as `forward`.
     pub keyword: &'static str,
-    /// The keyword that replaces this one, if this one is obsolete.
-    pub replacement_keyword: Option<&'static str>,
     pub required: &'static [RegionAttribute],
     pub optional: &'static [RegionAttribute],
     /// Returns the interval that the constant denotes for the given attributes, relative to the default loop variable.
@@ -40,52 +38,39 @@ pub(super) enum RegionAttribute {
 }
 
 /// All region constants.
-pub(super) const CONSTANT_FORMS: [ConstantForm; 7] = [
+pub(super) const CONSTANT_FORMS: [ConstantForm; 6] = [
     ConstantForm {
         keyword: "pointed",
-        replacement_keyword: None,
-        required: &[Dim],
-        optional: &[Along, Free],
-        interval: |_| Some(Interval::ORIGIN),
-    },
-    ConstantForm {
-        keyword: "reflexive",
-        replacement_keyword: Some("pointed"),
         required: &[Dim],
         optional: &[Along, Free],
         interval: |_| Some(Interval::ORIGIN),
     },
     ConstantForm {
         keyword: "forward",
-        replacement_keyword: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
         interval: |attributes| Interval::new(0, attributes.depth?, !attributes.is_nonpointed),
     },
     ConstantForm {
         keyword: "backward",
-        replacement_keyword: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
         interval: |attributes| Interval::new(-attributes.depth?, 0, !attributes.is_nonpointed),
     },
     ConstantForm {
         keyword: "centered",
-        replacement_keyword: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
         interval: |attributes| Interval::new(-attributes.depth?, attributes.depth?, !attributes.is_nonpointed),
     },
     ConstantForm {
         keyword: "shifted",
-        replacement_keyword: None,
         required: &[By, Dim],
         optional: &[Along, Depth, Free],
         interval: |attributes| Interval::shifted(attributes.by?, attributes.depth.unwrap_or(0)),
     },
     ConstantForm {
         keyword: "fixed",
-        replacement_keyword: None,
         required: &[Dim],
         optional: &[At],
         interval: |attributes| {

@@ -260,19 +260,20 @@ impl SpecificationParser {
         if name.eq_ignore_ascii_case(b"pointed") && peek(sign("(")).parse(rest).is_err() {
             return Ok((rest, Region::Pointed));
         }
-        if let Some(form) = CONSTANT_FORMS.iter().find(|form| name.eq_ignore_ascii_case(form.keyword.as_bytes())) {
-            if let Some(new_spelling) = form.replacement_keyword {
-                self.record_old_spelling(start, form.keyword, new_spelling);
-            }
+        let mut keyword = name;
+        if name.eq_ignore_ascii_case(b"reflexive") {
+            self.record_old_spelling(start, "reflexive", "pointed");
+            keyword = b"pointed";
+        }
+        if let Some(form) = CONSTANT_FORMS.iter().find(|form| keyword.eq_ignore_ascii_case(form.keyword.as_bytes())) {
             return self.constant(form, rest, context);
         }
         if is_reserved(name) {
             return fail(start, "a region");
         }
         if peek(sign("(")).parse(rest).is_ok() {
-            let current_forms = CONSTANT_FORMS.iter().filter(|form| form.replacement_keyword.is_none());
             let operators = ["interp", "diff"].into_iter().filter(|_| context.allows_operators);
-            let keywords = current_forms.map(|form| form.keyword).chain(operators);
+            let keywords = CONSTANT_FORMS.iter().map(|form| form.keyword).chain(operators);
             return fail(start, &join_items(keywords.map(|keyword| format!("'{keyword}'")), "or"));
         }
         Ok((rest, Region::Variable(self.name(start, name))))
@@ -417,7 +418,7 @@ pub(super) fn expect<'a, T>(
 
 fn is_reserved(word: &[u8]) -> bool {
     let keywords = MODIFIERS.into_iter().chain(CONSTANT_FORMS.iter().map(|form| form.keyword));
-    keywords.into_iter().any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes()))
+    keywords.chain(["reflexive"]).any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes()))
 }
 
 /// Parses the modifiers `readOnce`, `atMost` and `atLeast`. Each may occur once, and `atMost` and `atLeast` exclude
