@@ -14,9 +14,7 @@ use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
 use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
-use super::attach::{
-    AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, visit_region_variables, whole_span,
-};
+use super::attach::{AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, whole_span};
 use super::check::{CheckInput, CheckOptions, Require, SlipSearch, offsets_text, weight_grid};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
 use super::infer::{CommentStyle, CoveredArrays, InferredComputation};
@@ -349,7 +347,7 @@ fn collect_uses(
 ) {
     let texts = &scopes.tree.source.texts;
     let sources: HashMap<String, RegionSource<'_>> = scopes.sources(region, unit, order).into_iter().collect();
-    visit_region_variables(region, &mut |name| {
+    for name in region.variables() {
         let key = name.key();
         let origin = match sources.get(&key) {
             Some(RegionSource::ThisFile(declaration)) => {
@@ -366,7 +364,7 @@ fn collect_uses(
             let location = Location::from_span(texts, name_span(text, name));
             mentions.push(RegionMention { variable, location, is_declaration: false, file });
         }
-    });
+    }
 }
 
 /// Returns the identity of a region variable that is declared in this file.

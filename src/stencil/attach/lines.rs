@@ -80,5 +80,6 @@ impl CommentLines {
 fn printed_form(text: &str) -> Option<String> {
     let SpecificationLine::Specification(specification) = parse(text.as_bytes()).ok()?.line else { return None };
     let printed = specification.to_string();
-    (!specification.region.has_variables() && printed.replace(' ', "") == text.replace(' ', "")).then_some(printed)
+    let is_same = printed.replace(' ', "") == text.replace(' ', "");
+    (is_same && specification.region.variables().is_empty()).then_some(printed)
 }

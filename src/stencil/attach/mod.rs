@@ -17,7 +17,7 @@ pub(crate) use inactive::comment_sign_offset;
 pub use inactive::{comment_lines_in_includers, inactive_specifications, may_have_checked_comments};
 pub use lines::CommentLines;
 pub use position::{denote_finding, finding, name_span, span_of, whole_span};
-pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};
+pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile};
 pub(crate) use stranded::stranded_message;
 
 use std::ops::RangeInclusive;

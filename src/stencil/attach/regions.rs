@@ -74,24 +74,9 @@ pub enum RegionSource<'t> {
     Module(&'t str),
 }
 
-/// Calls `visit` with every region variable that a region mentions. The parser bounds how deep regions nest.
-pub fn visit_region_variables<'r>(region: &'r Region, visit: &mut dyn FnMut(&'r SpelledName)) {
-    match region {
-        Region::Constant(_) | Region::Pointed | Region::Operator { .. } => {}
-        Region::Variable(variable) => visit(variable),
-        Region::Sum(operands) | Region::Product(operands) => {
-            operands.iter().for_each(|operand| visit_region_variables(operand, visit));
-        }
-    }
-}
-
 /// Returns the lower-case names of the region variables that a region mentions.
 fn variable_names(region: &Region) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    visit_region_variables(region, &mut |name| {
-        names.insert(name.key());
-    });
-    names
+    region.variables().into_iter().map(SpelledName::key).collect()
 }
 
 /// Resolves region variables at any position in a file.
@@ -153,8 +138,7 @@ impl<'t> RegionScopes<'t> {
     ) -> Result<Denotation, Box<Finding>> {
         let DeclaredRegion { declaration, text, unit, order, .. } = declared_region;
         let name = declaration.name.key();
-        let mut in_terms_of_itself = false;
-        visit_region_variables(&declaration.region, &mut |variable| in_terms_of_itself |= variable.key() == name);
+        let in_terms_of_itself = variable_names(&declaration.region).contains(&name);
         let is_duplicate = self.regions.index_in_unit(*unit, &name).is_some();
         if is_duplicate || in_terms_of_itself {
             let problem =
@@ -187,9 +171,8 @@ impl<'t> RegionScopes<'t> {
             declarations.iter().map(|(region, _)| (&region.declaration.region, region.unit, region.order));
         let mut used_indices = BTreeSet::new();
         for (region, unit, order) in regions.chain(declared_regions) {
-            visit_region_variables(region, &mut |name| {
-                used_indices.extend(self.local_declaration(&name.key(), unit, order))
-            });
+            used_indices
+                .extend(variable_names(region).iter().filter_map(|name| self.local_declaration(name, unit, order)));
         }
         let is_exported =
             |region: &DeclaredRegion| region.unit.is_some_and(|unit| self.tree.units[unit].kind == UnitKind::Module);

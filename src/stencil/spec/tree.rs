@@ -128,12 +128,12 @@ pub enum Region {
 }
 
 impl Region {
-    /// Returns whether the expression mentions a region variable.
-    pub fn has_variables(&self) -> bool {
+    /// Returns every mention of a region variable, in source order. The parser bounds how deep regions nest.
+    pub fn variables(&self) -> Vec<&SpelledName> {
         match self {
-            Region::Constant(_) | Region::Pointed | Region::Operator { .. } => false,
-            Region::Variable(_) => true,
-            Region::Sum(operands) | Region::Product(operands) => operands.iter().any(Region::has_variables),
+            Region::Constant(_) | Region::Pointed | Region::Operator { .. } => Vec::new(),
+            Region::Variable(name) => vec![name],
+            Region::Sum(operands) | Region::Product(operands) => operands.iter().flat_map(Region::variables).collect(),
         }
     }
 
