@@ -254,16 +254,13 @@ struct Exports<'t> {
 impl<'t> Exports<'t> {
     /// Returns the region that the given modules export under a name, directly or indirectly. Returns `None` if two
     /// modules export different regions under that name.
-    fn exported_region<'m>(
+    fn exported_region(
         &mut self,
-        modules: impl Iterator<Item = &'m str>,
+        modules: impl Iterator<Item = &'t str>,
         name: &str,
         depth: usize,
         budget: &mut Budget,
-    ) -> Option<Denotation>
-    where
-        't: 'm,
-    {
+    ) -> Option<Denotation> {
         let declaring_modules = self.declaring_modules(modules, name);
         let denotations: Vec<Denotation> = declaring_modules
             .into_iter()
@@ -273,42 +270,32 @@ impl<'t> Exports<'t> {
         denotations.iter().all(|denotation| denotation.union == first.union).then(|| first.clone())
     }
 
-    /// Returns the modules whose declaration of `name` is visible through the given used modules.
-    fn declaring_modules<'m>(&self, modules: impl Iterator<Item = &'m str>, name: &str) -> BTreeSet<&'m str>
-    where
-        't: 'm,
-    {
-        let mut declaring_modules = BTreeSet::new();
-        let mut visited = BTreeSet::new();
-        modules.for_each(|module| self.collect_declaring_modules(module, name, &mut visited, &mut declaring_modules));
+    /// Returns the modules whose declaration of `name` is visible through the given used modules. A module that
+    /// declares the name hides the declarations in the modules that it uses.
+    fn declaring_modules(&self, modules: impl Iterator<Item = &'t str>, name: &str) -> BTreeSet<&'t str> {
+        let (mut declaring_modules, mut visited) = (BTreeSet::new(), BTreeSet::new());
+        let mut pending: Vec<&str> = modules.collect();
+        while let Some(module) = pending.pop() {
+            if !visited.insert(module) {
+                continue;
+            }
+            if self.modules.declaration_text(self.resolved, module, name).is_some() {
+                declaring_modules.insert(module);
+            } else {
+                pending.extend(self.resolved.modules_used_by(module));
+            }
+        }
         declaring_modules
     }
 
-    /// Finds the modules whose declaration of the region variable `name` is visible to a user of one module. If that
-    /// module declares the name, it is the only result. Otherwise the search continues in the modules that it uses.
-    fn collect_declaring_modules<'m>(
-        &self,
-        module: &'m str,
-        name: &str,
-        visited: &mut BTreeSet<&'m str>,
-        declaring_modules: &mut BTreeSet<&'m str>,
-    ) where
-        't: 'm,
-    {
-        if !visited.insert(module) {
-            return;
-        }
-        if self.modules.declaration_text(self.resolved, module, name).is_some() {
-            declaring_modules.insert(module);
-            return;
-        }
-        for used_module in self.resolved.modules_used_by(module) {
-            self.collect_declaring_modules(used_module, name, visited, declaring_modules);
-        }
-    }
-
     /// Returns the region that a module's own declaration of `name` denotes.
-    fn declared_region(&mut self, module: &str, name: &str, depth: usize, budget: &mut Budget) -> Option<Denotation> {
+    fn declared_region(
+        &mut self,
+        module: &'t str,
+        name: &str,
+        depth: usize,
+        budget: &mut Budget,
+    ) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
         if let Some(denotation) = self.cache.get(&key) {
             return denotation.clone();
@@ -323,7 +310,7 @@ impl<'t> Exports<'t> {
 
     fn evaluate_declaration(
         &mut self,
-        module: &str,
+        module: &'t str,
         name: &str,
         depth: usize,
         budget: &mut Budget,
