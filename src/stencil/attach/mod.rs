@@ -157,11 +157,13 @@ fn read_comment(
                 whole_span(&text),
                 error.to_string(),
             ));
-        } else if operator.to_string() == "value" && scopes.declares("value", unit, order) {
+        } else if operator.to_string() == "value" {
             // The word is not reserved, so a region variable takes precedence.
             let offset = text.text.to_ascii_lowercase().windows(5).position(|word| word == b"value").unwrap_or(0);
-            specification.region = Region::Variable(SpelledName { text: "value".to_owned(), offset });
-            specification.approximation = Approximation::Exact;
+            let variable = Region::Variable(SpelledName { text: "value".to_owned(), offset });
+            if !scopes.sources(&variable, unit, order).is_empty() {
+                (specification.region, specification.approximation) = (variable, Approximation::Exact);
+            }
         }
     }
     match line {

@@ -1,5 +1,6 @@
 //! Region variables: their declarations, scopes, and export by modules.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
@@ -105,18 +106,12 @@ impl<'t> RegionScopes<'t> {
         order: usize,
         budget: &mut Budget,
     ) -> Result<Denotation, DenoteError> {
-        let imported = self.imported_variables(region, unit, order, budget)?;
-        let regions = &|name: &str| self.local_denotation(name, unit, order).or(imported.get(name)).cloned();
+        let variables = self.variable_regions(region, unit, order, budget)?;
+        let regions = &|name: &str| variables.get(name).map(Cow::as_ref).cloned();
         let constants = &|name: &str| self.constant(name, unit);
         let default_dimensions = access.map_or(&[][..], |access| &access.default_dimensions);
         let pointed = &access.map(ArrayAccess::pointed_components).unwrap_or_default();
         denote(region, rank, &RegionEnvironment { regions, constants, default_dimensions, pointed }, budget)
-    }
-
-    /// Returns whether a region variable with this lower-case name is in scope.
-    pub(super) fn declares(&self, name: &str, unit: Option<UnitId>, order: usize) -> bool {
-        let is_exported = |unit| !self.exports().declaring_modules(self.modules_used(unit), name).is_empty();
-        self.local_declaration(name, unit, order).is_some() || unit.is_some_and(is_exported)
     }
 
     /// Returns the value of a named constant in a unit.
@@ -149,9 +144,9 @@ impl<'t> RegionScopes<'t> {
         }
         budget.ensure(MIN_EXPANSION_STEPS);
         let to_finding = |error: DenoteError| Box::new(denote_finding(self.tree, text, &error));
-        let imported = self.imported_variables(&declaration.region, *unit, *order, budget);
-        let imported = imported.map_err(|error| to_finding(error.into()))?;
-        let regions = &|name: &str| self.local_denotation(name, *unit, *order).or(imported.get(name)).cloned();
+        let variables = self.variable_regions(&declaration.region, *unit, *order, budget);
+        let variables = variables.map_err(|error| to_finding(error.into()))?;
+        let regions = &|name: &str| variables.get(name).map(Cow::as_ref).cloned();
         let constants = &|name: &str| self.constant(name, *unit);
         let environment = RegionEnvironment { regions, constants, ..RegionEnvironment::EMPTY };
         denote_declaration(&declaration.region, MAX_RANK, &environment, budget).map_err(to_finding)
@@ -211,26 +206,23 @@ impl<'t> RegionScopes<'t> {
         self.resolved.used_modules(scope).into_iter().map(|(module, _)| module)
     }
 
-    /// Returns the region of the variable `name`, if the unit or one of its hosts declares it.
-    fn local_denotation(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<&'t Denotation> {
-        Some(&self.regions.declared[self.local_declaration(name, unit, order)?].1)
-    }
-
-    /// Evaluates the variables of a region expression that come from the modules which a unit and its hosts use. The
-    /// keys are in lower case.
-    fn imported_variables(
+    /// Returns the regions of the variables in a region expression, by lower-case name. A variable is omitted unless
+    /// the unit, one of its hosts, or a module that they use declares it.
+    fn variable_regions(
         &self,
         region: &Region,
         unit: Option<UnitId>,
         order: usize,
         budget: &mut Budget,
-    ) -> Result<BTreeMap<String, Denotation>, BudgetExhausted> {
+    ) -> Result<BTreeMap<String, Cow<'t, Denotation>>, BudgetExhausted> {
         let (mut exports, mut variables) = (self.exports(), BTreeMap::new());
         for name in variable_names(region) {
-            if let Some(unit) = unit.filter(|_| self.local_declaration(&name, unit, order).is_none())
+            if let Some(index) = self.local_declaration(&name, unit, order) {
+                variables.insert(name, Cow::Borrowed(&self.regions.declared[index].1));
+            } else if let Some(unit) = unit
                 && let Some(denotation) = exports.exported_region(self.modules_used(unit), &name, 0, budget)
             {
-                variables.insert(name, denotation);
+                variables.insert(name, Cow::Owned(denotation));
             }
         }
         if budget.is_exhausted() { Err(BudgetExhausted) } else { Ok(variables) }
