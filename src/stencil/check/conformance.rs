@@ -61,7 +61,7 @@ impl Violation {
     }
 
     /// Returns the priority of the violation. For each array, only the violation with the lowest number is reported.
-    fn priority(&self) -> u8 {
+    pub(super) fn priority(&self) -> u8 {
         match self {
             Violation::Kind | Violation::Undescribed(..) => 0,
             Violation::Direction { .. } => 1,
@@ -74,17 +74,6 @@ impl Violation {
             Violation::MissingReadOnce => 8,
         }
     }
-}
-
-/// Returns the violation with the highest priority among the claims on one array, and the violated claim. Returns
-/// `None` if all claims hold.
-pub(super) fn first_violation(
-    reads: &ArrayAccess,
-    claims: &[DenotedClaim<'_>],
-    solver: &mut dyn Solver,
-) -> Option<(Violation, usize)> {
-    let violation = |(index, claim)| Some((claim_violation(reads, claim, solver)?, index));
-    claims.iter().enumerate().filter_map(violation).min_by_key(|(violation, _)| violation.priority())
 }
 
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.

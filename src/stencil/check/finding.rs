@@ -36,13 +36,11 @@ pub struct WitnessRecord {
 /// Builds the finding for an array whose reads violate a specification.
 pub(super) fn violation_finding(
     input: CheckInput<'_>,
-    claims: &[DenotedClaim<'_>],
-    index: usize,
+    claim: &DenotedClaim<'_>,
     access: &ArrayAccess,
     violation: &Violation,
     inferred_texts: &[String],
 ) -> Finding {
-    let claim = &claims[index];
     if !matches!(violation, Violation::Undecided(_) | Violation::Undescribed(..))
         && let Some(explanation) = doubt::doubt_about_reads(input, &claim.claim, access, *violation == Violation::Kind)
     {

@@ -365,26 +365,22 @@ impl<'s> Checker<'s, '_> {
         let mut group = self.group_claims(claims, access);
         let remaining_claims: Vec<Claim<'s>> =
             group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
-        let worst_violation = conformance::first_violation(access, &group.consistent, self.solver);
-        self.report_unevaluable(&mut group, access, worst_violation.is_none());
+        let violation = |(index, claim)| Some((index, conformance::claim_violation(access, claim, self.solver)?));
+        let violations: Vec<(usize, Violation)> = group.consistent.iter().enumerate().filter_map(violation).collect();
+        self.report_unevaluable(&mut group, access, violations.is_empty());
         let Some(first) = group.consistent.first() else { return Verdict::Fails };
-        match worst_violation {
+        match violations.iter().min_by_key(|(_, violation)| violation.priority()) {
             None => {
                 group.consistent.iter().for_each(|denoted_claim| self.report_overlong(denoted_claim));
                 self.report_loose_bound(&group, access);
                 self.record_checked(&remaining_claims, false);
                 if group.is_consistent { Verdict::Holds } else { Verdict::Fails }
             }
-            Some((violation, index)) => {
+            Some((index, violation)) => {
                 let inferred_texts = self.inferred_texts(&group, first.claim);
-                let finding = finding::violation_finding(
-                    self.input,
-                    &group.consistent,
-                    index,
-                    access,
-                    &violation,
-                    &inferred_texts,
-                );
+                let violated_claim = &group.consistent[*index];
+                let finding =
+                    finding::violation_finding(self.input, violated_claim, access, violation, &inferred_texts);
                 let verdict = Verdict::from_rule(finding.rule);
                 let edits = if verdict == Verdict::Fails {
                     self.inferred_edits(&group, access, &inferred_texts)
@@ -392,16 +388,11 @@ impl<'s> Checker<'s, '_> {
                     CommentEdits::new()
                 };
                 self.report(finding, &first.claim, edits);
-                let violated = group
-                    .consistent
-                    .iter()
-                    .filter(|claim| conformance::claim_violation(access, claim, self.solver).is_some());
-                let stale = |DenotedClaim { claim, .. }: &DenotedClaim<'_>| {
-                    StaleClaim::new(self.input.scopes.tree, &claim.attached.text, Some(claim.variable))
-                };
-                let stale_claims = violated.map(stale).collect();
                 if let Some(entry) = self.findings.last_mut() {
-                    entry.stale_claims = stale_claims;
+                    let tree = self.input.scopes.tree;
+                    let violated_claims = violations.iter().map(|&(index, _)| group.consistent[index].claim);
+                    let stale = |claim: Claim<'_>| StaleClaim::new(tree, &claim.attached.text, Some(claim.variable));
+                    entry.stale_claims = violated_claims.map(stale).collect();
                 }
                 self.record_checked(&remaining_claims, violation.is_fixable_in_code());
                 verdict
