@@ -48,66 +48,61 @@ pub(super) fn violation_finding(
     }
     let name = &claim.claim.variable.text;
     let specification = &claim.claim.attached.specification;
-    let (rule, message): (&'static Rule, String) = match violation {
-        Violation::Kind => {
-            let (actual, specified_kind) = (kind_with_article(access.kind), specification.kind);
-            let message =
-                format!("The computation is {actual}, but the specification of '{name}' says {specified_kind}");
-            (&rules::KIND_DIFFERS, message)
-        }
-        Violation::RepeatedRead => {
-            (&rules::REPEATED_READ, format!("The same element of '{name}' is read more than once"))
-        }
-        Violation::Region { .. } => {
-            (&rules::REGION_DIFFERS, format!("The reads of '{name}' do not match its specification"))
-        }
-        Violation::Direction { .. } => {
-            (&rules::OTHER_LOOP_VARIABLE, format!("'{name}' is read along different loop variables than specified"))
-        }
-        Violation::FixedIndex { .. } => {
-            (&rules::FIXED_INDEX_DIFFERS, format!("'{name}' is read at a different fixed index than specified"))
-        }
-        Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
-        Violation::Weights(_) => {
-            (&rules::WEIGHTS_DIFFER, format!("The weights of '{name}' do not match its specification"))
-        }
-        Violation::UnknownWeights(obstacle) => {
-            let mut finding = not_checked_finding(input, &claim.claim, &obstacle.to_string());
-            obstacle.span().into_iter().for_each(|span| mark(input, &mut finding, span, "hides the weights", true));
-            finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
-            return finding;
-        }
-        Violation::Undecided(reason) => {
-            (&rules::UNDECIDED, format!("The specification of '{name}' could not be decided: {reason}"))
-        }
-        Violation::MissingReadOnce => (
-            &rules::MISSING_READ_ONCE,
-            format!("No read of '{name}' is repeated, but the specification does not say 'readOnce'"),
-        ),
-    };
-    let mut finding = root_finding(input, claim.claim.computation, rule, message);
+    let new_finding = |rule, message| root_finding(input, claim.claim.computation, rule, message);
+    let mut finding;
     match violation {
-        Violation::Region { not_allowed, not_read } | Violation::FixedIndex { not_allowed, not_read } => {
-            explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
+        Violation::Kind => {
+            let (actual, explanation) = match access.kind {
+                ComputationKind::Stencil => ("a stencil", "The left side has a subscript that varies with the loop"),
+                ComputationKind::Access => ("an access", "The left side has no subscript that varies with the loop"),
+            };
+            let label = format!("says {}", specification.kind);
+            let message = format!("The computation is {actual}, but the specification of '{name}' {label}");
+            finding = new_finding(&rules::KIND_DIFFERS, message);
+            mark_specification(input, &mut finding, &claim.claim, &label);
+            finding.add_remark(explanation);
         }
-        Violation::Direction { dimension } => explain_direction(input, &mut finding, claim, access, *dimension),
         Violation::RepeatedRead => {
+            let message = format!("The same element of '{name}' is read more than once");
+            finding = new_finding(&rules::REPEATED_READ, message);
             mark_specification(input, &mut finding, &claim.claim, "says that nothing is read twice");
             mark_repeated(input, &mut finding, access);
         }
-        Violation::Kind => {
-            mark_specification(input, &mut finding, &claim.claim, &format!("says {}", specification.kind));
-            finding.add_remark(kind_explanation(access.kind));
+        Violation::Region { not_allowed, not_read } => {
+            let message = format!("The reads of '{name}' do not match its specification");
+            finding = new_finding(&rules::REGION_DIFFERS, message);
+            explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
         }
-        Violation::MissingReadOnce => {
-            mark_specification(input, &mut finding, &claim.claim, "says that some element is read twice");
+        Violation::Direction { dimension } => {
+            let message = format!("'{name}' is read along different loop variables than specified");
+            finding = new_finding(&rules::OTHER_LOOP_VARIABLE, message);
+            explain_direction(input, &mut finding, claim, access, *dimension);
         }
+        Violation::FixedIndex { not_allowed, not_read } => {
+            let message = format!("'{name}' is read at a different fixed index than specified");
+            finding = new_finding(&rules::FIXED_INDEX_DIFFERS, message);
+            explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
+        }
+        Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
         Violation::Weights(mismatch) => {
+            let message = format!("The weights of '{name}' do not match its specification");
+            finding = new_finding(&rules::WEIGHTS_DIFFER, message);
             mark_specification(input, &mut finding, &claim.claim, "specifies the weights");
             weights::explain(&mut finding, specification.operator(), mismatch);
         }
-        Violation::Undecided(_) | Violation::Undescribed(..) | Violation::UnknownWeights(_) => {
-            mark_specification(input, &mut finding, &claim.claim, "not verified")
+        Violation::UnknownWeights(obstacle) => {
+            finding = not_checked_finding(input, &claim.claim, &obstacle.to_string());
+            obstacle.span().into_iter().for_each(|span| mark(input, &mut finding, span, "hides the weights", true));
+        }
+        Violation::Undecided(reason) => {
+            let message = format!("The specification of '{name}' could not be decided: {reason}");
+            finding = new_finding(&rules::UNDECIDED, message);
+            mark_specification(input, &mut finding, &claim.claim, "not verified");
+        }
+        Violation::MissingReadOnce => {
+            let message = format!("No read of '{name}' is repeated, but the specification does not say 'readOnce'");
+            finding = new_finding(&rules::MISSING_READ_ONCE, message);
+            mark_specification(input, &mut finding, &claim.claim, "says that some element is read twice");
         }
     }
     finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
@@ -117,21 +112,6 @@ pub(super) fn violation_finding(
 /// Returns a finding on the root assignment of a computation.
 fn root_finding(input: CheckInput<'_>, computation: &Computation, rule: &'static Rule, message: String) -> Finding {
     finding(input.scopes.tree, rule, input.statement_span(computation.statement), message)
-}
-
-/// Returns "a stencil" or "an access", for use in a message.
-fn kind_with_article(kind: ComputationKind) -> &'static str {
-    match kind {
-        ComputationKind::Stencil => "a stencil",
-        ComputationKind::Access => "an access",
-    }
-}
-
-fn kind_explanation(kind: ComputationKind) -> &'static str {
-    match kind {
-        ComputationKind::Stencil => "The left side has a subscript that varies with the loop",
-        ComputationKind::Access => "The left side has no subscript that varies with the loop",
-    }
 }
 
 fn mark_specification(input: CheckInput<'_>, finding: &mut Finding, claim: &Claim<'_>, label: &str) {
