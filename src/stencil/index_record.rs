@@ -56,14 +56,12 @@ pub(super) enum RangeRecord {
 
 /// Converts the indices of a read to JSON records, one per dimension.
 pub(super) fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecord> {
-    let record = |(dimension, code): (usize, &Option<i64>)| {
-        code.map_or(IndexRecord::Any(()), |code| index_record(dimension, code, names))
-    };
-    offsets.iter().enumerate().map(record).collect()
+    offsets.iter().enumerate().map(|(dimension, &code)| index_record(dimension, code, names)).collect()
 }
 
 /// Decodes an index to its JSON record. `dimension` counts from 0.
-pub(super) fn index_record(dimension: usize, code: i64, names: &ConstantNames) -> IndexRecord {
+fn index_record(dimension: usize, code: Option<i64>, names: &ConstantNames) -> IndexRecord {
+    let Some(code) = code else { return IndexRecord::Any(()) };
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(Direction::Usual, offset) => IndexRecord::Offset(offset),
         DecodedIndex::Offset(Direction::Along(target_dimension), offset) => {

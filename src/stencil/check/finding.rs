@@ -12,7 +12,7 @@ use super::sets::{self, ComparedSets};
 use super::{doubt, notation, weights};
 use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
 use crate::computations::{ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, Reason, RelativeRead};
-use crate::index_record::{IndexRecord, index_record};
+use crate::index_record::{IndexRecord, index_records};
 use crate::infer::Approximation;
 use crate::rules;
 use crate::spec::{ComputationKind, SpelledName};
@@ -147,10 +147,8 @@ fn explain_region(
         Approximation::Exact if not_allowed.is_none() => "requires",
         Approximation::Exact | Approximation::AtMost => "allows",
     };
-    let indices = |witness: &[i64]| {
-        let codes = witness.iter().enumerate();
-        codes.map(|(dimension, &code)| index_record(dimension, code, &names)).collect()
-    };
+    let offsets = |witness: &[i64]| witness.iter().copied().map(Some).collect::<Offsets>();
+    let indices = |witness: &[i64]| index_records(&offsets(witness), &names);
     let reference =
         |witness: &[i64]| notation::reference_text_at(input, left, access, &names, witness).unwrap_or_default();
     if let Some(witness) = not_allowed {
@@ -163,7 +161,7 @@ fn explain_region(
     if let Some(witness) = not_read {
         let reference = reference(witness);
         let in_source = if reference.is_empty() { String::new() } else { format!(", that is '{reference}'") };
-        let unread_text = notation::read_text(&names, &witness.iter().copied().map(Some).collect::<Offsets>());
+        let unread_text = notation::read_text(&names, &offsets(witness));
         finding.add_remark(format!("Specified but never read: {unread_text}{in_source}"));
         finding.add_record(DataRecord::WITNESS, &WitnessRecord { offset: indices(witness), is_read: false, reference });
     }
