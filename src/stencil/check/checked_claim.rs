@@ -31,7 +31,7 @@ pub fn check_specification_claims<'s>(
 ) -> Vec<CheckedClaim<'s>> {
     let mut is_satisfied = |claim: Claim<'s>| {
         let Ok(access) = claim.array.access else { return false };
-        let Ok(denoted_claim) = claim::denote(input, claim, budget) else { return false };
+        let Ok(denoted_claim) = claim::denote(input, claim, access, budget) else { return false };
         conformance::claim_violation(access, &denoted_claim, solver).is_none()
     };
     let check_variable = |variable| match locate_claim(input, number, attachment, variable) {

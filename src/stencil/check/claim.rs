@@ -74,7 +74,7 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
     computation.arrays.iter().enumerate().map(|(index, array)| ComputationArray { index, access: array.as_ref() })
 }
 
-/// Evaluates the region of a claim for the claim's array. All claims of a file share the budget.
+/// Evaluates the region of a claim for the reads of its array. All claims of a file share the budget.
 ///
 /// # Errors
 ///
@@ -82,14 +82,11 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
 pub(super) fn denote<'s>(
     input: CheckInput<'s>,
     claim: Claim<'s>,
+    access: &ArrayAccess,
     budget: &mut Budget,
 ) -> Result<DenotedClaim<'s>, Box<Finding>> {
     budget.ensure(MIN_EXPANSION_STEPS);
-    let rank = match claim.array.access {
-        Ok(access) => access.default_dimensions.len(),
-        Err(undescribed) => undescribed.classified.first().map_or(0, |read| read.coordinates.len()),
-    };
-    match evaluate_region(input, claim.attached, rank, claim.array.access.ok(), budget) {
+    match evaluate_region(input, claim.attached, access.default_dimensions.len(), Some(access), budget) {
         Ok(denotation) => Ok(DenotedClaim { claim, denotation }),
         Err(error) => Err(Box::new(denote_finding(input.scopes.tree, &claim.attached.text, &error))),
     }

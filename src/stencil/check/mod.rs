@@ -428,7 +428,7 @@ impl<'s> Checker<'s, '_> {
         let mut group =
             ClaimGroup { consistent: Vec::new(), clashing: Vec::new(), unevaluable: Vec::new(), is_consistent: true };
         for claim in claims {
-            let denoted_claim = match claim::denote(self.input, claim, &mut self.expansion_budget) {
+            let denoted_claim = match claim::denote(self.input, claim, reads, &mut self.expansion_budget) {
                 Ok(denoted_claim) => denoted_claim,
                 Err(finding) => {
                     group.is_consistent = false;
