@@ -1,6 +1,6 @@
 //! Finds duplicate and contradictory claims on one array among the specifications above one statement.
 
-use camfort_diagnostics::{Finding, Location, Mark};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_solve::{Answer, Comparison, Solver, compare};
 use camfort_source::limits;
 
@@ -28,51 +28,48 @@ pub(super) fn find_clash(
         .enumerate()
         .take_while(|&(index, _)| !limits::reached!(MAX_COMPARED_CLAIMS, index == MAX_COMPARED_CLAIMS));
     compared_claims.find_map(|(index, earlier_claim)| {
-        let (rule, message) = match clash_between(earlier_claim, claim, solver)? {
-            Clash::Repetition => (&rules::DUPLICATE_SPECIFICATION, "is specified twice, in the same way"),
-            Clash::Contradiction(message) => (&rules::CONTRADICTORY_SPECIFICATIONS, message),
-        };
+        let (rule, message) = clash_between(earlier_claim, claim, solver)?;
         let tree = input.scopes.tree;
         let variable = claim.claim.variable;
         let span = name_span(&claim.claim.attached.text, variable);
         let mut finding = finding(tree, rule, span, format!("'{}' {message}", variable.text));
         let location = Location::from_span(&tree.source.texts, whole_span(&earlier_claim.claim.attached.text));
-        finding.marks.push(Mark { location, label: "first specified here".to_owned(), is_primary: false });
+        finding.cite(location, "first specified here");
         Some((finding, index))
     })
 }
 
-enum Clash {
-    Repetition,
-    Contradiction(&'static str),
-}
+/// The rule that two claims violate, and the message after the name of their array.
+type Clash = (&'static Rule, &'static str);
 
 fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Clash> {
     use Approximation::{AtLeast, AtMost, Exact};
+    let repetition = (&rules::DUPLICATE_SPECIFICATION, "is specified twice, in the same way");
+    let contradiction = |message| (&rules::CONTRADICTORY_SPECIFICATIONS, message);
     let (earlier, later) = (&first.claim.attached.specification, &second.claim.attached.specification);
     if earlier.kind != later.kind {
-        return Some(Clash::Contradiction("is specified as a stencil and as an access"));
+        return Some(contradiction("is specified as a stencil and as an access"));
     }
     if earlier.operator().or(later.operator()).is_some() {
-        return (earlier.operator() == later.operator()).then_some(Clash::Repetition);
+        return (earlier.operator() == later.operator()).then_some(repetition);
     }
     if earlier.read_once != later.read_once {
-        return Some(Clash::Contradiction("is specified with and without 'readOnce'"));
+        return Some(contradiction("is specified with and without 'readOnce'"));
     }
     let (left, right) = (first.denotation.union.to_index(), second.denotation.union.to_index());
     let (subset, superset) = match (earlier.approximation, later.approximation) {
         (Exact, Exact) | (AtLeast, AtLeast) | (AtMost, AtMost) => {
             return match compare(solver, &left, &right) {
-                Comparison::Same => Some(Clash::Repetition),
+                Comparison::Same => Some(repetition),
                 Comparison::Undecided(_) => None,
                 // Two bounds on the same side can both hold.
                 _ if earlier.approximation != Exact => None,
-                _ => Some(Clash::Contradiction("is specified twice, in different ways")),
+                _ => Some(contradiction("is specified twice, in different ways")),
             };
         }
         (AtLeast, _) | (Exact, AtMost) => (&left, &right),
         (AtMost, _) | (Exact, AtLeast) => (&right, &left),
     };
     let is_inside = !matches!(solver.difference(subset, superset), Answer::Witness(_));
-    (!is_inside).then_some(Clash::Contradiction("has an 'atLeast' region that is not contained in its 'atMost' region"))
+    (!is_inside).then_some(contradiction("has an 'atLeast' region that is not contained in its 'atMost' region"))
 }
