@@ -87,7 +87,7 @@ pub struct AssistedComputation {
 }
 
 /// An array that a computation reads.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct AssistedArray {
     /// The array's name as spelt in the first read.
     pub name: String,
@@ -290,11 +290,8 @@ fn arrays(
         }
         Err(undescribed) => AssistedArray {
             name: undescribed.spelling.clone(),
-            reads: Vec::new(),
-            read_once: false,
-            specifications: Vec::new(),
-            weights: Vec::new(),
             reason: Some(undescribed.reason.explanation()),
+            ..AssistedArray::default()
         },
     };
     computation.arrays.iter().map(describe).collect()

@@ -10,7 +10,7 @@ use super::verdict::StaleClaim;
 use crate::spec::Region;
 
 /// The edits to one specification.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct CommentEdit {
     /// The arrays to remove from the comment, identified by the offsets of their names in its text.
     pub removed_arrays: BTreeSet<usize>,
@@ -25,10 +25,7 @@ pub(super) struct CommentEdit {
 impl CommentEdit {
     /// Returns whether the edit leaves the comment unchanged.
     pub(super) fn is_empty(&self) -> bool {
-        self.removed_arrays.is_empty()
-            && self.added_specifications.is_empty()
-            && self.region.is_none()
-            && self.obsolete_keywords.is_empty()
+        *self == CommentEdit::default()
     }
 
     /// Adds the edits that another finding proposes for the same comment.
