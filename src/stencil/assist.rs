@@ -212,10 +212,9 @@ impl Assist {
 
     /// Returns the mentions of region variables in the input file, without analysing its computations.
     pub fn regions(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Vec<RegionMention> {
-        let file = self.stencils.read_comments(view, context);
-        let scopes = file.scopes();
-        let input = file.check_input(&scopes);
-        region_mentions(&scopes, input.specifications)
+        let (tree, resolved, modules) = (view.tree(), view.names(), self.stencils.module_regions(context.project));
+        let specifications = attach::find_specifications(tree, resolved, modules);
+        region_mentions(&RegionScopes { tree, resolved, modules, regions: &specifications.regions }, &specifications)
     }
 }
 

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use camfort_diagnostics::{Levels, Registry};
 use camfort_project::analysis::Context;
-use camfort_project::workspace::{FileView, PerFile, SummaryLookup};
+use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 use camfort_source::SourceText;
 
@@ -157,8 +157,17 @@ impl Stencils {
             (self.options.paper, !matches!(depth, AnalysisDepth::Lines | AnalysisDepth::Specified));
         let is_analysed = needs_all_units || !attach::specified_spans(view.tree()).is_empty();
         let analysed_view = if is_analysed && !paper_mode { view.in_any_build() } else { view.clone() };
-        let mut file = self.read_comments_as(view, analysed_view.clone(), context);
-        file.depth = depth;
+        let modules = self.module_regions(context.project);
+        let mut file = StencilFile {
+            configured_view: view,
+            view: analysed_view.clone(),
+            modules,
+            specifications: attach::find_specifications(analysed_view.tree(), analysed_view.names(), modules),
+            computations: Vec::new(),
+            inference: Inference::default(),
+            paper: paper_mode,
+            depth,
+        };
         if !is_analysed {
             return file;
         }
@@ -200,36 +209,9 @@ impl Stencils {
         file
     }
 
-    /// Finds the specification comments of a file, without analysing its computations.
-    pub fn read_comments<'v>(
-        &'v self,
-        view: &'v FileView<'v>,
-        context: &'v Context<'_, FileReadSummaries>,
-    ) -> StencilFile<'v> {
-        self.read_comments_as(view, view.clone(), context)
-    }
-
-    /// Finds the specification comments in `view`, which is a reading of `configured_view`.
-    fn read_comments_as<'v>(
-        &'v self,
-        configured_view: &'v FileView<'v>,
-        view: FileView<'v>,
-        context: &'v Context<'_, FileReadSummaries>,
-    ) -> StencilFile<'v> {
-        let modules = ModuleRegions::new(context.project, &self.regions);
-        let specifications = attach::find_specifications(view.tree(), view.names(), modules);
-        let (computations, inference) = (Vec::new(), Inference::default());
-        let paper = self.options.paper;
-        StencilFile {
-            configured_view,
-            view,
-            modules,
-            specifications,
-            computations,
-            inference,
-            paper,
-            depth: AnalysisDepth::Lines,
-        }
+    /// Returns the lookup of the region variables in the modules of a project.
+    pub(crate) fn module_regions<'p>(&'p self, project: &'p Project) -> ModuleRegions<'p> {
+        ModuleRegions::new(project, &self.regions)
     }
 
     /// Returns whether `path` is an included file, and the comment in a line of it is compiled in any configuration of
