@@ -15,7 +15,7 @@ use super::check::{
     self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch, describe_as_specified,
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, SummaryLibrary};
-use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
+use super::infer::{self, DraftCache, Inference};
 use super::rules;
 use super::spec::CommentLayout;
 
@@ -65,14 +65,6 @@ impl StencilOptions {
     /// Returns the way in which specifications are arranged in the comment lines of a file.
     pub fn layout(&self, text: &SourceText) -> CommentLayout {
         CommentLayout::new(text, self.line_length, self.paper)
-    }
-
-    fn inference_options(&self) -> InferenceOptions {
-        InferenceOptions {
-            language: Language { paper: self.paper, fixed: self.fixed },
-            nontrivial: self.nontrivial,
-            lists_reads: self.lists_reads,
-        }
     }
 }
 
@@ -195,8 +187,7 @@ impl Stencils {
         };
         file.computations.iter_mut().for_each(withdraw_build_dependent);
         if matches!(depth, AnalysisDepth::StencilInference | AnalysisDepth::Inference) {
-            let options = self.options.inference_options();
-            file.inference = infer::infer(file.view.tree(), &file.computations, options, &self.drafts);
+            file.inference = infer::infer(file.view.tree(), &file.computations, &self.options, &self.drafts);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()));
         let mut changed_indices = BTreeSet::new();

@@ -9,9 +9,10 @@ use std::path::{Path, PathBuf};
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::StencilOptions;
 use camfort_stencil::computations::{NoLibrary, loop_computations};
 use camfort_stencil::infer::Reason;
-use camfort_stencil::infer::{DraftCache, InferenceOptions, infer};
+use camfort_stencil::infer::{DraftCache, infer};
 use camfort_survey::render::tables::{StudyTables, TableTotal};
 use camfort_survey::{
     Action, ArrayRow, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass,
@@ -161,7 +162,7 @@ fn the_survey_agrees_with_inference() {
         // The survey has only DO variables and sections as origins.
         let array_computations = loop_computations(view.tree(), view.names(), false, &NoLibrary);
         let inferred =
-            infer(view.tree(), &array_computations, InferenceOptions::default(), &DraftCache::default()).computations;
+            infer(view.tree(), &array_computations, &StencilOptions::default(), &DraftCache::default()).computations;
         let survey = analyse::<Survey>(&view, SurveyOptions::default());
         let roots: Vec<&Assignment> = survey.assignments.iter().filter(|assignment| assignment.is_root).collect();
         assert_eq!(roots.len(), inferred.len(), "{}", path.display());

@@ -17,23 +17,13 @@ use super::{
     BoundarySubscript, Inference, InferredComputation, InferredOperator, InferredSpecification, ListedRead, Reason,
     UnspecifiedArray, operator_of,
 };
+use crate::StencilOptions;
 use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray, specifiable_offsets,
     to_paper_model,
 };
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Specification, union_to_region, union_to_short_region};
-
-/// The options of inference.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct InferenceOptions {
-    /// The features of the specification language that inferred specifications may use.
-    pub language: Language,
-    /// Whether to omit specifications that consist only of `pointed`.
-    pub nontrivial: bool,
-    /// Whether to list the reads of every computation.
-    pub lists_reads: bool,
-}
 
 /// The features of the specification language that inferred specifications may use.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -45,14 +35,14 @@ pub struct Language {
 }
 
 /// Infers the specifications of all computations of a file.
-pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, cache: &DraftCache) -> Inference {
+pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions, cache: &DraftCache) -> Inference {
     let parts: BTreeSet<_> =
-        computations.iter().filter(|_| !options.language.paper).flat_map(Computation::distant_parts).collect();
+        computations.iter().filter(|_| !options.paper).flat_map(Computation::distant_parts).collect();
     let is_wanted = |computation: &&Computation| {
         computation.is_root || computation.is_assignment && parts.contains(&computation.statement)
     };
     let roots = computations.iter().filter(is_wanted);
-    let insertion_points = InsertionPoints::new(tree, computations.iter(), options.language.paper);
+    let insertion_points = InsertionPoints::new(tree, computations.iter(), options.paper);
     Inference {
         computations: roots.map(|root| infer_computation(tree, root, &insertion_points, options, cache)).collect(),
     }
@@ -195,7 +185,7 @@ fn infer_computation(
     tree: &Tree,
     computation: &Computation,
     points: &InsertionPoints<'_>,
-    options: InferenceOptions,
+    options: &StencilOptions,
     cache: &DraftCache,
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
@@ -221,7 +211,7 @@ fn infer_computation(
         parts: parts(tree, computation),
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
-    let mut lines = Vec::new();
+    let (mut lines, language) = (Vec::new(), Language { paper: options.paper, fixed: options.fixed });
     let arrays = computation.arrays.iter().enumerate();
     for (index, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
         let access = match array {
@@ -235,7 +225,7 @@ fn infer_computation(
         if access.kind == ComputationKind::Stencil {
             inferred.kind = access.kind;
         }
-        let drafts = cache.drafts(ReadPattern::for_array(computation, index, access, options.language));
+        let drafts = cache.drafts(ReadPattern::for_array(computation, index, access, language));
         let obstacle = points.obstacle(computation, &access.spelling);
         let variable = || access.spelling.clone();
         if let Some(reason) = obstacle {
@@ -250,7 +240,7 @@ fn infer_computation(
             let boundary_subscript =
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
             inferred.boundary_subscripts.extend(boundary_subscript);
-            lines.extend(array_lines(computation, index, access, &drafts, options.language));
+            lines.extend(array_lines(computation, index, access, &drafts, language));
         }
     }
     lines.retain(|line| !(options.nontrivial && line.is_trivial()));

@@ -18,7 +18,7 @@ mod selection;
 mod tests;
 
 pub use analysis::{Infer, InferOptions, RequestedArrays};
-pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, specifications_of, subscript_scheme};
+pub use convert::{DraftCache, Language, infer, regions_of, specifications_of, subscript_scheme};
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;
 pub use insertions::{CommentStyle, CoveredArrays, without_covered};

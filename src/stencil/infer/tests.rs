@@ -9,6 +9,7 @@ use proptest::prelude::*;
 use proptest::test_runner::FileFailurePersistence;
 
 use super::*;
+use crate::StencilOptions;
 use crate::computations::{Request, computations};
 use crate::spec::{RegionEnvironment, SpecificationLine, denote, parse};
 
@@ -29,7 +30,7 @@ fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
     let mut inference = infer(
         view.tree(),
         &array_computations,
-        InferenceOptions { language, ..InferenceOptions::default() },
+        &StencilOptions { paper: language.paper, fixed: language.fixed, ..StencilOptions::default() },
         &DraftCache::default(),
     );
     assert_eq!(inference.computations.len(), 1, "{text}");
