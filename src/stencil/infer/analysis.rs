@@ -51,10 +51,7 @@ fn view_key(view: &FileView<'_>) -> ViewKey {
 #[derive(Debug)]
 pub struct Infer {
     stencils: Stencils,
-    filter: InferenceFilter,
-    neighbours_only: bool,
-    omits_pointwise: bool,
-    requested_arrays: RequestedArrays,
+    options: InferOptions,
     inclusions: PerFile<Vec<Inclusion>>,
     /// The results that were computed for `inclusions`, until the analysis of their own file takes them.
     early_results: Mutex<FxHashMap<ViewKey, Traced<(Inference, CheckedFile)>>>,
@@ -71,20 +68,10 @@ impl Analysis for Infer {
     type Summary = FileReadSummaries;
     type Outcome = InferOutcome;
 
-    fn new(options: InferOptions) -> Self {
-        let InferOptions { stencils, filter, neighbours_only, omits_pointwise, requested_arrays } = options;
-        let omits_pointwise = omits_pointwise && neighbours_only && requested_arrays.is_empty();
+    fn new(mut options: InferOptions) -> Self {
+        options.omits_pointwise &= options.neighbours_only && options.requested_arrays.is_empty();
         let (inclusions, early_results, annotated_units) = Default::default();
-        Infer {
-            stencils: Stencils::new(stencils),
-            filter,
-            neighbours_only,
-            omits_pointwise,
-            requested_arrays,
-            inclusions,
-            early_results,
-            annotated_units,
-        }
+        Infer { stencils: Stencils::new(options.stencils.clone()), options, inclusions, early_results, annotated_units }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -96,7 +83,7 @@ impl Analysis for Infer {
         let (mut inference, mut checked_file) =
             early_result.map_or_else(|| self.infer_and_check(view, context), Traced::into_inner);
         let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
-        self.filter.apply(view.texts(), &mut inference);
+        self.options.filter.apply(view.texts(), &mut inference);
         let style = CommentStyle::new(view.tree(), &self.stencils.options);
         let insertions = if checked_file.violated_rules.is_empty() {
             style.insertions(view.tree(), &inference.computations, &checked_file.covered)
@@ -138,11 +125,11 @@ impl Infer {
             (self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None), file)
         };
         // The explanation of a failure draws on all computations.
-        let quick_result = self.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
+        let quick_result = self.options.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
-        let inference = if self.neighbours_only {
+        let inference = if self.options.neighbours_only {
             self.selected(view, file.inference, &checked_file)
         } else {
             file.inference.roots()
@@ -166,10 +153,10 @@ impl Infer {
 
     /// Returns the specifications of the statements that read a neighbour, and of the requested arrays.
     fn selected(&self, view: &FileView<'_>, inference: Inference, checked_file: &CheckedFile) -> Inference {
-        let (tree, texts) = (view.tree(), view.texts());
-        let requests = |path: &Path| self.requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
+        let (tree, texts, requested_arrays) = (view.tree(), view.texts(), &self.options.requested_arrays);
+        let requests = |path: &Path| requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
         let requests: Vec<_> =
-            texts.all().iter().filter(|_| !self.requested_arrays.is_empty()).map(|text| requests(&text.path)).collect();
+            texts.all().iter().filter(|_| !requested_arrays.is_empty()).map(|text| requests(&text.path)).collect();
         let is_requested = |statement: StatementId, name: &str| {
             let span = tree.statements[statement].span;
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
@@ -268,7 +255,7 @@ impl Infer {
         agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
         let mut included_files =
             own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
-        if self.filter != InferenceFilter::default() {
+        if self.options.filter != InferenceFilter::default() {
             included_files.clear();
         }
         included_files
