@@ -83,7 +83,17 @@ impl ReadPattern {
     /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
     fn regions(&self) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
         let language = if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
-        regions_to_write(infer_regions(&self.reads, language))
+        match infer_regions(&self.reads, language) {
+            InferredRegions::Exact(region) => vec![(Approximation::Exact, region)],
+            InferredRegions::Bounds { at_least, at_most } => {
+                let lower = at_least.map(|region| (Approximation::AtLeast, region));
+                // An upper bound that allows every offset says nothing.
+                let says_something = !at_most.schemes().iter().any(Scheme::is_unconstrained);
+                let upper = says_something.then_some((Approximation::AtMost, at_most));
+                lower.into_iter().chain(upper).collect()
+            }
+            InferredRegions::Nothing => Vec::new(),
+        }
     }
 
     /// Returns the specification, without arrays, for each inferred region. An entry is `None` if the specification
@@ -265,21 +275,6 @@ pub fn subscript_scheme(offsets: &Offsets) -> SubscriptScheme {
 /// Returns the regions of one array: one exact region, one or two bounds, or nothing.
 pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
     ReadPattern::new(access, language).regions()
-}
-
-/// Selects the inferred regions to write, each marked as exact, `atMost` or `atLeast`.
-fn regions_to_write(regions: InferredRegions) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
-    match regions {
-        InferredRegions::Exact(region) => vec![(Approximation::Exact, region)],
-        InferredRegions::Bounds { at_least, at_most } => {
-            let lower = at_least.map(|region| (Approximation::AtLeast, region));
-            // An upper bound that allows every offset says nothing.
-            let says_something = !at_most.schemes().iter().any(Scheme::is_unconstrained);
-            let upper = says_something.then_some((Approximation::AtMost, at_most));
-            lower.into_iter().chain(upper).collect()
-        }
-        InferredRegions::Nothing => Vec::new(),
-    }
 }
 
 /// Returns the inferred specifications of the array at a position in a computation, one per line.

@@ -227,6 +227,11 @@ impl<'i> ComputationRecord<'i> {
             .boundary_subscripts
             .iter()
             .map(|BoundarySubscript { variable, span }| BorderRecord { variable, span: SpanRecord::new(texts, *span) });
+        let reads = reads.iter().map(|ListedRead { variable, span, indices }| ReadRecord {
+            variable,
+            span: SpanRecord::new(texts, *span),
+            indices,
+        });
         ComputationRecord {
             path: path_text(&texts.root().path),
             span: SpanRecord::new(texts, *span),
@@ -235,15 +240,8 @@ impl<'i> ComputationRecord<'i> {
             specifications: specifications.collect(),
             unspecified: unspecified.collect(),
             borders: borders.collect(),
-            reads: reads.iter().map(|read| ReadRecord::new(texts, read)).collect(),
+            reads: reads.collect(),
         }
-    }
-}
-
-impl<'i> ReadRecord<'i> {
-    fn new(texts: &SourceTexts, read: &'i ListedRead) -> Self {
-        let ListedRead { variable, span, indices } = read;
-        ReadRecord { variable, span: SpanRecord::new(texts, *span), indices }
     }
 }
 
