@@ -11,6 +11,7 @@ use camfort_semantics::names::{Resolved, SymbolKind};
 use camfort_source::{Span, limits};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
+use super::AttachedSpecification;
 use super::position::{comment_texts, denote_finding, finding, name_span, statement_below, unit_at};
 use crate::computations::ArrayAccess;
 use crate::rules;
@@ -152,15 +153,9 @@ impl<'t> RegionScopes<'t> {
         denote_declaration(&declaration.region, MAX_RANK, &environment, budget).map_err(to_finding)
     }
 
-    /// Returns the region variables of this file that are neither used nor exported. `regions` yields the region
-    /// expression of each specification, with its program unit and the number of specification comments before it.
-    pub fn unused_variables<'r>(
-        &self,
-        regions: impl Iterator<Item = (&'r Region, Option<UnitId>, usize)>,
-    ) -> Vec<&'t DeclaredRegion>
-    where
-        't: 'r,
-    {
+    /// Returns the region variables of this file that are not exported, and that no specification or declaration uses.
+    pub fn unused_variables(&self, attached: &[AttachedSpecification]) -> Vec<&'t DeclaredRegion> {
+        let regions = attached.iter().map(|attached| (&attached.specification.region, attached.unit, attached.order));
         let declarations: &'t [(DeclaredRegion, Denotation)] = self.regions.all();
         let declared_regions =
             declarations.iter().map(|(region, _)| (&region.declaration.region, region.unit, region.order));

@@ -5,7 +5,6 @@ use std::path::Path;
 use camfort_project::workspace::{Project, SourceOptions};
 
 use super::*;
-use crate::spec::Region;
 
 /// Calls `inspect` with the specifications in a Fortran source text and the scopes of their region variables.
 fn with_scopes<T>(file: &str, text: &str, inspect: impl FnOnce(&Specifications, &RegionScopes<'_>) -> T) -> T {
@@ -149,13 +148,8 @@ end module
         // It is unknown before its declaration.
         let (region_q, _) = &result.regions.all()[2];
         assert!(!is_known("q", in_s, region_q.order));
-        let regions: Vec<(&Region, _, _)> = result
-            .attached
-            .iter()
-            .map(|attached| (&attached.specification.region, attached.unit, attached.order))
-            .collect();
         let unused_names: Vec<&str> = scopes
-            .unused_variables(regions.into_iter())
+            .unused_variables(&result.attached)
             .iter()
             .map(|region| region.declaration.name.text.as_str())
             .collect();

@@ -42,9 +42,7 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
             },
         ));
     }
-    let attachments = input.specifications.attached.iter();
-    let regions = attachments.map(|attachment| (&attachment.specification.region, attachment.unit, attachment.order));
-    for declaration in input.scopes.unused_variables(regions) {
+    for declaration in input.scopes.unused_variables(&input.specifications.attached) {
         let message = format!("Region variable '{}' is never used", declaration.declaration.name.text);
         let unused_finding = finding(tree, &rules::UNUSED_REGION_VARIABLE, declaration.name_span(), message);
         findings.push(AttributedFinding::unattached(unused_finding));
