@@ -57,11 +57,6 @@ impl Denotation {
     fn size(&self) -> usize {
         self.count() * self.union.rank()
     }
-
-    /// Returns the name of a fixed index, given its dimension (from 1) and its encoding.
-    pub fn index_name(&self, dimension: usize, code: i64) -> Option<String> {
-        self.names.get(&(dimension, code)).cloned()
-    }
 }
 
 /// The information that is needed to evaluate a region expression: the values of its names, and the default loop
@@ -258,7 +253,8 @@ fn distinct_products(mut products: Vec<IntervalScheme>) -> Result<Vec<IntervalSc
 pub fn shorter_region(denotation: &Denotation) -> Option<Region> {
     let cover = shortest_cover(Some(&denotation.union).filter(|_| denotation.product_count > 1)?)?;
     let is_shorter = (cover.schemes().len() as u64) < denotation.product_count;
-    is_shorter.then(|| union_to_region(&cover, &|dimension, code| denotation.index_name(dimension, code))).flatten()
+    let index_name = |dimension, code| denotation.names.get(&(dimension, code)).cloned();
+    is_shorter.then(|| union_to_region(&cover, &index_name)).flatten()
 }
 
 fn denote_constant(
