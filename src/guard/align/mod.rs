@@ -18,24 +18,6 @@ use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text, unqualified_name,
 };
 
-/// One use of an array, with its statement and program unit.
-#[derive(Clone, Copy)]
-pub(super) struct UseSite<'s> {
-    pub unit: &'s UnitSnapshot,
-    pub statement: usize,
-    pub use_index: usize,
-}
-
-impl<'s> UseSite<'s> {
-    pub(super) fn statement(self) -> &'s StatementSnapshot {
-        &self.unit.statements[self.statement]
-    }
-
-    pub(super) fn array_use(self) -> &'s ArrayUse {
-        &self.statement().uses[self.use_index]
-    }
-}
-
 /// For each statement in the new version of a program unit, the corresponding statement in the old version.
 pub(super) enum StatementPairs {
     /// No statement was added or removed, so the indices are equal.
@@ -213,9 +195,9 @@ impl<'s> AlignedVersions<'s> {
             if self.renamings.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
                 continue;
             }
-            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |old_site, new_site| {
-                if old_site.array_use().subscripts != new_site.array_use().subscripts {
-                    moved_arrays.insert(&*new_site.array_use().array);
+            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |old, new| {
+                if old.subscripts != new.subscripts {
+                    moved_arrays.insert(&*new.array);
                 }
             });
         }
@@ -227,12 +209,12 @@ impl<'s> AlignedVersions<'s> {
     pub(super) fn matched_uses(
         &self,
         is_wanted: &dyn Fn(&str) -> bool,
-    ) -> FxHashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
-        let mut uses: FxHashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = FxHashMap::default();
+    ) -> FxHashMap<&'s str, Vec<(&'s ArrayUse, &'s ArrayUse)>> {
+        let mut uses: FxHashMap<&str, Vec<_>> = FxHashMap::default();
         for matched_unit in self.matched_units() {
-            self.visit_uses(matched_unit, is_wanted, &mut |old_site, new_site| {
-                if is_wanted(&new_site.array_use().array) {
-                    uses.entry(&*new_site.array_use().array).or_default().push((old_site, new_site));
+            self.visit_uses(matched_unit, is_wanted, &mut |old, new| {
+                if is_wanted(&new.array) {
+                    uses.entry(&*new.array).or_default().push((old, new));
                 }
             });
         }
@@ -251,15 +233,14 @@ impl<'s> AlignedVersions<'s> {
         &self,
         (unit, old_unit, pairs): MatchedUnit<'_, 's>,
         is_wanted: &dyn Fn(&str) -> bool,
-        visit: &mut dyn FnMut(UseSite<'s>, UseSite<'s>),
+        visit: &mut dyn FnMut(&'s ArrayUse, &'s ArrayUse),
     ) {
         for (new_index, new) in unit.statements.iter().enumerate() {
             let uses_wanted_array = || new.uses.iter().any(|array_use| is_wanted(&array_use.array));
             let Some(old_index) = pairs.old_index(new_index).filter(|_| uses_wanted_array()) else { continue };
             let old = &old_unit.statements[old_index];
             for (old_use, new_use) in matching::match_uses(old, new, &|array| self.renamings.current_name(array)) {
-                let old_site = UseSite { unit: old_unit, statement: old_index, use_index: old_use };
-                visit(old_site, UseSite { unit, statement: new_index, use_index: new_use });
+                visit(&old.uses[old_use], &new.uses[new_use]);
             }
         }
     }

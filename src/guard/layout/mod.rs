@@ -24,10 +24,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 use self::subscripts::{LoopChange, UsePair};
 use crate::align::dimensions::{self, LayoutChange};
-use crate::align::{AlignedVersions, Renamings, UseSite};
+use crate::align::{AlignedVersions, Renamings};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, names_in};
 use crate::snapshot::{
-    ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
+    ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
 };
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
@@ -322,10 +322,9 @@ pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[
 }
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
-fn count_votes(layout: &LayoutChange, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
+fn count_votes(layout: &LayoutChange, uses: &[(&ArrayUse, &ArrayUse)]) -> usize {
     let no_loops = LoopChange::default();
-    let follows_layout = |(old_site, new_site): &&(UseSite<'_>, UseSite<'_>)| {
-        let (old, new) = (old_site.array_use(), new_site.array_use());
+    let follows_layout = |&&(old, new): &&(&ArrayUse, &ArrayUse)| {
         let pair = UsePair { old, new, layout, bounds: None, loop_change: &no_loops, may_resize: false };
         // A use inside subscripts moves with them, so its counterpart is uncertain.
         new.subscripts.is_some() && new.nested_text.is_none() && pair.verdict().class == UseClass::UpToDate
