@@ -225,13 +225,8 @@ pub(crate) fn deduce_layout(
     let best_layout = candidates.max_by_key(|layout| {
         (similar_extents(layout), extents(layout), count_votes(layout), std::cmp::Reverse(disorder(layout)))
     });
-    let unknown_layout = || LayoutChange {
-        old_dimensions: vec![None; new.len()],
-        old_rank: old.len(),
-        is_known: false,
-        ..LayoutChange::identity(new.len())
-    };
-    let mut best_layout = best_layout.unwrap_or_else(unknown_layout);
+    // The mapping by extents is always a candidate.
+    let mut best_layout = best_layout.unwrap_or_else(|| LayoutChange::identity(new.len()));
     // Where the bounds are not written, they contradict nothing.
     let is_likely = best_layout.common_dimensions().into_iter().all(|(old_dimension, new_dimension)| {
         old[old_dimension].upper().is_none()
@@ -248,14 +243,11 @@ fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     let in_any_order = old.max(new) <= MAX_PERMUTED_RANK;
     let mut mappings = Vec::new();
     complete_mappings(&mut vec![None; new], 0, old.min(new), old, in_any_order, &mut mappings);
-    // Swaps are tried only if the rank is unchanged.
-    if !in_any_order
-        && old == new
-        && let [in_order] = mappings.clone().as_slice()
-    {
+    // Swaps are tried only if the rank is unchanged. The only mapping so far is then the identity.
+    if !in_any_order && old == new {
         for first in 0..new {
             for second in first + 1..new {
-                let mut mapping = in_order.clone();
+                let mut mapping = mappings[0].clone();
                 mapping.swap(first, second);
                 mappings.push(mapping);
             }
