@@ -94,7 +94,12 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<
         [(ProgramVersion::Old, &mut *old, old_names), (ProgramVersion::New, &mut *new, new_names)]
     {
         for (unit, names) in snapshot.units.iter_mut().zip(&names) {
-            rename_arrays_in(unit, names, &|unit, array| new_name(version, unit, array));
+            for index in 0..unit.arrays.len() {
+                if let Some(name) = new_name(version, unit, &unit.arrays[index].array) {
+                    unit.arrays[index].array = name;
+                }
+            }
+            rename_uses(unit, names);
         }
     }
     for (old_index, new_index) in shared_units {
@@ -119,18 +124,8 @@ fn array_renamings(unit: &UnitSnapshot, version: ProgramVersion, new_name: Array
     names
 }
 
-/// Renames the arrays that a unit declares, and applies the given renamings to the arrays that the unit uses.
-fn rename_arrays_in(
-    unit: &mut UnitSnapshot,
-    names: &ArrayRenamings,
-    new_name: &dyn Fn(&UnitSnapshot, &str) -> Option<String>,
-) {
-    let new_names: Vec<Option<String>> = unit.arrays.iter().map(|array| new_name(unit, &array.array)).collect();
-    for (array, name) in unit.arrays.iter_mut().zip(new_names) {
-        if let Some(name) = name {
-            array.array = name;
-        }
-    }
+/// Applies the given renamings to the arrays that a unit uses.
+fn rename_uses(unit: &mut UnitSnapshot, names: &ArrayRenamings) {
     // The statements stay shared if none is renamed.
     if names.is_empty() || unit.statements.is_empty() {
         return;
@@ -185,10 +180,7 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
     }
     let new_name = |version: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
         groups.get(array)?;
-        let group_of = match version {
-            ProgramVersion::Old => &old_group_by_member,
-            ProgramVersion::New => &new_group_by_member,
-        };
+        let group_of = [&old_group_by_member, &new_group_by_member][version as usize];
         // An internal procedure uses the declarations of its host.
         let mut scopes = std::iter::successors(Some(unit.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
         let group = scopes.find_map(|scope| group_of.get(&(scope.to_owned(), array.to_owned())))?;
