@@ -39,10 +39,9 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns whether an element is passed to a dummy argument that is not known to be a scalar.
     pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
-        let UseKind::Argument(procedure, position) = &array_use.role else { return false };
+        let UseKind::Argument(procedure, _) = &array_use.role else { return false };
         array_use.spanned_dimensions == 0
-            && (self.callee(unit, procedure).is_none()
-                || dummy_declaration(&self.new, unit, procedure, position).is_some())
+            && (self.callee(unit, procedure).is_none() || dummy_declaration(&self.new, unit, array_use).is_some())
     }
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
@@ -81,8 +80,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns the layout of the dummy array that a use is passed to.
     pub(crate) fn dummy_layout(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> Option<LayoutChange> {
-        let UseKind::Argument(procedure, position) = &array_use.role else { return None };
-        Some(self.changes.layout(&dummy_declaration(&self.new, unit, procedure, position)?.array, 0))
+        Some(self.changes.layout(&dummy_declaration(&self.new, unit, array_use)?.array, 0))
     }
 
     /// Checks an actual argument of a procedure that is not intrinsic, given its old and new version and their units.
@@ -92,15 +90,12 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         [old, new]: [&ArrayUse; 2],
         shape: &ShapeChange,
     ) -> UseVerdict {
-        let dummy = |procedures, unit, array_use: &ArrayUse| {
-            let UseKind::Argument(procedure, position) = &array_use.role else { return None };
-            dummy_declaration(procedures, unit, procedure, position)
-        };
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
         let (procedure, text) = (procedure.trim_start_matches('%'), new.text());
-        let new_dummy = dummy(&self.new, units[1], new);
+        let new_dummy = dummy_declaration(&self.new, units[1], new);
         // With sequence association, the shapes never had to match.
-        let had_shape = dummy(&self.old, units[0], old).is_some_and(|dummy| dummy.bounds.len() == shape.old_rank);
+        let had_shape =
+            dummy_declaration(&self.old, units[0], old).is_some_and(|dummy| dummy.bounds.len() == shape.old_rank);
         let Some(dummy) = new_dummy.filter(|_| had_shape) else {
             let layout = self.changes.layout(&new.array, 0);
             let passes_storage = new.subscripts.is_none() || self.may_start_sequence(units[1], new);
@@ -152,13 +147,13 @@ fn procedures_by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>
     by_name
 }
 
-/// Returns the declaration of a procedure's dummy array at the given argument position.
+/// Returns the declaration of the dummy array that a use is passed to.
 fn dummy_declaration<'s>(
     procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
     caller: &UnitSnapshot,
-    procedure: &str,
-    position: &str,
+    array_use: &ArrayUse,
 ) -> Option<&'s ArrayDeclaration> {
+    let UseKind::Argument(procedure, position) = &array_use.role else { return None };
     let unit = find_callee(procedures, caller, procedure)?;
     let qualified_name = format!("{}::{}", unit.name, dummy_name(unit, position)?);
     unit.arrays.iter().find(|declaration| declaration.array == qualified_name)
