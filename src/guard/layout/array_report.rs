@@ -110,12 +110,7 @@ impl ArrayReport {
 
     /// Returns the report for an array. If there is no report yet, creates one that records no change.
     pub(crate) fn entry<'a>(arrays: &'a mut FxHashMap<String, ArrayReport>, array: &str) -> &'a mut ArrayReport {
-        arrays.entry(array.to_owned()).or_insert_with(|| ArrayReport::undeclared(array))
-    }
-
-    /// Creates the report for an array whose declaration is unknown.
-    fn undeclared(array: &str) -> ArrayReport {
-        ArrayReport {
+        arrays.entry(array.to_owned()).or_insert_with(|| ArrayReport {
             array: array.to_owned(),
             old_declaration: None,
             new_declaration: None,
@@ -123,7 +118,7 @@ impl ArrayReport {
             layout: LayoutChange::identity(0),
             uses: Vec::new(),
             removed_uses: 0,
-        }
+        })
     }
 
     /// Returns whether the array changed or has a faulty use.
