@@ -46,19 +46,11 @@ struct StatementOutcome {
 }
 
 /// The effect of the program's change on the reads of one array that a specification comment names.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ReadChange {
-    /// The change affects no statement of the stencil computation.
-    Unaffected,
-    /// Every use is up to date.
-    UpToDate {
-        /// The change of the array's dimensions.
-        layout: LayoutChange,
-        /// Whether shifted indices may have changed the offsets relative to the left side of the assignment.
-        has_shift: bool,
-    },
-    /// At least one use was not updated correctly.
-    NotUpToDate,
+pub struct ReadChange {
+    /// The change of the array's dimensions.
+    pub layout: LayoutChange,
+    /// Whether shifted indices may have changed the offsets relative to the left side of the assignment.
+    has_shift: bool,
 }
 
 impl<'c> UseOutcomes<'c> {
@@ -80,43 +72,34 @@ impl<'c> UseOutcomes<'c> {
         outcomes
     }
 
-    /// Returns the effect of the program's change on the reads of one array in a stencil computation.
-    pub fn read_change(&self, read: &ArrayReads) -> ReadChange {
+    /// Returns the effect of the program's change on the reads of one array in a stencil computation. Returns `None`
+    /// if the change affects no statement of the computation, or if some use was not updated correctly.
+    pub fn read_change(&self, read: &ArrayReads) -> Option<ReadChange> {
         let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root_location]);
         let outcome: Vec<StatementOutcome> =
             statements.filter_map(|statement| self.statements.get(&position(statement)).copied()).collect();
-        if outcome.is_empty() {
-            return ReadChange::Unaffected;
-        }
-        if !outcome.iter().all(|outcome| outcome.is_up_to_date) {
-            return ReadChange::NotUpToDate;
+        if outcome.is_empty() || !outcome.iter().all(|outcome| outcome.is_up_to_date) {
+            return None;
         }
         let layout = read.reads.iter().find_map(|(_, reference)| self.references.get(&position(reference)));
         let rank = read.offsets.first().map_or(0, Vec::len);
-        ReadChange::UpToDate {
+        Some(ReadChange {
             layout: layout.map_or_else(|| LayoutChange::identity(rank), |layout| (*layout).clone()),
             has_shift: outcome.iter().any(|outcome| outcome.has_shift),
-        }
+        })
     }
 
     /// Returns whether a specification comment is out of date for the array in `claim`.
     pub fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
-        match self.read_change(read) {
-            ReadChange::UpToDate { layout, has_shift } => matched_before_change(comment, read, &layout, has_shift),
-            ReadChange::Unaffected | ReadChange::NotUpToDate => false,
-        }
+        self.read_change(read).is_some_and(|change| matched_before_change(comment, read, change))
     }
 }
 
 /// Returns whether a specification comment would match the reads if the array's dimensions had not changed. Only the
 /// dimensions that exist in both versions are compared.
-fn matched_before_change(
-    comment: &SpecificationComment,
-    read: &ArrayReads,
-    layout: &LayoutChange,
-    has_shift: bool,
-) -> bool {
+fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, change: ReadChange) -> bool {
+    let ReadChange { layout, has_shift } = change;
     let specification = &comment.specification;
     let has_layout_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
     let keeps_dimensions = layout.added_dimensions().is_empty() && layout.dropped_dimensions().is_empty();

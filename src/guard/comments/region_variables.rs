@@ -15,7 +15,7 @@ use super::file_comments::{
     ArrayReads, CommentLocation, FileComments, FollowedDimension, RecordedRegion, RegionVariableId,
     SpecificationComment,
 };
-use super::out_of_date::{ReadChange, UseOutcomes};
+use super::out_of_date::UseOutcomes;
 use crate::align::dimensions::LayoutChange;
 use camfort_stencil::spec::{Region, RegionConstant, RegionDeclaration, Specification, flatten};
 
@@ -135,8 +135,7 @@ impl<'f> ReferenceGraph<'f> {
         let mut common_renumbering: Option<Renumbering> = None;
         for claim in comments.iter().flat_map(|(_, _, comment)| &comment.claims) {
             let read = claim.read.as_ref()?;
-            let ReadChange::UpToDate { layout, .. } = outcomes.read_change(read) else { return None };
-            let claim_renumbering = Renumbering::new(&layout, read)?;
+            let claim_renumbering = Renumbering::new(&outcomes.read_change(read)?.layout, read)?;
             if *common_renumbering.get_or_insert_with(|| claim_renumbering.clone()) != claim_renumbering {
                 return None;
             }
