@@ -89,18 +89,6 @@ pub struct CommentClaim {
     pub holds: bool,
 }
 
-/// The dimension of the assigned array whose loop variable indexes one dimension of an array that is read. In
-/// `b(i,j) = a(j,i)`, dimension 1 of `a` follows dimension 2 of `b`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum FollowedDimension {
-    /// The reads use the loop variable of the default dimension, or no loop variable.
-    Default,
-    /// The reads use the loop variable of this dimension of the assigned array, counted from 1.
-    Along(usize),
-    /// Different reads use the loop variables of different dimensions.
-    Several,
-}
-
 /// The reads of one array in a stencil computation.
 #[derive(Clone, Debug)]
 pub struct ArrayReads {
@@ -113,7 +101,9 @@ pub struct ArrayReads {
     /// The offsets of each read, ignoring their directions.
     pub offsets: Vec<Offsets>,
     /// For each dimension of the array, the dimension of the assignment's left side whose loop variable the reads use.
-    pub followed_dimensions: Vec<FollowedDimension>,
+    /// In `b(i,j) = a(j,i)`, dimension 1 of `a` follows dimension 2 of `b`. The field is `None` if the reads in one
+    /// dimension follow several.
+    pub followed_dimensions: Option<Vec<Direction>>,
     /// Whether no element is read twice.
     pub read_once: bool,
     /// The operator that `infer` finds for the reads.
@@ -214,23 +204,24 @@ fn array_reads(
     let (reads, offsets) = reads.map(locate_read).unzip();
     let root_location = input.statement_location(computation.statement);
     let name = spelling.to_ascii_lowercase();
-    ArrayReads { name, root_location, reads, offsets, followed_dimensions: Vec::new(), read_once: true, operator: None }
+    let followed_dimensions = Some(Vec::new());
+    ArrayReads { name, root_location, reads, offsets, followed_dimensions, read_once: true, operator: None }
 }
 
-fn followed_dimensions(access: &ArrayAccess) -> Vec<FollowedDimension> {
+fn followed_dimensions(access: &ArrayAccess) -> Option<Vec<Direction>> {
     let in_dimension = |dimension: usize| {
-        let mut first_dimension: Option<FollowedDimension> = None;
+        let mut first_dimension: Option<Direction> = None;
         for read in &access.reads {
             let read_dimension = match read.offsets[dimension].map(DecodedIndex::decode) {
-                Some(DecodedIndex::Offset(Direction::Along(target), _)) => FollowedDimension::Along(target),
-                Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => FollowedDimension::Default,
+                Some(DecodedIndex::Offset(direction @ Direction::Along(_), _)) => direction,
+                Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => Direction::Usual,
                 Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed) | None => continue,
             };
             if *first_dimension.get_or_insert(read_dimension) != read_dimension {
-                return FollowedDimension::Several;
+                return None;
             }
         }
-        first_dimension.unwrap_or(FollowedDimension::Default)
+        Some(first_dimension.unwrap_or(Direction::Usual))
     };
     (0..access.default_dimensions.len()).map(in_dimension).collect()
 }

@@ -12,8 +12,7 @@ use camfort_source::LineColumn;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file_comments::{
-    ArrayReads, CommentLocation, FileComments, FollowedDimension, RecordedRegion, RegionVariableId,
-    SpecificationComment,
+    ArrayReads, CommentLocation, FileComments, RecordedRegion, RegionVariableId, SpecificationComment,
 };
 use super::out_of_date::UseOutcomes;
 use crate::align::dimensions::LayoutChange;
@@ -182,10 +181,10 @@ fn array_key(file: usize, read: &ArrayReads) -> (usize, (LineColumn, &str)) {
 struct Renumbering {
     /// For each old dimension, its current index (from 0) and the dimension of the assignment's left side that it
     /// follows. The entry is `None` for a removed dimension.
-    new_dimensions: Vec<Option<(usize, FollowedDimension)>>,
+    new_dimensions: Vec<Option<(usize, Direction)>>,
     /// The indices (from 0) of the new dimensions in which every read has offset 0. Each is paired with the dimension
     /// of the assignment's left side that it follows.
-    pointed_dimensions: Vec<(usize, FollowedDimension)>,
+    pointed_dimensions: Vec<(usize, Direction)>,
 }
 
 /// The error for a stencil region that names a dimension beyond the rank of the old array.
@@ -196,11 +195,8 @@ impl Renumbering {
     /// constant describes a new dimension, or if the reads in one dimension follow several dimensions of the
     /// assignment's left side.
     fn new(layout: &LayoutChange, read: &ArrayReads) -> Option<Self> {
-        if read.followed_dimensions.contains(&FollowedDimension::Several) {
-            return None;
-        }
-        let followed_dimension =
-            |new: usize| read.followed_dimensions.get(new).copied().unwrap_or(FollowedDimension::Default);
+        let followed_dimensions = read.followed_dimensions.as_ref()?;
+        let followed_dimension = |new: usize| followed_dimensions.get(new).copied().unwrap_or(Direction::Usual);
         let mut pointed_dimensions = Vec::new();
         for dimension in layout.added_dimensions() {
             let mut read_offsets = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
@@ -268,13 +264,9 @@ impl Renumbering {
 
 /// Sets the `along` attribute of a region constant to `followed_dimension`, the dimension of the assignment's left side
 /// that the reads use. A `free` constant is unchanged.
-fn with_followed_dimension(constant: RegionConstant, followed_dimension: FollowedDimension) -> RegionConstant {
-    let direction = match followed_dimension {
-        FollowedDimension::Along(dimension) => Direction::Along(dimension),
-        FollowedDimension::Default | FollowedDimension::Several => Direction::Usual,
-    };
+fn with_followed_dimension(constant: RegionConstant, followed_dimension: Direction) -> RegionConstant {
     match constant.interval().direction() {
-        Some(Direction::Usual | Direction::Along(_)) => constant.along(direction).unwrap_or(constant),
+        Some(Direction::Usual | Direction::Along(_)) => constant.along(followed_dimension).unwrap_or(constant),
         Some(Direction::Free) | None => constant,
     }
 }
