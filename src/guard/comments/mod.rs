@@ -55,11 +55,11 @@ impl CommentChecker<'_> {
         let listed_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
         let updates = self.driver.install(|| region_updates(&files, &outcomes));
-        let (verified_updates, rejected_updates) = self.partition_verified(&files, updates);
+        let verified_updates = self.verified_updates(&files, &updates);
         let updated_comments: FxHashSet<(usize, usize)> =
             verified_updates.iter().flat_map(|update| &update.comments).copied().collect();
-        let mut findings: Vec<Finding> = verified_updates.iter().flat_map(update_findings).collect();
-        findings.extend(rejected_updates.iter().flat_map(vanishing_region_findings));
+        let mut findings: Vec<Finding> = verified_updates.into_iter().flat_map(update_findings).collect();
+        findings.extend(updates.iter().flat_map(vanishing_region_findings));
         let file_findings = |&(number, file): &(usize, &FileComments)| {
             let is_updated = |comment: usize| updated_comments.contains(&(number, comment));
             replacement_findings(&session, file, &outcomes, &is_updated)
@@ -140,19 +140,15 @@ impl CommentChecker<'_> {
         }
     }
 
-    /// Splits the proposed updates of region variables into two lists. The first holds the updates after which all
-    /// affected specifications hold, and the second holds the rest.
-    fn partition_verified(
-        &self,
-        files: &[FileComments],
-        updates: Vec<RegionUpdate>,
-    ) -> (Vec<RegionUpdate>, Vec<RegionUpdate>) {
-        let (candidates, rejections): (Vec<_>, Vec<_>) = updates.into_iter().partition(|update| {
+    /// Returns the proposed updates of region variables after which all affected specifications hold.
+    fn verified_updates<'u>(&self, files: &[FileComments], updates: &'u [RegionUpdate]) -> Vec<&'u RegionUpdate> {
+        let is_applicable = |update: &&RegionUpdate| {
             update.vanishing_variables.is_empty()
                 && update.comment_updates.iter().all(|text| text.location.lines.is_some())
-        });
+        };
+        let candidates: Vec<&RegionUpdate> = updates.iter().filter(is_applicable).collect();
         if candidates.is_empty() {
-            return (candidates, rejections);
+            return candidates;
         }
         let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
         for text in candidates.iter().flat_map(|update| &update.comment_updates) {
@@ -185,9 +181,7 @@ impl CommentChecker<'_> {
             updated_file
                 .is_some_and(|updated_file| updated_file.comments[*comment].claims.iter().all(|claim| claim.holds))
         };
-        let (verified_updates, failed_updates): (Vec<_>, Vec<_>) =
-            candidates.into_iter().partition(|update| update.comments.iter().all(comment_holds));
-        (verified_updates, rejections.into_iter().chain(failed_updates).collect())
+        candidates.into_iter().filter(|update| update.comments.iter().all(comment_holds)).collect()
     }
 }
 
