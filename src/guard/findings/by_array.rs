@@ -62,8 +62,6 @@ pub(super) struct UseRecord<'a> {
 }
 
 impl<'a> ArrayRecord<'a> {
-    const NAME: &'static str = "array";
-
     fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
         let declaration = |declaration: &'a ArrayDeclaration| DeclarationRecord {
             name: speller.respell_name(&declaration.array, location),
@@ -80,10 +78,6 @@ impl<'a> ArrayRecord<'a> {
             gone: report.removed_uses,
         }
     }
-}
-
-impl UseRecord<'_> {
-    const NAME: &'static str = "use";
 }
 
 /// The findings about one array: the finding that describes the array's change, followed by the findings about its
@@ -127,7 +121,7 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
     let record = ArrayRecord::new(array, speller, &location);
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.add_remark(use_counts_text(array));
-    heading.add_record(ArrayRecord::NAME, &record);
+    heading.add_record("array", &record);
     let uses = array.uses.iter().map(|array_use| use_finding(array, array_use, speller)).collect();
     Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
@@ -223,7 +217,7 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
     let class = array_use.class.name();
     let unit = speller.respell_name(&array_use.unit, &location);
-    finding.add_record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
+    finding.add_record("use", &UseRecord { array: &array.array, unit, class });
     finding
 }
 
