@@ -5,10 +5,10 @@
 //! mentions a name defined in a changed file, and every file that defines a procedure or module mentioned in a changed
 //! file. It misses names that a macro assembles from parts, and fixed-form keywords that contain blanks.
 
-use std::hash::Hasher;
+use std::hash::BuildHasher;
 use std::sync::Arc;
 
-use rustc_hash::{FxHashSet, FxHasher};
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, outermost_name, unqualified_name};
 
@@ -71,9 +71,7 @@ impl FileWords {
 }
 
 fn hash(word: &[u8]) -> u64 {
-    let mut hasher = FxHasher::default();
-    hasher.write(word);
-    hasher.finish()
+    FxBuildHasher.hash_one(word)
 }
 
 /// The amount of analysis that an unchanged file needs, given the changes to other files.

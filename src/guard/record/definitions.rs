@@ -145,13 +145,12 @@ impl DefinitionRecorder<'_, '_> {
             self.define_components(reference);
         }
         let Some(procedure) = callee_name(file, self.id, reference, access) else { return };
-        let arguments = reference.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
-        for (index, argument) in arguments.enumerate() {
+        for (index, argument) in reference.arguments().enumerate() {
             let Some(value) = argument.expression() else { continue };
             if file.context(self.id).type_of(value).is_some_and(|type_| type_.category != TypeCategory::Integer) {
                 continue;
             }
-            let variable = if let ExpressionKind::Reference(actual) = &value.kind { Some(actual) } else { None };
+            let variable = argument.reference();
             let output = variable.and_then(|variable| self.designator(variable)).map(Box::new);
             let target =
                 Some(Target::Argument(Arc::clone(&procedure), argument_position(file, index, argument), output));

@@ -7,13 +7,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, own_statements};
 use camfort_semantics::names::{
     BaseType, Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolType,
 };
 use camfort_source::Span;
 use camfort_syntax::*;
-use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::collect::UseCollector;
@@ -27,10 +26,6 @@ use crate::snapshot::{
 /// Records the program units of a file. `file` is the name by which the comparison knows the file.
 pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<UnitSnapshot> {
     let recorder = FileRecorder::new(tree, resolved);
-    let mut statements_by_unit: IndexVec<UnitId, Vec<StatementId>> = tree.units.iter().map(|_| Vec::new()).collect();
-    for (id, unit) in tree.unit_of.iter_enumerated() {
-        unit.iter().for_each(|&unit| statements_by_unit[unit].push(id));
-    }
     let record_unit = |(id, statements): (UnitId, Vec<StatementId>)| {
         let (flow, no_bounds) =
             (LazyCell::new(|| comparison_flow(&recorder, id, statements.clone())), Default::default());
@@ -56,7 +51,7 @@ pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<
         Arc::make_mut(&mut unit.statements).shrink_to_fit();
         unit
     };
-    statements_by_unit.into_iter_enumerated().map(record_unit).collect()
+    own_statements(tree).into_iter_enumerated().map(record_unit).collect()
 }
 
 fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
@@ -88,8 +83,8 @@ pub(super) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     common_blocks: FxHashMap<(UnitId, Name), String>,
-    /// The paths of the file and of its included files, each with the base offset of its text.
-    paths: Vec<(u32, Arc<PathBuf>)>,
+    /// The paths of the file and of its included files, in the order of their texts.
+    paths: Vec<Arc<PathBuf>>,
     /// The interned strings of all array uses in the file.
     pub texts: Interner<str>,
     /// The interned subscripts and array bounds.
@@ -101,7 +96,7 @@ pub(super) struct FileRecorder<'t> {
 impl<'t> FileRecorder<'t> {
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (texts, subscripts, bounds) = (Interner::default(), Interner::default(), Interner::default());
-        let paths = tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect();
+        let paths = tree.source.texts.all().iter().map(|text| Arc::new(text.path.clone())).collect();
         FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, texts, subscripts, bounds }
     }
 
@@ -122,8 +117,8 @@ impl<'t> FileRecorder<'t> {
 
     pub(super) fn provenance(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
-        let path_index = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
-        Provenance { path: Arc::clone(&self.paths[path_index].1), start, end }
+        let path_index = self.tree.source.texts.index_at(span.start);
+        Provenance { path: Arc::clone(&self.paths[path_index]), start, end }
     }
 
     pub(super) fn text(&self, name: Name) -> &'t str {

@@ -383,7 +383,7 @@ impl<'r, 't> UseCollector<'r, 't> {
 
     /// Visits parenthesised lists that may be subscripts.
     fn collect_indices(&mut self, part: &'t Part) {
-        for list in part.lists.iter().chain(part.image.as_deref()) {
+        for list in part.all_lists() {
             self.consume(UseKind::Sequence, |collector| {
                 collector.consumer.is_in_subscript = true;
                 walk_list(collector, list, Access::Read);
