@@ -137,18 +137,20 @@ pub struct ProgramRecorder<'r> {
 }
 
 impl ProgramRecorder<'_> {
-    /// Records the given files of a program. Modules that other files define are available during the analysis.
+    /// Records the files of a program that must be compared. The modules of all relevant files are available to them.
     /// `adapt` edits the units of each file before they are stored.
     fn record_files(
         &mut self,
         program: &Program,
-        indexed_paths: &[PathBuf],
-        files: &[SourceFile],
+        relevance: &dyn Fn(&SourceFile) -> Relevance,
         adapt: &(impl Fn(&SourceFile, &FileView<'_>, &dyn SummaryLibrary, &mut [UnitSnapshot]) + Sync),
     ) -> (RecordedProgram, Project) {
+        let files_from = |least: Relevance| program.files.iter().filter(move |file| relevance(file) >= least);
+        let indexed_paths: Vec<PathBuf> = files_from(Relevance::ModulesOnly).map(|file| file.path.clone()).collect();
+        let compared_files: Vec<SourceFile> = files_from(Relevance::SharesNames).cloned().collect();
         let project = self.driver.build_project(
             &program.paths(),
-            indexed_paths,
+            &indexed_paths,
             program.options.clone(),
             OtherFiles::Never,
             None,
@@ -167,7 +169,7 @@ impl ProgramRecorder<'_> {
         };
         self.driver.for_each_file(
             &project,
-            files,
+            &compared_files,
             |file| &file.path,
             record,
             |file, result| {
@@ -204,27 +206,15 @@ impl ProgramRecorder<'_> {
                     footprints::record_footprints(view, library, units);
                 }
             };
-        let compared_files = |program: &Program| -> Vec<SourceFile> {
-            program.files.iter().filter(|file| relevance(file) >= Relevance::SharesNames).cloned().collect()
-        };
-        let indexed_paths = |program: &Program| -> Vec<PathBuf> {
-            program
-                .files
-                .iter()
-                .filter(|file| relevance(file) > Relevance::None)
-                .map(|file| file.path.clone())
-                .collect()
-        };
-        let (recorded_now, project) =
-            self.record_files(new_program, &indexed_paths(new_program), &compared_files(new_program), &adapt);
-        let units_now = units_by_key(&recorded_now.snapshot);
+        let (recorded_now, project) = self.record_files(new_program, &relevance, &adapt);
+        let units_now: FxHashMap<_, _> =
+            recorded_now.snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect();
         let adapt_and_share =
             |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
                 adapt(file, view, library, units);
                 units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
             };
-        let (mut recorded_before, _) =
-            self.record_files(old_program, &indexed_paths(old_program), &compared_files(old_program), &adapt_and_share);
+        let (mut recorded_before, _) = self.record_files(old_program, &relevance, &adapt_and_share);
         drop(units_now);
         let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(failure.map(|error| error.to_string()));
@@ -282,10 +272,6 @@ type UnitKey<'u> = (&'u str, UnitKind, &'u str);
 
 fn unit_key(unit: &UnitSnapshot) -> UnitKey<'_> {
     (&unit.name, unit.kind, &unit.file)
-}
-
-fn units_by_key(snapshot: &Snapshot) -> FxHashMap<UnitKey<'_>, &UnitSnapshot> {
-    snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect()
 }
 
 /// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
