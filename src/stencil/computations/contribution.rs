@@ -23,7 +23,7 @@ pub struct Contribution {
 }
 
 /// The root assignment of a computation, with all array reads whose values flow into it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Root {
     pub position: FlowPosition,
     /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
@@ -50,24 +50,4 @@ pub struct Root {
     pub has_unknown_call: bool,
     /// The variables whose values on entry to the procedure may flow to the root. Procedure summaries use this list.
     pub entry_variables: Vec<VariableId>,
-}
-
-impl Root {
-    /// Creates the root for the statement at a position, with no contributions yet.
-    pub(super) fn new(position: FlowPosition, statement: Rc<LoweredStatement>) -> Self {
-        Root {
-            position,
-            is_root: true,
-            is_assignment: true,
-            statement,
-            contributions: Vec::new(),
-            unparsed: Vec::new(),
-            is_incomplete: false,
-            has_missing_include: false,
-            has_carried_history: false,
-            contributing_assignments: 0,
-            has_unknown_call: false,
-            entry_variables: Vec::new(),
-        }
-    }
 }

@@ -198,7 +198,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
-        let mut root = Root::new(self.nodes.get(node).position(), Rc::clone(&self.statement_reads(node).statement));
+        let (position, statement) = (self.nodes.get(node).position(), Rc::clone(&self.statement_reads(node).statement));
+        let mut root = Root { position, statement, is_root: true, is_assignment: true, ..Root::default() };
         let mut visited = Vec::new();
         self.state.record_visit(node, 0);
         self.enter(&mut root, node, variable, 0);

@@ -34,6 +34,7 @@ pub(super) struct PathStep {
 }
 
 /// The state of the depth-first search for the reads that flow to one root assignment.
+#[derive(Default)]
 pub(super) struct SearchState {
     pub(super) path: Vec<PathStep>,
     /// For each node, its depth on the search path, or `None` if it is not on the path.
@@ -63,14 +64,10 @@ impl SearchState {
     /// Creates the empty state for a unit with these numbers of nodes and variables.
     pub(super) fn new(node_count: usize, variables: usize) -> Self {
         SearchState {
-            path: Vec::new(),
             level: index_vec![None; node_count],
             defined_at: index_vec![None; variables],
             visits: (0..node_count).map(|_| SmallVec::new()).collect(),
-            visited_nodes: Vec::new(),
-            repeat_count: 0,
-            unknown_calls: Vec::new(),
-            keeping_nodes: FxHashSet::default(),
+            ..SearchState::default()
         }
     }
 
