@@ -34,9 +34,7 @@ impl Pruning {
 }
 
 pub(super) fn insert(levels: &mut PathLevels, level: usize) {
-    let levels = Rc::make_mut(levels.get_or_insert_default());
-    levels.grow(level + 1);
-    levels.insert(level);
+    Rc::make_mut(levels.get_or_insert_default()).grow_and_insert(level);
 }
 
 /// Removes one search-path depth from the set `levels`, and returns whether the set contained it.

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{
-    Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId, canonical_symbol, scalar_variable, selector_of,
+    Definition, DefinitionKind, FlowPosition, Use, VariableId, canonical_symbol, scalar_variable, selector_of,
 };
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Argument, Expression, ExpressionKind};
@@ -64,7 +64,7 @@ pub(super) fn reaching_definitions(
         let consumer = LazyCell::new(|| unit.values.next_consumer(index));
         for reaching in unit.values.flow.reaching_definitions(index) {
             let definition = effects.definitions[reaching.definition];
-            if !may_belong(unit, enclosing_loop, definition.position) || is_own_result(unit, node, definition) {
+            if !may_belong(unit, node, definition.position) || is_own_result(unit, node, definition) {
                 continue;
             }
             if definition.kind == DefinitionKind::Unparsed {
@@ -100,12 +100,11 @@ pub(super) fn collect_unvisited_inputs(
     sources: &mut Vec<FlowNodeId>,
 ) -> usize {
     let flow = unit.values.flow;
-    let enclosing_loop = flow.loops.innermost(node.position());
     let mut count = 0;
     for index in input_uses(unit, node, input_scalars) {
         let add = |id| {
             let definition: Definition = flow.effects.definitions[id];
-            if may_belong(unit, enclosing_loop, definition.position) {
+            if may_belong(unit, node, definition.position) {
                 sources.extend(node_of(unit, nodes, definition));
             }
         };
@@ -207,22 +206,15 @@ fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition)
 fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
     match definition.kind {
         DefinitionKind::Assignment => Some(nodes.statement(definition.position)),
-        DefinitionKind::CallArgument | DefinitionKind::FunctionArgument if !unit.values.paper_mode => {
-            nodes.call_result(definition)
+        DefinitionKind::CallArgument | DefinitionKind::FunctionArgument => {
+            nodes.call_result(definition).filter(|_| !unit.values.paper_mode)
         }
-        DefinitionKind::CallArgument
-        | DefinitionKind::FunctionArgument
-        | DefinitionKind::Unparsed
-        | DefinitionKind::Other => None,
+        DefinitionKind::Unparsed | DefinitionKind::Other => None,
     }
 }
 
-/// Returns whether a definition can contribute reads to a root in `use_loop`, which encloses the use of the value. The
-/// definition must be in that loop or an enclosing loop, unless the use is in no loop.
-fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, position: FlowPosition) -> bool {
-    let loops = &unit.values.flow.loops;
-    let defining_loop = loops.innermost(position);
-    unit.values.follows_all_loops()
-        || defining_loop == use_loop
-        || defining_loop.is_some_and(|id| loops.self_and_ancestors(use_loop).any(|enclosing_loop| enclosing_loop == id))
+/// Returns whether the definition at a position can contribute reads to a root through a node that uses its value. The
+/// definition must be in the node's loop or an enclosing loop, unless the node is in no loop.
+fn may_belong(unit: &UnitContext<'_>, node: FlowNode, position: FlowPosition) -> bool {
+    unit.values.follows_all_loops() || unit.values.is_in_nest_of(node.position(), position)
 }
