@@ -165,8 +165,12 @@ impl Classifier<'_, '_> {
         reads.into_iter()
     }
 
-    /// Returns the coordinates that a subscript has away from the boundary. There is at least one.
-    pub(super) fn coordinates(&self, subscript: &Subscript) -> Vec<Coordinate> {
+    /// Returns the coordinates that a subscript of the left side has away from the boundary. There is at least one.
+    pub(super) fn left_coordinates(&self, subscript: &Subscript) -> Vec<Coordinate> {
+        // The sections of the left side define the axes.
+        if let SubscriptKind::Aligned { axis, .. } = subscript.kind {
+            return vec![Coordinate::Relative(Axis::Section(axis), 0)];
+        }
         self.subscript_values(subscript, false).interior().map(|(coordinate, _)| coordinate.clone()).collect()
     }
 
@@ -382,14 +386,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         left.written = Some(WrittenReference { span, subscripts: reference.subscripts.iter().map(written).collect() });
     }
     for subscript in references.iter().flat_map(|reference| &reference.subscripts) {
-        let mut coordinates = match subscript.kind {
-            // The sections of the left side define the axes.
-            SubscriptKind::Aligned { axis, .. } => vec![Coordinate::Relative(Axis::Section(axis), 0)],
-            SubscriptKind::Index(_)
-            | SubscriptKind::Window(_)
-            | SubscriptKind::Other(_)
-            | SubscriptKind::Unaligned(_) => classifier.coordinates(subscript),
-        };
+        let mut coordinates = classifier.left_coordinates(subscript);
         if coordinates.iter().any(|coordinate| coordinate.reason().is_some()) {
             coordinates.clear();
         }

@@ -92,11 +92,7 @@ fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     let (position, references) = (root.position, &root.statement.written);
     let classifier = Classifier { unit, root: position, left: None, position, distance: &[] };
     let form = |subscript: &Subscript| {
-        // The sections of the left side define the axes.
-        if let SubscriptKind::Aligned { axis, .. } = subscript.kind {
-            return IndexForm::Neighbour(Axis::Section(axis), 0);
-        }
-        let mut coordinates = classifier.coordinates(subscript);
+        let mut coordinates = classifier.left_coordinates(subscript);
         let index = coordinates.iter().position(|coordinate| coordinate.reason().is_some()).unwrap_or(0);
         form_of(&classifier, coordinates.swap_remove(index), subscript)
     };
