@@ -135,6 +135,13 @@ pub struct UndescribedArray {
     pub classified: Vec<ClassifiedRead>,
 }
 
+impl UndescribedArray {
+    /// Creates the description of an array without its classified reads.
+    pub(super) fn new(array: &ArrayKey, spelling: &str, (reason, span): (Reason, Span)) -> Self {
+        UndescribedArray { array: array.clone(), spelling: spelling.to_owned(), reason, span, classified: Vec::new() }
+    }
+}
+
 /// The description of one array's reads, or the reason why there is none.
 pub type Description = Result<ArrayAccess, UndescribedArray>;
 
@@ -212,10 +219,9 @@ impl Computation {
     /// Removes the description of each array for which `obstacle` returns a reason and its location.
     pub(crate) fn withdraw(&mut self, obstacle: impl Fn(&ArrayAccess) -> Option<(Reason, Span)>) {
         for description in &mut self.arrays {
-            if let Some((reason, span)) = description.as_ref().ok().and_then(&obstacle) {
+            if let Some(problem) = description.as_ref().ok().and_then(&obstacle) {
                 let (array, spelling, _) = parts_of(description);
-                let (array, spelling) = (array.clone(), spelling.to_owned());
-                *description = Err(UndescribedArray { array, spelling, reason, span, classified: Vec::new() });
+                *description = Err(UndescribedArray::new(array, spelling, problem));
             }
         }
     }

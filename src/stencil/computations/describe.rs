@@ -255,13 +255,7 @@ fn describe_array(
     interpretation: &Interpretation,
 ) -> Description {
     let ArrayReference { array, spelling, .. } = first;
-    let undescribed = |(reason, span)| UndescribedArray {
-        array: array.clone(),
-        spelling: spelling.clone(),
-        reason,
-        span,
-        classified: Vec::new(),
-    };
+    let undescribed = |problem| UndescribedArray::new(array, spelling, problem);
     let reads = reads.as_deref().map_err(|problem| undescribed(*problem))?;
     if unit.values.paper_mode {
         return relate_as_in_paper(array, spelling, left, reads);

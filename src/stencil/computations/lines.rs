@@ -40,9 +40,8 @@ fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize
         line.iter().enumerate().filter_map(reader).partition(|&(other, _)| line[other].is_assignment == is_assignment);
     if !is_assignment && kind == ComputationKind::Access && !rivals.is_empty() {
         // An `access` of this array describes the assignment.
-        let (reason, span) = (Reason::SeveralStatementsOnLine, tree.statements[line[number].statement].span);
-        let (array, spelling) = (array.clone(), spelling.to_owned());
-        line[number].arrays[index] = Err(UndescribedArray { array, spelling, reason, span, classified: Vec::new() });
+        let problem = (Reason::SeveralStatementsOnLine, tree.statements[line[number].statement].span);
+        line[number].arrays[index] = Err(UndescribedArray::new(array, spelling, problem));
         return;
     }
     if members.first().is_none_or(|&(first, _)| first < number) {

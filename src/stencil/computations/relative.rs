@@ -34,7 +34,7 @@ pub fn relate(
     let first = &parts[0].1[0];
     let mut reads = parts.iter().flat_map(|(_, reads)| *reads);
     if let Some(read) = reads.find(|read| read.coordinates.len() != first.coordinates.len()) {
-        return Err(undescribed(access, (Reason::InconsistentInductionVariables, read.span)));
+        return Err(UndescribedArray::new(array, spelling, (Reason::InconsistentInductionVariables, read.span)));
     }
     let mut problem = None;
     for &(left, reads) in parts.iter().rev() {
@@ -101,7 +101,7 @@ fn new_access(
     interpretation: Interpretation,
 ) -> ArrayAccess {
     let reads = || parts.iter().flat_map(|(_, reads)| *reads);
-    let subscripts = reads().flat_map(|read| &read.subscripts);
+    let mut subscripts = reads().flat_map(|read| &read.subscripts);
     ArrayAccess {
         array: array.clone(),
         spelling: spelling.to_owned(),
@@ -112,10 +112,7 @@ fn new_access(
         skips_left_dimension: false,
         interpretation,
         open_subscripts: Vec::new(),
-        other_length: subscripts
-            .into_iter()
-            .find(|subscript| subscript.has_other_length)
-            .map(|subscript| subscript.span),
+        other_length: subscripts.find(|subscript| subscript.has_other_length).map(|subscript| subscript.span),
         constant_names: ConstantNames::new(),
         boundary_subscript: reads().find_map(|read| read.boundary_subscript),
         classified: Vec::new(),
@@ -128,14 +125,10 @@ fn relative_read(read: &ClassifiedRead, is_neighbour: bool, offsets: Offsets) ->
     RelativeRead { offsets, span, statement, is_neighbour, is_carried, element }
 }
 
-fn undescribed(access: ArrayAccess, (reason, span): (Reason, Span)) -> UndescribedArray {
-    UndescribedArray { array: access.array, spelling: access.spelling, reason, span, classified: Vec::new() }
-}
-
 /// Removes duplicates from the reads of an array, unless a problem prevents its description.
 fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -> Description {
     if let Some(problem) = problem {
-        return Err(undescribed(access, problem));
+        return Err(UndescribedArray::new(&access.array, &access.spelling, problem));
     }
     if access.reads.len() > 1 {
         let mut seen_reads = FxHashSet::default();
