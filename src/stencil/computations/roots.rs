@@ -30,7 +30,9 @@ impl UnitContext<'_> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
             let Some((target, value)) = self.values.assignment(position) else { return false };
-            (flow.loops.innermost(position).is_some() || self.is_array_valued(position))
+            let assigns_array =
+                || !self.values.paper_mode && is_array_valued(self.values.expression_context(position), target);
+            (flow.loops.innermost(position).is_some() || assigns_array())
                 && !self.reads_nothing(position, target, value)
         };
         let (mut scalars, elements): (Vec<_>, Vec<_>) =
@@ -192,12 +194,6 @@ impl UnitContext<'_> {
             reads_nothing &= symbol.is_some_and(|symbol| resolved.symbol(symbol).is_scalar_variable());
         });
         reads_nothing
-    }
-
-    /// Returns whether the assignment at a position defines a section or a whole array.
-    fn is_array_valued(&self, position: FlowPosition) -> bool {
-        let Some((target, _)) = self.values.assignment(position) else { return false };
-        !self.values.paper_mode && is_array_valued(self.values.expression_context(position), target)
     }
 
     /// Returns whether a read varies with the root's loops. It does if a subscript has an induction variable of a loop

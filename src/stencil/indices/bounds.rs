@@ -255,24 +255,17 @@ fn value_bounds(context: ExpressionContext<'_>, value: &Expression) -> Option<Ve
     if rank == 0 {
         return None;
     }
-    match TrackedArray::from_whole_array(context, value) {
-        Some(array) => Some((0..rank).map(|dimension| bound_of_whole(context, value, &array, dimension)).collect()),
-        None => Some(vec![AssignedBound::Constant(1); rank]),
-    }
-}
-
-/// Returns the lower bound in one dimension of the whole array `value`: its declared constant, or else a reference to
-/// that array's bound.
-fn bound_of_whole(
-    context: ExpressionContext<'_>,
-    value: &Expression,
-    array: &TrackedArray,
-    dimension: usize,
-) -> AssignedBound {
-    let ExpressionKind::Reference(reference) = &value.kind else { return AssignedBound::Constant(1) };
-    let shapes = context.resolved.part_shapes(context.tree, context.statement, reference);
-    let declared_bound = shapes.last().copied().flatten().and_then(|shape| shape.bounds.get(dimension)?.lower);
-    declared_bound.map_or_else(|| AssignedBound::SameAs(array.clone(), dimension), AssignedBound::Constant)
+    let (ExpressionKind::Reference(reference), Some(array)) =
+        (&value.kind, TrackedArray::from_whole_array(context, value))
+    else {
+        return Some(vec![AssignedBound::Constant(1); rank]);
+    };
+    let shape = context.resolved.part_shapes(context.tree, context.statement, reference).last().copied().flatten();
+    let bound = |dimension: usize| {
+        let declared_bound = shape.and_then(|shape| shape.bounds.get(dimension)?.lower);
+        declared_bound.map_or_else(|| AssignedBound::SameAs(array.clone(), dimension), AssignedBound::Constant)
+    };
+    Some((0..rank).map(bound).collect())
 }
 
 /// Returns the lower bounds that a pointer gets from its target: the target's bounds if it is a whole array, and

@@ -6,7 +6,7 @@ use camfort_semantics::flow::{
     FlowPosition, InductionVariable, LoopId, UnitFlow, VariableId, assignment_of, is_statement_function,
 };
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
-use camfort_syntax::{Expression, Reference, StatementId, Tree};
+use camfort_syntax::{Expression, Reference, Tree};
 
 use super::bounds::LowerBounds;
 use super::memo::ScalarMemo;
@@ -60,11 +60,7 @@ impl<'t> ValueContext<'t> {
 
     /// Returns the context for the expressions of the statement at a position.
     pub fn expression_context(&self, position: FlowPosition) -> ExpressionContext<'t> {
-        self.statement_context(self.flow.statements[position])
-    }
-
-    pub(super) fn statement_context(&self, statement: StatementId) -> ExpressionContext<'t> {
-        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement: self.flow.statements[position] }
     }
 
     /// Returns the left and right sides of the assignment at a position, unless the statement defines a statement
