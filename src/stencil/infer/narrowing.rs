@@ -21,9 +21,6 @@ pub struct InferenceFilter {
 impl InferenceFilter {
     /// Removes the computations and specifications that the filter excludes from `inference`.
     pub fn apply(&self, texts: &SourceTexts, inference: &mut Inference) {
-        if *self == InferenceFilter::default() {
-            return;
-        }
         inference.computations.retain(|computation| self.accepts(texts, computation));
         if let Some(array) = &self.array {
             for computation in &mut inference.computations {
