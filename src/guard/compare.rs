@@ -15,7 +15,7 @@ use crate::layout::mentions::report_mentions;
 use crate::layout::statement::{ComparedStatement, UnitLoops};
 use crate::layout::{ChangedArrays, allocations};
 use crate::snapshot::affine::SumText;
-use crate::snapshot::{ArrayUse, Snapshot, UnitSnapshot, unqualified_name};
+use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
@@ -24,8 +24,6 @@ pub struct ProgramComparison {
     pub arrays: Vec<ArrayReport>,
     /// The number of program units that were matched between the two versions.
     pub matched_units: usize,
-    pub removed_units: Vec<String>,
-    pub added_units: Vec<String>,
     /// The number of unparsed statements in the new program.
     pub unparsed_statements: usize,
     /// The reads and ranges that differ.
@@ -76,17 +74,9 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
     arrays.iter_mut().for_each(merge_meanings);
     withhold_shared_repairs(new, &mut arrays);
-    let paired_old: FxHashSet<usize> = versions.units.iter().map(|&(old, _)| old).collect();
-    let paired_new: FxHashSet<usize> = versions.units.iter().map(|&(_, new)| new).collect();
-    let names = |units: &[UnitSnapshot], paired_indices: &FxHashSet<usize>| {
-        let unpaired_units = units.iter().enumerate().filter(|(index, _)| !paired_indices.contains(index));
-        unpaired_units.map(|(_, unit)| unit.name.clone()).collect()
-    };
     ProgramComparison {
         arrays,
         matched_units: versions.units.len(),
-        removed_units: names(&old.units, &paired_old),
-        added_units: names(&new.units, &paired_new),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
     }

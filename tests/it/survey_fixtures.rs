@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_stencil::StencilOptions;
-use camfort_stencil::computations::{NoLibrary, loop_computations};
+use camfort_stencil::computations::{NoLibrary, survey_computations};
 use camfort_stencil::infer::Reason;
 use camfort_stencil::infer::{DraftCache, infer};
 use camfort_survey::render::tables::{StudyTables, TableTotal};
@@ -160,7 +160,8 @@ fn the_survey_agrees_with_inference() {
         let project = Project::load(std::slice::from_ref(&path), primary_only);
         let view = project.view(&path, bytes);
         // The survey has only DO variables and sections as origins.
-        let array_computations = loop_computations(view.tree(), view.names(), false, &NoLibrary);
+        let surveyed = survey_computations(view.tree(), view.names(), false, &NoLibrary).into_iter();
+        let array_computations: Vec<_> = surveyed.map(|entry| entry.computation).filter(|root| root.is_root).collect();
         let inferred =
             infer(view.tree(), &array_computations, &StencilOptions::default(), &DraftCache::default()).computations;
         let survey = analyse::<Survey>(&view, SurveyOptions::default());

@@ -15,7 +15,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::array_report::ArrayReport;
 use crate::record::branches::configuration_views;
-use crate::record::collect::part_end;
 use crate::record::spelling::Speller;
 use crate::rules::STALE_ARRAY_USE;
 
@@ -70,7 +69,7 @@ fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, 
         for (id, statement) in own_statements {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
                 for (part, list) in reference.parts.iter().filter_map(|part| Some((part, part.lists.first()?))) {
-                    let span = Span::new(reference.parts[0].name.span.start, part_end(part));
+                    let span = Span::new(reference.parts[0].name.span.start, part.end());
                     let location = Location::from_span(view.texts(), span);
                     // An obstacle in any configuration prevails.
                     if let Some(&repair) = repairs.get(&location)

@@ -9,7 +9,7 @@ use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
 use camfort_syntax::*;
 
-use super::collect::{argument_position, callee_name, reference_span};
+use super::collect::{argument_position, callee_name};
 use super::units::FileRecorder;
 use crate::snapshot::affine::text_of;
 use crate::snapshot::{IntegerDefinition, LoopBounds, Target, plain_name};
@@ -118,7 +118,7 @@ impl DefinitionRecorder<'_, '_> {
         for component in type_.into_iter().flat_map(|id| resolved.ancestors(id)).flat_map(|table| &table.components) {
             let is_integer = component.type_.is_some_and(|type_| type_.is_integer());
             let target = is_integer.then(|| Target::Global(self.file.texts.intern(format!("%{}", component.name))));
-            self.add_span(target, reference_span(constructor));
+            self.add_span(target, constructor.span());
         }
     }
 
@@ -156,7 +156,7 @@ impl DefinitionRecorder<'_, '_> {
                 Some(Target::Argument(Arc::clone(&procedure), argument_position(file, index, argument), output));
             match variable.and_then(Reference::as_name) {
                 Some(name) => self.add(target, || file.text(name.name).to_owned()),
-                None => self.add_span(target, variable.map_or(value.span, reference_span)),
+                None => self.add_span(target, variable.map_or(value.span, Reference::span)),
             }
         }
     }

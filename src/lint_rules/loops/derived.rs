@@ -14,7 +14,7 @@ use super::overwritten::plain_value;
 use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
 use super::stale::{MAX_DEFINITIONS, cite_other_reads, only_printed_reason, subscript_offset, subscript_site};
-use super::unit::{CountedLoop, LoopUnit, reference_span};
+use super::unit::{CountedLoop, LoopUnit};
 use crate::context::Mention;
 
 /// An assignment that computes an integer from the counter in every iteration of a loop.
@@ -59,8 +59,7 @@ fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
                 && operands.iter().all(|mention| mention.symbol != target.symbol)
                 && let Some(operand) = operands.iter().find(|mention| varying.contains(&mention.symbol))
             {
-                let is_from_table =
-                    subscript_site(operand).is_some_and(|site| reference_span(site.array) == value.span);
+                let is_from_table = subscript_site(operand).is_some_and(|site| site.array.span() == value.span);
                 varying.insert(target.symbol);
                 derivations.insert(position, Derivation { target, source_loop: source, is_from_table });
             }
@@ -101,7 +100,7 @@ fn continues_loop(unit: &LoopUnit<'_, '_>, source: &CountedLoop<'_>, read: &Ment
 
 fn report(unit: &LoopUnit<'_, '_>, origin: &Derivation<'_, '_>, reads: &[&Mention<'_>]) -> Option<Finding> {
     let (file, first) = (unit.file, reads.first()?);
-    let (statement, span) = (unit.flow.statements[first.position], reference_span(first.reference));
+    let (statement, span) = (unit.flow.statements[first.position], first.reference.span());
     let name = file.quote(statement, span);
     let message = format!("Index '{name}' is used after the loop that computes it has ended");
     let site = SuspectToken { statement, span, label: "still has the value of the last iteration" };

@@ -16,7 +16,7 @@ use super::file::SuspectToken;
 use super::forms::{ShiftedExpression, as_name, last_subscripts};
 use super::reasons::LoopReason;
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
-use super::unit::{CountedLoop, LoopUnit, reference_span};
+use super::unit::{CountedLoop, LoopUnit};
 use crate::context::{Mention, MentionContext};
 
 /// The maximum number of references to the target that are examined in one loop.
@@ -94,7 +94,7 @@ impl<'u, 't> LoopStore<'u, 't> {
 
     /// Returns the references in the subscripts on the left side of the assignment.
     fn target_mentions(&self) -> impl Iterator<Item = &Mention<'t>> {
-        let mentions = self.unit.mentions_in(self.position, reference_span(self.target));
+        let mentions = self.unit.mentions_in(self.position, self.target.span());
         mentions.filter(|mention| mention.access != Access::Assigned)
     }
 
@@ -214,8 +214,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         let guards = self.guards(do_loop);
         // A test of the loop variable itself, as in `if (i == 1)`, selects one iteration.
         let selects_iteration = |mention: &Mention<'_>| {
-            let is_in_condition = mention.position != self.position
-                || reference_span(mention.reference).end <= reference_span(self.target).start;
+            let is_in_condition =
+                mention.position != self.position || mention.reference.span().end <= self.target.span().start;
             mention.symbol == do_loop.symbol && is_in_condition && matches!(mention.context, MentionContext::Value)
         };
         if !other_mentions.iter().all(|mention| is_element(mention) || is_same_slip(mention))
@@ -240,7 +240,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         let Some(&guard) = self.guards(do_loop).first().filter(|&&guard| guard != self.position) else { return false };
         let is_in_branch = |position| tree.construct_of[unit.flow.statements[position]] == tree.construct_of[self.id];
         let is_update = |store: &Mention<'_>| {
-            let in_target = unit.mentions_in(store.position, reference_span(store.reference));
+            let in_target = unit.mentions_in(store.position, store.reference.span());
             let mut subscripts = in_target.filter(|mention| mention.access != Access::Assigned);
             is_in_branch(store.position) && subscripts.all(|subscript| self.is_invariant(subscript, do_loop))
         };
@@ -274,7 +274,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         let (dimension, do_loop) =
             best_match.or_else(|| Some((open_dimensions[0], *loops.first()?)).filter(|_| has_same_rank))?;
         let reasons = self.fill_doubts(do_loop, dimension, has_same_rank)?;
-        let span = reference_span(self.target);
+        let span = self.target.span();
         let (target, counter) = (file.quote(self.id, span), file.quote(do_loop.header, do_loop.variable.span));
         let message = format!("All of '{target}' is assigned in every iteration of the loop over '{counter}'");
         let site = SuspectToken { statement: self.id, span, label: "overwrites the elements of the other iterations" };
@@ -307,7 +307,7 @@ impl<'u, 't> LoopStore<'u, 't> {
             subscripts.push(text);
         }
         let last = self.target.parts.last().filter(|_| self.part + 1 == self.target.parts.len())?;
-        let name = Span::new(reference_span(self.target).start, last.name.span.end);
+        let name = Span::new(self.target.span().start, last.name.span.end);
         Some(format!("{}({})", file.text(self.id, name), subscripts.join(",")))
     }
 
@@ -319,7 +319,7 @@ impl<'u, 't> LoopStore<'u, 't> {
             Some((do_loop, subscript, self.repetition_doubts(do_loop, dimension)?))
         })?;
         let counter = file.text(do_loop.header, do_loop.variable.span);
-        let target = file.quote(self.id, reference_span(self.target));
+        let target = file.quote(self.id, self.target.span());
         let message = format!("Every iteration of the loop over '{counter}' assigns the same element '{target}'");
         let label = &format!("does not depend on '{counter}'");
         let token = SuspectToken { statement: self.id, span: subscript.span, label };

@@ -11,7 +11,7 @@ use super::file::SuspectToken;
 use super::forms::{ShiftedExpression, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::reasons::LoopReason;
 use super::rules::OVERWRITTEN_VALUE;
-use super::unit::{LoopUnit, reference_span};
+use super::unit::LoopUnit;
 use crate::context::Mention;
 
 /// The maximum distance, in statements, between the two assignments.
@@ -62,14 +62,14 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
         || flow.control.block_of[first.position] != flow.control.block_of[second.position]
         || file.hidden_text.may_hide(variable.name, start, end)
         || has_directive_between(file.tree, start, end)
-        || file.tree.source.leaves_conditional(reference_span(first.reference), reference_span(second.reference))
+        || file.tree.source.leaves_conditional(first.reference.span(), second.reference.span())
     {
         return None;
     }
-    let target = reference_span(first.reference);
+    let target = first.reference.span();
     let in_subscripts = |symbol| {
         let mut mentions = unit.mentions.in_statement(first.position).iter().skip(1);
-        mentions.any(|mention| mention.symbol == symbol && target.encloses(reference_span(mention.reference)))
+        mentions.any(|mention| mention.symbol == symbol && target.encloses(mention.reference.span()))
     };
     let may_alias = variable.is_pointer || variable.is_target;
     let names_parent =
@@ -118,7 +118,7 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, i
         Some(_) if !has_fixed_slot(unit, first) => Some(LoopReason::NoConstantSubscript),
         Some(_) => is_fill.then_some(LoopReason::DefaultValue),
     };
-    let span = reference_span(second.reference);
+    let span = second.reference.span();
     let target = file.quote(statement, span);
     let message = format!("'{target}' is assigned again before its value is used");
     let site = SuspectToken { statement, span, label: "overwritten here" };

@@ -19,7 +19,7 @@ use super::file::SuspectToken;
 use super::forms::{ShiftedExpression, as_name};
 use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
-use super::unit::{CountedLoop, LoopUnit, reference_span};
+use super::unit::{CountedLoop, LoopUnit};
 use crate::context::{Mention, MentionContext, SubscriptSite};
 
 /// The maximum number of reaching definitions that are examined for one read.
@@ -176,7 +176,7 @@ pub(super) fn subscript_offset(read: &Mention<'_>) -> Option<i64> {
 fn unset_finding(unit: &LoopUnit<'_, '_>, reads: &[Mention<'_>]) -> Option<Finding> {
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(|read| subscript_site(read).is_some()).collect();
     let first = suspects.first()?;
-    let (statement, span) = (unit.flow.statements[first.position], reference_span(first.reference));
+    let (statement, span) = (unit.flow.statements[first.position], first.reference.span());
     let name = unit.file.quote(statement, span);
     let message = format!("'{name}' is used as a subscript before it is set");
     let site = SuspectToken { statement, span, label: "no loop or assignment gives it a value" };
@@ -209,7 +209,7 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, reads
         epilogue_reason(unit, finished_loop, reads).or_else(|| only_printed_reason(unit, &suspects))
     };
 
-    let (file, statement, span) = (unit.file, unit.flow.statements[first.position], reference_span(first.reference));
+    let (file, statement, span) = (unit.file, unit.flow.statements[first.position], first.reference.span());
     let name = file.quote(statement, span);
     let side = if step > 0 { "above" } else { "below" };
     let label = format!("'{name}' is one {side} '{}' here", file.quote(finished_loop.header, finished_loop.limit.span));
@@ -220,7 +220,7 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, reads
     let header = file.tree.statements[finished_loop.header].span;
     file.add_evidence(&mut finding, header, "this is the last loop that sets the variable");
     if let Some((read, site)) = out_of_bounds.and_then(|read| Some((read, subscript_site(read)?))) {
-        let element = file.quote(unit.flow.statements[read.position], reference_span(site.array));
+        let element = file.quote(unit.flow.statements[read.position], site.array.span());
         finding.add_remark(format!("'{element}' is outside the bounds of the array"));
     }
     complete_finding(unit, &mut finding, &suspects);
@@ -232,7 +232,7 @@ pub(super) fn cite_other_reads(unit: &LoopUnit<'_, '_>, finding: &mut Finding, s
     let other_statements: Vec<_> =
         suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
     for reads in other_statements.iter().take(MAX_CITED_STATEMENTS) {
-        unit.file.add_evidence(finding, reference_span(reads[0].reference), "also used here");
+        unit.file.add_evidence(finding, reads[0].reference.span(), "also used here");
     }
     if other_statements.len() > MAX_CITED_STATEMENTS {
         finding.add_remark(format!(
@@ -250,7 +250,7 @@ fn complete_finding(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[
         && let Some(do_loop) = intended_counter(unit, read)
     {
         let replacement = unit.file.text(do_loop.header, do_loop.variable.span);
-        unit.file.suggest(finding, unit.flow.statements[read.position], reference_span(read.reference), replacement);
+        unit.file.suggest(finding, unit.flow.statements[read.position], read.reference.span(), replacement);
     }
 }
 
@@ -378,7 +378,7 @@ fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
 fn replaces_counter(unit: &LoopUnit<'_, '_>, finished_loop: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
     let Some(innermost_loop) = unit.loops_around(read.position).next() else { return false };
-    let in_value = |mention: &Mention<'_>| value.span.encloses(reference_span(mention.reference));
+    let in_value = |mention: &Mention<'_>| value.span.encloses(mention.reference.span());
     let mentions = unit.mentions.in_statement(read.position).iter();
     let mut counter_uses = mentions.filter(|mention| mention.symbol == innermost_loop.symbol).peekable();
     matches!(read.context, MentionContext::Value)

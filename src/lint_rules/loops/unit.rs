@@ -10,7 +10,7 @@ use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::visit::Access;
-use camfort_syntax::{DoControl, Expression, Identifier, Name, Part, Reference, Statement, StatementId, StatementKind};
+use camfort_syntax::{DoControl, Expression, Identifier, Name, Statement, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -120,7 +120,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
     /// Returns the references of one statement that lie within a span.
     pub(super) fn mentions_in(&self, position: FlowPosition, span: Span) -> impl Iterator<Item = &Mention<'t>> {
         let mentions = self.mentions.in_statement(position).iter();
-        mentions.filter(move |mention| span.encloses(reference_span(mention.reference)))
+        mentions.filter(move |mention| span.encloses(mention.reference.span()))
     }
 
     /// Tests whether a statement reads a variable from input, as `read (*, *) k, a(k)` does before it uses `k`.
@@ -169,12 +169,6 @@ impl<'f, 't> LoopUnit<'f, 't> {
         self.file.bounds(array, dimension).is_some_and(|(_, upper)| is_near(upper, ShiftedExpression::new(top_bound)))
             || subscripts.contains(&(array.clone(), dimension, do_loop.variable.name))
     }
-}
-
-pub(super) fn reference_span(reference: &Reference) -> Span {
-    let start = reference.parts.first().map_or(0, |first| first.name.span.start);
-    let end = |last: &Part| last.all_lists().last().map_or(last.name.span, |list| list.span).end;
-    Span::new(start, reference.parts.last().map_or(start, end).max(start))
 }
 
 fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<CountedLoop<'t>> {

@@ -60,7 +60,7 @@ impl<'t> OpenMpBuild<'t> {
             Some(has_same_reads(access, &parallel.describe(array, &access.interpretation).ok()?))
         };
         let fingerprint = |computation: &Computation| {
-            Some(computation.formula.as_ref().ok()?.formula.fingerprint(&|element| element.raw().into()))
+            computation.formula.as_ref().ok()?.formula.fingerprints(&|element| element.raw().into()).pop()
         };
         if computation.formula.is_ok()
             && fingerprint(computation) != index.and_then(|index| fingerprint(&self.computations[index]))

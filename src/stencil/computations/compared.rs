@@ -3,20 +3,16 @@
 //! A comparison needs no origins, and must describe every statement. So it takes the results of the search and the
 //! splice as they are, without classifying them.
 
-use std::collections::BTreeMap;
-
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::limits;
 use fixedbitset::FixedBitSet;
 
 use super::contribution::Root;
 use super::describe::is_pointwise;
-use super::function::ReadSummaries;
 use super::lower::SubroutineCall;
 use super::search::FlowSearch;
 use super::splice::{SplicedFormula, splice};
 use super::unit::UnitContext;
-use crate::indices::ValueContext;
 
 /// The maximum number of reads that are followed from one statement. Beyond it, only the statement's own reads count.
 const MAX_READS: usize = 1024;
@@ -37,14 +33,10 @@ fn is_within_limits(root: &Root) -> bool {
     !root.is_incomplete && !limits::exceeds!(root.contributions.len(), MAX_READS)
 }
 
-impl<'t> UnitContext<'t> {
-    /// Creates the context for a comparison. `values` must have [`ValueContext::is_comparing`] set.
-    pub fn for_comparison(values: ValueContext<'t>, functions: &'t ReadSummaries<'t>) -> Self {
-        UnitContext::new(values, const { &BTreeMap::new() }, functions, false)
-    }
-
+impl UnitContext<'_> {
     /// Visits roots that together contain all assignments and operands of the unit. A root comes with its formula,
-    /// unless it is evidently pointwise or the formula is too large.
+    /// unless it is evidently pointwise or the formula is too large. The values must be
+    /// [for a comparison](crate::indices::ValueContext::is_comparing).
     pub fn visit_compared_roots(&self, mut visit: impl FnMut(&Root, RootKind, Option<SplicedFormula>)) {
         let (values, mut search) = (&self.values, FlowSearch::new(self));
         let mut visit = |root: &Root, kind| {

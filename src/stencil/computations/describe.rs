@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_semantics::flow::{DefinitionKind, FlowPosition, UnitFlow};
-use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::flow::{FlowPosition, names_in_text};
+use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
-use camfort_syntax::Tree;
+use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
 use super::classify::{classify, left_side};
@@ -21,7 +21,7 @@ use super::{
     UndescribedArray,
 };
 use crate::formula::{ElementId, Obstacle};
-use crate::indices::{Index, IndexAtom, IndexSum};
+use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
 
 /// The reads of one array that flow to a root. There is at least one.
 type ArrayReads<'r> = Vec<&'r Contribution>;
@@ -267,31 +267,15 @@ fn describe_array(
     }
 }
 
-/// Maps the position of each unparsed statement to the symbols of the names in its text.
-pub(super) fn names_in_unparsed(
-    tree: &Tree,
-    resolved: &Resolved,
-    flow: &UnitFlow,
-) -> BTreeMap<FlowPosition, Vec<SymbolId>> {
-    let mut symbols_by_position = BTreeMap::new();
-    let unparsed_definitions =
-        flow.effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Unparsed);
-    for definition in unparsed_definitions {
-        symbols_by_position.entry(definition.position).or_insert_with(|| {
-            let id = flow.statements[definition.position];
-            let names = camfort_semantics::flow::names_in_text(tree, &tree.statements[id]);
-            names.filter_map(|name| resolved.symbol_at(id, name)).collect()
-        });
-    }
-    symbols_by_position
-}
-
 /// Returns the span of the first unparsed statement that mentions `symbol` and may define a scalar that flows to the
 /// root.
 fn unparsed_mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span> {
-    let mentions =
-        |position: &FlowPosition| unit.names_in_unparsed.get(position).is_some_and(|symbols| symbols.contains(&symbol));
-    let position = root.unparsed.iter().copied().find(mentions)?;
-    let id = unit.values.flow.statements[position];
-    Some(unit.values.tree.statements[id].span)
+    let ValueContext { tree, resolved, flow, .. } = unit.values;
+    let mentions = |&id: &StatementId| {
+        let symbols =
+            || names_in_text(tree, &tree.statements[id]).filter_map(|name| resolved.symbol_at(id, name)).collect();
+        unit.memo.names_in_unparsed.get_or_compute(id, symbols).contains(&symbol)
+    };
+    let id = root.unparsed.iter().map(|&position| flow.statements[position]).find(mentions)?;
+    Some(tree.statements[id].span)
 }

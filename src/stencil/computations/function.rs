@@ -17,7 +17,7 @@ use camfort_semantics::names::{BoundProcedure, PassedObject, Resolved, ScopeKind
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
 use camfort_source::Span;
 use camfort_syntax::{
-    Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, NameTable, Reference, Tree, UnitId,
+    Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, Tree, UnitId,
 };
 use rustc_hash::FxHashMap;
 
@@ -71,11 +71,6 @@ pub(super) fn variable_path(tree: &Tree, resolved: &Resolved, symbol: SymbolId) 
 }
 
 impl FunctionReads {
-    /// Returns the position of the dummy argument for the actual argument at a position.
-    pub(super) fn dummy_index(&self, position: usize, actual: &Argument, names: &NameTable) -> Option<usize> {
-        actual.dummy_index(position, self.dummies.iter().map(|dummy| dummy.name.as_str()), names)
-    }
-
     /// Returns whether the procedure reads a dummy array, or an array component of a dummy structure.
     pub fn reads_dummy(&self, dummy: usize) -> bool {
         self.reads.iter().any(|read| matches!(read.base, FunctionArray::Dummy(position) if position == dummy))
@@ -258,6 +253,11 @@ pub(super) fn with_passed_object(
     }
     extended_list.items.insert(position, object_argument(&bound.object, span));
     Some(extended_list)
+}
+
+/// Returns the index of the dummy argument that corresponds to the actual argument `actual` at `position`.
+pub(super) fn dummy_index(dummies: &[FunctionDummy], position: usize, actual: &Argument, tree: &Tree) -> Option<usize> {
+    actual.dummy_index(position, dummies.iter().map(|dummy| dummy.name.as_str()), &tree.names)
 }
 
 /// Converts the object of a type-bound call, such as `x` in `x%f(a)`, to an actual argument.

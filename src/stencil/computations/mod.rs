@@ -55,7 +55,7 @@ pub use function::{
     NoLibrary, ReadSummaries, SummaryLibrary,
 };
 pub use lines::statements_on_line;
-pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands};
+pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands, may_be_array};
 pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
@@ -77,24 +77,6 @@ use lower::is_array_valued;
 use origins::GridDimensions;
 use roots::may_read_neighbour;
 use search::FlowSearch;
-
-/// Returns the roots of a file in source order, with only DO variables and sections as origins.
-pub fn loop_computations(
-    tree: &Tree,
-    resolved: &Resolved,
-    paper_mode: bool,
-    library: &dyn SummaryLibrary,
-) -> Vec<Computation> {
-    let mut computations = Vec::new();
-    let is_needed =
-        |_, statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
-    for_each_unit(tree, resolved, Model::for_loops(paper_mode), library, is_needed, |unit| {
-        let describe = |root: &Root| describe::describe(unit, None, root, &describe::group_by_array(unit, root), false);
-        computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), false, describe).0);
-    });
-    computations.sort_by_key(Computation::id);
-    computations
-}
 
 /// The computations that are wanted, besides those on the lines that have a specification.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -248,7 +230,8 @@ pub fn survey_computations(
     let mut computations = Vec::new();
     let is_needed =
         |_, statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper_mode, id));
-    for_each_unit(tree, resolved, Model::for_loops(paper_mode), library, is_needed, |unit| {
+    let model = if paper_mode { Model::Paper } else { Model::Loops };
+    for_each_unit(tree, resolved, model, library, is_needed, |unit| {
         let describe = |root: &Root| forms::survey_computation(unit, root);
         computations.extend(unit.describe_roots(&mut FlowSearch::new(unit), true, describe).0);
     });
@@ -265,12 +248,6 @@ enum Model {
     Loops,
     /// All extensions.
     Origins,
-}
-
-impl Model {
-    fn for_loops(paper_mode: bool) -> Self {
-        if paper_mode { Model::Paper } else { Model::Loops }
-    }
 }
 
 /// Analyses each program unit that `is_needed` accepts, given its statements.
@@ -291,13 +268,12 @@ fn for_each_unit(
             continue;
         }
         let flow = unit_flow(tree, resolved, unit, statements.clone(), summaries.conservative_effects(unit));
-        let names_in_unparsed = describe::names_in_unparsed(tree, resolved, &flow);
         let values = ValueContext {
             paper_mode: model == Model::Paper,
             changed_by_internal: &changed_by_internal,
             ..ValueContext::new(tree, resolved, &flow, &summaries.lower_bounds)
         };
-        visit(&UnitContext::new(values, &names_in_unparsed, &summaries, model == Model::Origins));
+        visit(&UnitContext::new(values, &summaries, model == Model::Origins));
     }
 }
 

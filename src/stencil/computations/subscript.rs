@@ -64,7 +64,7 @@ pub enum SubscriptKind {
 }
 
 /// The number of a read among all reads of its program unit.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ReadId(pub(super) u32);
 
 /// A reference to an array, or to something that may be one.

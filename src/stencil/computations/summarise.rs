@@ -13,6 +13,7 @@ use camfort_syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
 use oxc_index::index_vec;
 use rustc_hash::FxHashSet;
 
+use super::Reason;
 use super::contribution::{Contribution, Root};
 use super::function::{
     FileReadSummaries, FreeVariable, FunctionArray, FunctionDummy, FunctionFormula, FunctionIndex, FunctionRead,
@@ -24,7 +25,6 @@ use super::search::FlowSearch;
 use super::splice::{SplicedFormula, splice};
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
-use super::{Reason, describe};
 use crate::formula::{ElementId, Node, NodeId, Operation};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
 
@@ -120,10 +120,9 @@ impl<'t> ReadSummaries<'t> {
     fn with_unit_context<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
-        let names_in_unparsed = describe::names_in_unparsed(tree, resolved, &flow);
         let values =
             ValueContext { is_summarising: true, ..ValueContext::new(tree, resolved, &flow, &self.lower_bounds) };
-        analyse(&UnitContext::new(values, &names_in_unparsed, self, false))
+        analyse(&UnitContext::new(values, self, false))
     }
 
     fn summarise_subroutine(&self, unit: UnitId) -> Option<SubroutineReads> {
@@ -239,9 +238,7 @@ impl<'t> ReadSummaries<'t> {
         }
         // A read that flows to several returns counts once.
         let mut seen_reads = FxHashSet::default();
-        contributions.retain(|Contribution { position, read, .. }| {
-            seen_reads.insert((*position, read.span, read.ordinal, read.array.clone()))
-        });
+        contributions.retain(|contribution| seen_reads.insert(contribution.read.id));
         if limits::exceeds!(contributions.len(), READS)
             || contributions.iter().any(|contribution| self.is_local_array(unit, contribution))
         {

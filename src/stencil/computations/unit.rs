@@ -1,14 +1,13 @@
 //! The context in which the computations of a program unit are found.
 
 use std::cell::{Cell, OnceCell};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::visit::walk_references;
-use camfort_syntax::{Name, StatementKind};
+use camfort_syntax::{Name, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::function::ReadSummaries;
@@ -23,61 +22,48 @@ const INLINED: usize = 1 << 14;
 pub struct UnitContext<'t> {
     /// The program unit, with the values of its scalar variables.
     pub values: ValueContext<'t>,
-    /// The symbols of the names in each unparsed statement, by its position.
-    pub names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
     /// The read summaries of the procedures that the unit can reference.
     pub functions: &'t ReadSummaries<'t>,
     /// Whether offsets may count from origins other than DO variables and sections.
     pub uses_origins: bool,
-    /// The names in the bounds of arrays, loops and sections, computed on first use.
+    pub(super) memo: UnitMemo,
+}
+
+/// The facts about a unit that are computed on first use, and its counters.
+#[derive(Default)]
+pub(super) struct UnitMemo {
+    /// The symbols of the names in each unparsed statement.
+    pub names_in_unparsed: Cache<StatementId, Rc<[SymbolId]>>,
+    /// The names in the bounds of arrays, loops and sections.
     pub names_in_bounds: OnceCell<FxHashSet<Name>>,
-    /// The pointers that name a neighbour throughout the unit, each with its pointer assignment, computed on first use.
-    pub(super) neighbour_pointers: OnceCell<FxHashMap<SymbolId, FlowPosition>>,
+    /// The pointers that name a neighbour throughout the unit, each with its pointer assignment.
+    pub neighbour_pointers: OnceCell<FxHashMap<SymbolId, FlowPosition>>,
     /// The assignments to scalars that have been lowered.
     lowered: Cache<FlowPosition, Option<Rc<LoweredStatement>>>,
     /// The number of reads that have an identity so far.
     read_count: Cell<u32>,
     /// The number of function references and associate names that have been inlined so far.
     inlined_count: Cell<usize>,
-    /// The variables that are assigned or initialised, as opposed to only being passed to a function. The set is
-    /// computed on first use.
+    /// The variables that are assigned or initialised, as opposed to only being passed to a function.
     defined_variables: OnceCell<FxHashSet<SymbolId>>,
 }
 
 impl<'t> UnitContext<'t> {
     /// Creates the context, with empty caches.
-    pub(super) fn new(
-        values: ValueContext<'t>,
-        names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
-        functions: &'t ReadSummaries<'t>,
-        uses_origins: bool,
-    ) -> Self {
-        let (names_in_bounds, neighbour_pointers, lowered, read_count, inlined_count, defined_variables) =
-            Default::default();
-        UnitContext {
-            values,
-            names_in_unparsed,
-            functions,
-            uses_origins,
-            names_in_bounds,
-            neighbour_pointers,
-            lowered,
-            read_count,
-            inlined_count,
-            defined_variables,
-        }
+    pub fn new(values: ValueContext<'t>, functions: &'t ReadSummaries<'t>, uses_origins: bool) -> Self {
+        UnitContext { values, functions, uses_origins, memo: UnitMemo::default() }
     }
 
     /// Returns the assignment at a position in lowered form, or `None` for any other statement.
     pub(super) fn assignment(&self, position: FlowPosition) -> Option<Rc<LoweredStatement>> {
         let lower = || lower_assignment(self, position).map(Rc::new);
         // Any other assignment flows to nothing, and so is needed only once.
-        if self.defines_scalar(position) { self.lowered.get_or_compute(position, lower) } else { lower() }
+        if self.defines_scalar(position) { self.memo.lowered.get_or_compute(position, lower) } else { lower() }
     }
 
     /// Returns the identity for a new read.
     pub(super) fn next_read_id(&self) -> ReadId {
-        ReadId(self.read_count.replace(self.read_count.get() + 1))
+        ReadId(self.memo.read_count.replace(self.memo.read_count.get() + 1))
     }
 
     /// Returns whether a local variable can get a value only by being passed as an argument to a function.
@@ -89,7 +75,7 @@ impl<'t> UnitContext<'t> {
         self.functions.procedures.is_local(flow.unit, variable)
             && !(variable.is_dummy || variable.in_common || variable.is_saved || is_structure)
             && !(variable.is_equivalenced || variable.is_target || variable.is_volatile)
-            && !self.defined_variables.get_or_init(|| self.find_defined_variables()).contains(&symbol)
+            && !self.memo.defined_variables.get_or_init(|| self.find_defined_variables()).contains(&symbol)
     }
 
     /// Returns the variables that the unit defines, or initialises in a DATA statement. Passing a variable to a
@@ -110,13 +96,13 @@ impl<'t> UnitContext<'t> {
 
     /// Counts one more inlined function reference or associate name, and returns whether the limit allows it.
     pub(super) fn try_count_inlining(&self) -> bool {
-        let count = self.inlined_count.get() + 1;
-        self.inlined_count.set(count);
+        let count = self.memo.inlined_count.get() + 1;
+        self.memo.inlined_count.set(count);
         !limits::exceeds!(count, INLINED)
     }
 
     /// Returns whether an associate name or a function could not be inlined, so that reads may be missing.
     pub(super) fn has_skipped_inlining(&self) -> bool {
-        self.inlined_count.get() > INLINED
+        self.memo.inlined_count.get() > INLINED
     }
 }

@@ -1,12 +1,13 @@
 //! Relates the elements of a root's formula to its reads, so that weights and regions have the same offsets.
 
 use std::collections::BTreeMap;
+use std::hash::BuildHasher;
 
 use camfort_math::Budget;
 use camfort_math::operator::Point;
 use camfort_math::region::DecodedIndex;
 use oxc_index::IndexVec;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::contribution::SharedDistance;
 use super::origins::origin_on_left;
@@ -21,6 +22,8 @@ use crate::indices::IndexSum;
 pub struct GridFormula {
     pub formula: Formula,
     pub samples: IndexVec<ElementId, Sample>,
+    /// A hash of the value of each subscript of each element.
+    index_hashes: IndexVec<ElementId, Vec<u64>>,
 }
 
 impl GridFormula {
@@ -47,8 +50,9 @@ impl GridFormula {
             let offset = |&code: &i64| DecodedIndex::decode(code).offset();
             let mut fixed_indices: Point =
                 codes.iter().map(|code| if offset(code).is_some() { 0 } else { *code }).collect();
-            let is_unknown = codes.iter().any(|&code| DecodedIndex::decode(code) == DecodedIndex::UnknownFixed);
-            fixed_indices.extend(is_unknown.then_some(self.samples[element].field as i64));
+            // The code of a fixed index may be only its name, which can have another value in another statement.
+            let values = codes.iter().zip(&self.index_hashes[element]).filter(|(code, _)| offset(code).is_none());
+            fixed_indices.extend(values.map(|(_, hash)| hash.cast_signed()));
             reads.push(GridRead {
                 element,
                 offsets: codes.iter().map(|code| offset(code).unwrap_or(0)).collect(),
@@ -79,9 +83,12 @@ impl SplicedFormula {
             }
         }
         let mut fields = BTreeMap::new();
-        let mut samples = IndexVec::with_capacity(self.elements.len());
+        let (mut samples, mut index_hashes) = (IndexVec::new(), IndexVec::new());
         for (element, site) in self.elements.iter_enumerated() {
-            let (field, offsets) = match reads.get(&element).copied().flatten() {
+            let only_read = reads.get(&element).copied().flatten();
+            let coordinates = only_read.iter().flat_map(|(_, read)| &read.coordinates);
+            index_hashes.push(coordinates.map(|coordinate| FxBuildHasher.hash_one(coordinate.value())).collect());
+            let (field, offsets) = match only_read {
                 Some((array, read)) => {
                     let (lines, offsets): (Vec<_>, Point) =
                         (0..read.coordinates.len()).map(|dimension| grid_line(left, read, dimension)).unzip();
@@ -92,7 +99,7 @@ impl SplicedFormula {
             let next = fields.len();
             samples.push(Sample { field: *fields.entry(field).or_insert(next), offsets });
         }
-        GridFormula { samples, formula: self.formula }
+        GridFormula { samples, index_hashes, formula: self.formula }
     }
 }
 

@@ -120,13 +120,8 @@ impl Mul for Value {
 pub(super) type Values = IndexVec<NodeId, Value>;
 
 impl Formula {
-    /// Returns a number that identifies the function that the formula computes, with symbols identified by their text.
-    /// `element` returns a hash that identifies an element.
-    pub fn fingerprint(&self, element: &dyn Fn(ElementId) -> u64) -> u64 {
-        self.fingerprints(element).last().copied().unwrap_or(0)
-    }
-
-    /// Returns the [fingerprint](Self::fingerprint) of each node.
+    /// Returns, for each node, a number that identifies the function that it computes, with symbols identified by their
+    /// text. `element` returns a hash that identifies an element.
     pub fn fingerprints(&self, element: &dyn Fn(ElementId) -> u64) -> IndexVec<NodeId, u64> {
         self.values(element, true).iter().map(|value| value.fingerprint()).collect()
     }

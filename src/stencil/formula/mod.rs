@@ -10,7 +10,7 @@
 //! - *group*: the parts of an array's weights that have the same symbolic factor.
 //!
 //! This module knows no syntax: [`crate::computations`] builds the formulas. Entry points: [`ArrayWeights::new`] and
-//! [`Formula::fingerprint`]. Both results depend only on the function that the formula computes, and not on its order,
+//! [`Formula::fingerprints`]. Both results depend only on the function that the formula computes, and not on its order,
 //! its factoring or its temporaries. Neither multiplies the whole formula out, which would take exponential time.
 
 #![deny(clippy::wildcard_enum_match_arm)]

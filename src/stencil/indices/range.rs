@@ -7,7 +7,7 @@ use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::intrinsics::Evaluation;
-use camfort_syntax::{Argument, DoControl, Expression, StatementKind};
+use camfort_syntax::{Argument, Expression};
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
@@ -65,19 +65,11 @@ impl ValueContext<'_> {
     }
 
     /// Returns the expressions for the first value and the limit of a loop's variable.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "any other loop has no bounds")]
     fn loop_control(&self, id: LoopId, symbol: SymbolId) -> Option<(&Expression, &Expression)> {
         let flow_loop = &self.flow.loops.loops[id];
-        match &self.tree.statements[flow_loop.header].kind {
-            StatementKind::Do { control: DoControl::Counted { lower, upper, .. }, .. } => Some((lower, upper)),
-            StatementKind::Do { control: DoControl::Concurrent(header), .. }
-            | StatementKind::ForallConstruct(header)
-            | StatementKind::Forall { header, .. } => {
-                let index = flow_loop.variables.iter().position(|variable| variable.symbol == symbol)?;
-                header.controls.get(index).map(|control| (&control.lower, &control.upper))
-            }
-            _ => None,
-        }
+        let controls = self.tree.statements[flow_loop.header].kind.loop_controls();
+        let index = flow_loop.variables.iter().position(|variable| variable.symbol == symbol)?;
+        controls.get(index).map(|&(_, first, limit, _)| (first, limit))
     }
 
     /// Returns the bounds that a limit sets on one end: its value, and the arguments of MIN or MAX as in a tiled loop.

@@ -1,11 +1,10 @@
 //! Restricts an inference to one procedure, a range of lines or one array.
 
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use camfort_source::SourceTexts;
 
-use super::{Inference, InferredComputation, InferredSpecification, without_covered};
+use super::{Inference, InferredComputation};
 
 /// A filter that restricts inference to one procedure, range of lines or array. The default filter excludes nothing.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -24,8 +23,7 @@ impl InferenceFilter {
         inference.computations.retain(|computation| self.accepts(texts, computation));
         if let Some(array) = &self.array {
             for computation in &mut inference.computations {
-                let lines = std::mem::take(&mut computation.specifications).into_iter();
-                computation.specifications = lines.filter_map(|line| restrict_to_array(line, array)).collect();
+                computation.remove_specifications(|name| !name.eq_ignore_ascii_case(array));
                 computation.unspecified.retain(|unspecified| unspecified.variable.eq_ignore_ascii_case(array));
                 computation.boundary_subscripts.retain(|border| border.variable.eq_ignore_ascii_case(array));
             }
@@ -44,13 +42,4 @@ impl InferenceFilter {
         };
         self.procedure.as_ref().is_none_or(is_named) && self.lines.as_ref().is_none_or(overlaps)
     }
-}
-
-/// Restricts a specification to one array, or returns `None` if it does not describe that array.
-fn restrict_to_array(specification: InferredSpecification, array: &str) -> Option<InferredSpecification> {
-    let (matching_names, other_names): (Vec<String>, Vec<String>) =
-        specification.variables.iter().cloned().partition(|name| name.eq_ignore_ascii_case(array));
-    let other_names: BTreeSet<String> = other_names.iter().map(|name| name.to_ascii_lowercase()).collect();
-    let text = without_covered(&specification, Some(&other_names))?;
-    Some(InferredSpecification { text, variables: matching_names, ..specification })
 }

@@ -194,6 +194,12 @@ impl Reference {
         Reference { parts: smallvec![Part { name, lists: ThinVec::new(), image: None }] }
     }
 
+    /// Returns the span of the reference with its subscripts.
+    pub fn span(&self) -> Span {
+        let start = self.parts.first().map_or(0, |first| first.name.span.start);
+        Span::new(start, self.parts.last().map_or(start, Part::end).max(start))
+    }
+
     /// Returns the name, if the reference is only a name.
     pub fn as_name(&self) -> Option<Identifier> {
         match self.parts.as_slice() {
@@ -221,6 +227,11 @@ pub struct Part {
 }
 
 impl Part {
+    /// Returns the offset after the part's name and its lists.
+    pub fn end(&self) -> u32 {
+        self.all_lists().map(|list| list.span.end).max().unwrap_or(self.name.span.end)
+    }
+
     /// Returns the part's parenthesised lists and its image selector, in source order.
     pub fn all_lists(&self) -> impl Iterator<Item = &ArgumentList> {
         self.lists.iter().chain(self.image.as_deref())

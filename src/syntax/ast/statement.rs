@@ -338,6 +338,20 @@ impl StatementKind {
         self.action().map_or(self, |action| &action.kind)
     }
 
+    /// Returns the variable, the first value, the limit and the step of each counted loop that the statement opens.
+    pub fn loop_controls(&self) -> Vec<(Identifier, &Expression, &Expression, Option<&Expression>)> {
+        if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = self {
+            return Vec::from_iter(variable.as_name().map(|name| (name, &**lower, &**upper, step.as_deref())));
+        }
+        let (StatementKind::Do { control: DoControl::Concurrent(header), .. }
+        | StatementKind::Forall { header, .. }
+        | StatementKind::ForallConstruct(header)) = self
+        else {
+            return Vec::new();
+        };
+        header.controls.iter().map(|own| (own.variable, &own.lower, &own.upper, own.step.as_ref())).collect()
+    }
+
     /// Returns the selectors (R1105) of the construct's associate names, in order.
     pub fn selectors(&self) -> impl Iterator<Item = &Expression> {
         let associations =

@@ -7,7 +7,7 @@ use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
 use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
 
-use super::{UseCollector, last_list, reference_span};
+use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::sum_of;
 use crate::snapshot::{MentionKind, UseKind};
@@ -120,7 +120,7 @@ impl<'t> UseCollector<'_, 't> {
             }
         });
         if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
-            self.uses[first_use].nested_text = Some(self.text(reference_span(call)));
+            self.uses[first_use].nested_text = Some(self.text(call.span()));
         }
     }
 }

@@ -231,19 +231,14 @@ impl<'r, 't> UseCollector<'r, 't> {
                 }
                 options.iter().for_each(|(_, value)| self.consume_value(UseKind::Read, value));
             }
-            StatementKind::Forall { header, action } => {
-                self.collect_concurrent_header(header);
-                self.action(action);
-            }
-            StatementKind::ForallConstruct(header)
+            StatementKind::Forall { header, .. }
+            | StatementKind::ForallConstruct(header)
             | StatementKind::Do { control: DoControl::Concurrent(header), .. } => {
-                self.collect_concurrent_header(header);
+                self.collect_loop_bounds(kind);
+                header.mask.iter().for_each(|mask| self.expression(mask, Access::Read));
+                kind.action().into_iter().for_each(|action| self.action(action));
             }
-            StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } => {
-                if let [part] = variable.parts.as_slice() {
-                    self.collect_loop_bounds(part.name, lower, upper, step.as_deref());
-                }
-            }
+            StatementKind::Do { control: DoControl::Counted { .. }, .. } => self.collect_loop_bounds(kind),
             StatementKind::Common(groups) => {
                 for group in groups {
                     let span = group.name.map_or(self.recorder.tree.statements[self.id].span, |name| name.span);
@@ -347,7 +342,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             Some(symbol) if parents.is_empty() => unqualified_name(&self.array_of(symbol)).to_owned(),
             _ => format!("%{}", self.recorder.text(last.name.name)),
         };
-        self.mention(MentionKind::Reallocation, &name, reference_span(array));
+        self.mention(MentionKind::Reallocation, &name, array.span());
     }
 
     fn mention_structure(&mut self, type_: Option<SymbolType>, span: Span) {
@@ -357,27 +352,16 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    fn collect_concurrent_header(&mut self, header: &'t ConcurrentHeader) {
-        for ConcurrentControl { variable, lower, upper, step } in &header.controls {
-            self.collect_loop_bounds(*variable, lower, upper, step.as_ref());
-        }
-        header.mask.iter().for_each(|mask| self.expression(mask, Access::Read));
-    }
-
-    fn collect_loop_bounds(
-        &mut self,
-        variable: Identifier,
-        lower: &'t Expression,
-        upper: &'t Expression,
-        step: Option<&'t Expression>,
-    ) {
-        let value = |bound: &Expression| Some((self.evaluate)(bound));
-        let bounds =
-            self.recorder.bounds.intern(SymbolicSubscript::Section(value(lower), value(upper), step.and_then(value)));
-        self.loops.push(LoopBounds { variable: self.recorder.texts.intern(self.recorder.text(variable.name)), bounds });
-        for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
-            self.masked_spans.push(bound.span);
-            self.expression(bound, Access::Read);
+    fn collect_loop_bounds(&mut self, kind: &'t StatementKind) {
+        for (variable, lower, upper, step) in kind.loop_controls() {
+            let value = |bound: &Expression| Some((self.evaluate)(bound));
+            let bounds = SymbolicSubscript::Section(value(lower), value(upper), step.and_then(value));
+            let variable = self.recorder.texts.intern(self.recorder.text(variable.name));
+            self.loops.push(LoopBounds { variable, bounds: self.recorder.bounds.intern(bounds) });
+            for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
+                self.masked_spans.push(bound.span);
+                self.expression(bound, Access::Read);
+            }
         }
     }
 
@@ -408,7 +392,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             );
             let own_name = if part_index == 0 { name.to_owned() } else { format!("%{name}") };
             path += &own_name;
-            let span = Span::new(reference.parts[0].name.span.start, part_end(part));
+            let span = Span::new(reference.parts[0].name.span.start, part.end());
             let is_doubtful = symbol.is_some_and(|symbol| resolved.symbol(symbol).is_doubtful);
             if (*class == PartClass::Unknown || is_doubtful) && !(is_last && access == Access::Called) {
                 self.mention(MentionKind::Unresolved, &own_name, span);
@@ -564,15 +548,4 @@ fn reshape_shape(value: &Expression, target: &Reference, names: &NameTable) -> O
     let is_explicit_value = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
     let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, names)));
     values.iter().all(is_explicit_value).then(|| extents.collect())
-}
-
-/// Returns the span of a reference with its subscripts.
-pub(super) fn reference_span(reference: &Reference) -> Span {
-    let start = reference.parts.first().map_or(0, |part| part.name.span.start);
-    Span::new(start, reference.parts.last().map_or(start, part_end))
-}
-
-/// Returns the offset after one part of a reference.
-pub(crate) fn part_end(part: &Part) -> u32 {
-    part.lists.last().map_or(part.name.span.end, |list| list.span.end)
 }

@@ -17,15 +17,14 @@ use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_semantics::values::ArrayKey;
 use camfort_stencil::attach::specified_arrays;
-use camfort_stencil::computations::{ReadSummaries, RootKind, SummaryLibrary, UnitContext};
+use camfort_stencil::computations::{ReadSummaries, RootKind, SummaryLibrary, UnitContext, may_be_array};
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Part, Reference, StatementId, StatementKind, UnitKind};
+use camfort_syntax::{Reference, StatementId, StatementKind, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::target::{Target, root_footprint};
 pub(super) use self::values::{UnitValues, comparison_context, comparison_flow};
 use super::branches::configuration_views;
-use super::collect::reference_span;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in};
 use crate::snapshot::footprints::{ElementRead, Footprint, FootprintKind, UnitFootprints};
@@ -77,7 +76,7 @@ fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrar
         }
         let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked_text(id, Vec::new())).collect();
         let flow = comparison_flow(file, unit, statements.clone());
-        let context = UnitContext::for_comparison(comparison_context(file, &flow, &no_bounds), &summaries);
+        let context = UnitContext::new(comparison_context(file, &flow, &no_bounds), &summaries, false);
         let values = UnitValues::new(file, &context.values);
         let footprints =
             UnitFootprints { text_hashes: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
@@ -142,10 +141,7 @@ impl UnitRecorder<'_, '_> {
         if let SymbolKind::Parameter(Some(value)) = file.resolved.symbol(symbol).kind {
             self.footprints.constants.insert(array.1.clone(), value);
         }
-        let is_array = |(part, class): (&Part, &PartClass)| {
-            matches!(class, PartClass::Array { .. }) || *class == PartClass::Unknown && !part.lists.is_empty()
-        };
-        if !reference.parts.iter().zip(&classes).any(is_array) {
+        if !reference.parts.iter().zip(&classes).any(may_be_array) {
             return;
         }
         if self.arrays.insert(array.clone()) {
@@ -161,7 +157,7 @@ impl UnitRecorder<'_, '_> {
         if access == Access::Allocated && reference.arguments().next().is_some() {
             let subscripts = reference.parts.iter().flat_map(|part| part.lists.first()).flat_map(|list| &list.items);
             let subscripts: Vec<_> = subscripts.map(|bounds| values.evaluate_subscript(position, bounds)).collect();
-            self.record_bounds(position, array, &subscripts, file.provenance(reference_span(reference)));
+            self.record_bounds(position, array, &subscripts, file.provenance(reference.span()));
         } else if access != Access::Deallocated && !is_assignment {
             self.footprints.temporaries.remove(&array.1);
         }

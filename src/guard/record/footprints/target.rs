@@ -8,12 +8,11 @@ use camfort_stencil::computations::{
     ArrayReference, Contribution, Reason, Root, RootKind, SplicedFormula, Subscript, SubscriptKind,
 };
 use camfort_stencil::indices::Index;
-use camfort_syntax::StatementKind;
+use camfort_syntax::{Reference, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::region::GuardedRegion;
 use super::values::{UnitValues, as_counter, counter_atom, counters_in};
-use crate::record::collect::reference_span;
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{
@@ -53,7 +52,7 @@ pub(super) fn root_footprint(
         (None, None) => operands_target(values, position),
     };
     let target = Target::new(values, position, name, indices);
-    let span = left_side.map_or(values.statement(position).span, reference_span);
+    let span = left_side.map_or(values.statement(position).span, Reference::span);
     let mut footprint = target.footprint(FootprintKind::Root(kind), file.provenance(span));
     // If several statements read an element, the location nearest to the root is retained.
     let mut contributions: Vec<&Contribution> = root.contributions.iter().filter(|site| has_elements(site)).collect();

@@ -100,7 +100,13 @@ impl<'t> UnitValues<'t> {
     /// Evaluates the loop headers of a unit in source order.
     pub(crate) fn new(file: &'t FileRecorder<'t>, scalars: &'t ValueContext<'t>) -> Self {
         let mut values = UnitValues { file, flow: scalars.flow, scalars, counters: Vec::new() };
-        scalars.flow.statements.indices().for_each(|position| values.open_loops(position));
+        for header in scalars.flow.statements.indices() {
+            for (variable, first, last, step) in values.statement(header).kind.loop_controls() {
+                let evaluate = |expression: &Expression| values.evaluate(header, expression);
+                let range = triplet(evaluate(first), evaluate(last), step.map(evaluate));
+                values.counters.push(Counter { name: variable.name, header, range });
+            }
+        }
         values
     }
 
@@ -121,27 +127,6 @@ impl<'t> UnitValues<'t> {
     pub(super) fn array_name(&self, array: &ArrayKey) -> String {
         let components = array.components.iter().map(|&name| self.file.text(name));
         [self.name(array.symbol)].into_iter().chain(components).collect::<Vec<_>>().join("%")
-    }
-
-    fn open_loops(&mut self, header: FlowPosition) {
-        let kind = &self.statement(header).kind;
-        let mut add_counter = |name, first, last, step: Option<&Expression>| {
-            let evaluate = |expression: &Expression| self.evaluate(header, expression);
-            let range = triplet(evaluate(first), evaluate(last), step.map(evaluate));
-            self.counters.push(Counter { name, header, range });
-        };
-        if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind
-            && let Some(variable) = variable.as_name()
-        {
-            add_counter(variable.name, lower, upper, step.as_deref());
-        } else if let StatementKind::Do { control: DoControl::Concurrent(concurrent_header), .. }
-        | StatementKind::Forall { header: concurrent_header, .. }
-        | StatementKind::ForallConstruct(concurrent_header) = kind
-        {
-            for ConcurrentControl { variable, lower, upper, step } in &concurrent_header.controls {
-                add_counter(variable.name, lower, upper, step.as_ref());
-            }
-        }
     }
 
     /// Returns the variable that an atom stands for, if it is a counter.

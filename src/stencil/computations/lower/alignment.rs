@@ -6,7 +6,7 @@
 
 use camfort_semantics::names::TypeCategory;
 use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
-use camfort_syntax::{Argument, ArgumentList, BinaryOperator, Expression, ExpressionKind, UnaryOperator};
+use camfort_syntax::{Argument, ArgumentList, Expression};
 use smallvec::{SmallVec, smallvec};
 
 use super::Lowering;
@@ -78,10 +78,9 @@ impl Lowering<'_, '_> {
         argument_list: &ArgumentList,
         alignments: &Alignments,
     ) -> NodeId {
-        let (context, span) = (self.context(), whole.span);
+        let span = whole.span;
         let mut operands = self.operands_of(|lowering| lowering.collect_intrinsic(function, argument_list, alignments));
-        let is_complex =
-            |argument| context.type_of(argument).is_some_and(|type_| type_.category == TypeCategory::Complex);
+        let is_complex = |argument| self.has_category(argument, TypeCategory::Complex);
         match (function.name, &operands[..]) {
             ("real" | "dble" | "float" | "dfloat" | "sngl", &[operand])
                 if !argument_list.items.iter().filter_map(Argument::expression).any(is_complex) =>
@@ -102,7 +101,8 @@ impl Lowering<'_, '_> {
         let context = self.context();
         let argument = |keyword: &str| function.argument(keyword, argument_list, &context.tree.names);
         // The argument in the position of DIM may be the mask instead.
-        let dimension = || argument("dim").filter(|dim| !self.is_logical(dim)).map(|dim| context.integer_constant(dim));
+        let is_mask = |dim: &&Expression| context.is_array(dim) || self.has_category(dim, TypeCategory::Logical);
+        let dimension = || argument("dim").filter(|dim| !is_mask(dim)).map(|dim| context.integer_constant(dim));
         let array_alignments = match function.shape {
             ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => alignments.clone(),
             ResultShape::Sequence if argument_list.items.len() == function.arguments.len() => alignments.clone(),
@@ -182,30 +182,6 @@ impl Lowering<'_, '_> {
             self.collect_expression(factor, &Alignments::PerDimension(dimensions));
             let factor_reads = self.reads[first_read..].iter_mut().filter(|read| read.span == factor.span);
             factor_reads.for_each(|read| read.is_factor = true);
-        }
-    }
-
-    /// Returns whether an expression is a mask: a comparison, or of logical type.
-    fn is_logical(&self, expression: &Expression) -> bool {
-        match &expression.kind {
-            ExpressionKind::Parenthesised(operand) => self.is_logical(operand),
-            ExpressionKind::Unary(UnaryOperator::Not, _) => true,
-            ExpressionKind::Binary(operations) => operations.rest.iter().any(|(operator, _)| {
-                use BinaryOperator::*;
-                matches!(operator, Equal | NotEqual | Less | LessEqual | Greater | GreaterEqual | And | Or)
-            }),
-            ExpressionKind::Reference(_) => self.context().is_array(expression),
-            ExpressionKind::Literal(_)
-            | ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::Unary(..)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => false,
         }
     }
 }

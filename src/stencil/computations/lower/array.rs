@@ -125,7 +125,7 @@ impl Lowering<'_, '_> {
     /// Records each subscripted part of a reference as an array of its own, as CamFort does.
     fn record_as_in_paper(&mut self, symbol: SymbolId, reference: &Reference, classes: &[PartClass], span: Span) {
         let (context, parts) = (self.context(), reference.parts.iter().zip(classes).enumerate());
-        for (index, (part, class)) in parts.filter(|(_, part)| is_array(part.1) || unknown_list(*part).is_some()) {
+        for (index, (part, class)) in parts.filter(|(_, part)| may_be_array(*part)) {
             let (key, name) =
                 (ArrayKey::new(symbol, &reference.parts[..=index]), spelling(context, std::slice::from_ref(part)));
             let subscripts = paper_subscripts(&self.evaluator, part, class);
@@ -181,6 +181,11 @@ impl Lowering<'_, '_> {
 
 fn is_array(class: &PartClass) -> bool {
     matches!(class, PartClass::Array { .. })
+}
+
+/// Returns whether a part of a reference is an array, or an unknown name with a list.
+pub fn may_be_array(part: (&Part, &PartClass)) -> bool {
+    is_array(part.1) || unknown_list(part).is_some()
 }
 
 /// Returns the list after a name that may be an array or a function.

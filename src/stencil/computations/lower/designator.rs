@@ -7,7 +7,8 @@ use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use camfort_syntax::{ExpressionKind, Reference, StatementId};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{Reference, StatementId};
 use smallvec::SmallVec;
 
 use super::Lowering;
@@ -28,6 +29,12 @@ pub(super) struct Designator<'e> {
     pub is_composed: bool,
 }
 
+/// Returns whether a reference is a variable or a part of one.
+pub(super) fn is_variable(context: ExpressionContext<'_>, reference: &Reference) -> bool {
+    let classes = context.resolved.classify(context.tree, context.statement, reference);
+    classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar))
+}
+
 impl<'t> Lowering<'_, 't> {
     /// Returns the part of a variable that an associate name or a pointer denotes, with the statement that associates
     /// them.
@@ -35,10 +42,8 @@ impl<'t> Lowering<'_, 't> {
         let ExpressionContext { tree, resolved, .. } = self.context();
         let (statement, selector) =
             selector_of(tree, resolved, canonical_symbol(resolved, symbol)).or_else(|| self.pointer_target(symbol))?;
-        let ExpressionKind::Reference(reference) = &selector.kind else { return None };
-        let classes = resolved.classify(tree, statement, reference);
-        let is_variable = classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar));
-        is_variable.then_some((statement, reference))
+        let reference = as_reference(selector)?;
+        is_variable(ExpressionContext { tree, resolved, statement }, reference).then_some((statement, reference))
     }
 
     /// Returns the designator of a reference whose first name is `symbol`, without replacing an associate name.

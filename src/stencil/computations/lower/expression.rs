@@ -65,7 +65,7 @@ impl Lowering<'_, '_> {
             matches!(expression.kind, ExpressionKind::Literal(_))
                 || matches!(&expression.kind, ExpressionKind::Reference(name) if self.is_plain_scalar(name))
         };
-        if !(self.arithmetic.is_discarded && reads_nothing()) {
+        if !self.arithmetic.is_discarded || self.records_inputs || !reads_nothing() {
             let operand = self.lower_expression(expression, alignments);
             self.arithmetic.operands.push(operand);
         }
@@ -265,7 +265,9 @@ impl Lowering<'_, '_> {
     pub(super) fn push_scalar(&mut self, node: Node, (symbol, components): (SymbolId, Vec<Name>)) -> NodeId {
         let (id, position) = (self.push_node(node), self.evaluator.position);
         let variable = self.values().flow.effects.variables.get(symbol, components);
-        self.arithmetic.scalars.push((id, ScalarUse { symbol, variable, position }));
+        let scalar = ScalarUse { symbol, variable, position };
+        self.arithmetic.scalars.push((id, scalar));
+        self.arithmetic.inputs.extend(self.records_inputs.then_some(scalar));
         id
     }
 
@@ -317,9 +319,10 @@ impl Lowering<'_, '_> {
         let values = self.values();
         let position = values.flow.position(statement).filter(|_| self.unit.try_count_inlining())?;
         let first_read = self.reads.len();
-        let saved_evaluator = std::mem::replace(&mut self.evaluator, Evaluator::new(values, position));
+        let outer = (self.evaluator, self.records_inputs);
+        (self.evaluator, self.records_inputs) = (Evaluator::new(values, position), true);
         let result = lower(self);
-        self.evaluator = saved_evaluator;
+        (self.evaluator, self.records_inputs) = outer;
         self.attribute_reads(first_read, span);
         Some(result)
     }

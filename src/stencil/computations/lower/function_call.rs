@@ -17,11 +17,12 @@ use smallvec::smallvec;
 
 use super::Lowering;
 use super::alignment::Alignments;
+use super::designator::is_variable;
 use super::dimension::{DimensionKind, SectionRange};
 use crate::computations::Reason;
 use crate::computations::function::{
     FreeVariable, FunctionArray, FunctionDummy, FunctionFormula, FunctionIndex, FunctionRead, FunctionReads,
-    FunctionSubscript, leading_extents, object_argument, variable_path, with_passed_object,
+    FunctionSubscript, dummy_index, leading_extents, object_argument, variable_path, with_passed_object,
 };
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use crate::formula::{Node, NodeId, Operation};
@@ -32,36 +33,40 @@ const DEPTH: usize = 16;
 
 impl Lowering<'_, '_> {
     /// Lowers the function reference `whole` with its arguments. Returns `None` if the function's reads are unknown.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "of any other kind of symbol no reads are known")]
     pub(super) fn lower_call(
         &mut self,
         whole: &Expression,
         reference: &Reference,
         alignments: &Alignments,
     ) -> Option<NodeId> {
-        // An elemental function is referenced once for each element.
-        if !alignments.are_scalar() && self.is_elemental(reference) {
-            return None;
-        }
         let context = self.evaluator.context;
         let [Part { name, lists, .. }] = reference.parts.as_slice() else {
             return self.lower_bound_call(whole, reference, alignments);
         };
         let [argument_list] = lists.as_slice() else { return None };
         let symbol = context.resolved.symbol_at(context.statement, name.name)?;
-        match context.resolved.symbol(symbol).kind {
-            SymbolKind::StatementFunction { statement } => {
-                self.lower_statement_function(statement, argument_list, whole.span)
-            }
-            SymbolKind::Function { .. } | SymbolKind::ExternalProcedure => {
-                let summary = self.unit.functions.function_reads(symbol)?;
-                (self.is_expressible_in_caller(&summary) && self.unit.try_count_inlining()).then(|| {
-                    let (name, is_integer) = (context.tree.names.text(name.name), self.has_integer_value(whole));
-                    self.lower_summarised(&summary, name, argument_list, whole.span, is_integer)
-                })
-            }
-            _ => None,
+        let kind = &context.resolved.symbol(symbol).kind;
+        if let &SymbolKind::StatementFunction { statement } = kind {
+            return self.lower_statement_function(statement, argument_list, whole.span);
+        } else if !matches!(kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure) {
+            return None;
         }
+        let summary = self.unit.functions.function_reads(symbol)?;
+        // An elemental function is referenced once for each element, which matters only if it reads arrays itself.
+        let alignments = if self.is_elemental(reference) { alignments } else { &Alignments::scalar() };
+        let is_of_scalars =
+            summary.reads.is_empty() && summary.dummies.iter().all(|dummy| dummy.lower_bounds.is_empty());
+        let is_known = is_of_scalars || alignments.are_scalar() && self.is_expressible_in_caller(&summary);
+        (is_known && self.unit.try_count_inlining()).then(|| {
+            let call = self.lower_summarised(
+                &summary,
+                context.tree.names.text(name.name),
+                argument_list,
+                whole.span,
+                alignments,
+            );
+            self.push(call, whole.span, self.has_integer_value(whole))
+        })
     }
 
     /// Lowers a reference with lists that is neither an array nor a call whose reads are known.
@@ -90,27 +95,17 @@ impl Lowering<'_, '_> {
                 }
             }
         }
-        let (name, is_integer) = (self.name_of(reference), self.has_integer_value(whole));
         if operands.len() == reference.arguments().count() {
-            let function = symbol.filter(|_| classes[..] == [PartClass::Function] && !paper_mode);
-            let summary = function.and_then(|function| self.unit.functions.function_reads(function));
-            let mut actuals: Vec<_> = reference.arguments().enumerate().zip(operands).collect();
-            actuals.sort_by_key(|&((position, actual), _)| {
-                let dummy =
-                    summary.as_ref().and_then(|summary| summary.dummy_index(position, actual, &context.tree.names));
-                (dummy, actual.keyword.map(|keyword| context.tree.names.text(keyword.name)))
-            });
+            // The order of keyword arguments does not matter.
+            let mut actuals: Vec<_> = reference.arguments().zip(operands).collect();
+            actuals.sort_by_key(|(actual, _)| actual.keyword.map(|keyword| context.tree.names.text(keyword.name)));
             operands = actuals.into_iter().map(|(_, value)| value).collect();
-            // A function of scalars has a formula even if it is elemental, or uses a variable that changes.
-            let values: Vec<_> = operands.iter().copied().map(Some).collect();
-            if let Some(summary) =
-                summary.filter(|summary| summary.reads.is_empty() && summary.dummies.len() == values.len())
-                && let Some(result) = self.instantiate(&summary, (&name, &[]), &values, &[], whole.span)
-            {
-                return self.push(Operation::Sum(smallvec![result]), whole.span, is_integer);
-            }
         }
-        self.push(Operation::Opaque(name.into(), operands), whole.span, is_integer)
+        self.push(
+            Operation::Opaque(self.name_of(reference).into(), operands),
+            whole.span,
+            self.has_integer_value(whole),
+        )
     }
 
     /// Returns whether a user-defined function is elemental, so that its arguments have the same alignments as its
@@ -144,7 +139,8 @@ impl Lowering<'_, '_> {
             && self.unit.try_count_inlining()
         {
             let name = bound.procedure.map_or("", |(_, name)| name);
-            return Some(self.lower_summarised(&summary, name, &argument_list, span, self.has_integer_value(whole)));
+            let call = self.lower_summarised(&summary, name, &argument_list, span, alignments);
+            return Some(self.push(call, span, self.has_integer_value(whole)));
         }
         // An elemental function is referenced once for each element.
         let interface = || context.resolved.interface_of_bound(&bound);
@@ -195,27 +191,31 @@ impl Lowering<'_, '_> {
         Some(result)
     }
 
-    /// Lowers a function reference from the function's summary, translated to the actual arguments.
+    /// Returns the result of a call from the callee's summary, translated to the actual arguments.
     pub(super) fn lower_summarised(
         &mut self,
         summary: &FunctionReads,
         name: &str,
         argument_list: &ArgumentList,
         span: Span,
-        is_integer: bool,
-    ) -> NodeId {
+        alignments: &Alignments,
+    ) -> Operation {
         let context = self.evaluator.context;
         let (mut actuals, mut values) = (vec![None; summary.dummies.len()], vec![None; summary.dummies.len()]);
         for (position, argument) in argument_list.items.iter().enumerate() {
-            let dummy = summary.dummy_index(position, argument, &context.tree.names);
+            let dummy = dummy_index(&summary.dummies, position, argument, context.tree);
             let Some(dummy) = dummy.filter(|&dummy| dummy < actuals.len()) else {
-                self.reads_only(|lowering| lowering.lower_actual(argument, false));
+                self.reads_only(|lowering| lowering.collect_argument(&argument.value, alignments));
                 continue;
             };
             // For an array, or a structure with arrays, the summary lists the reads.
             let is_array = !summary.dummies[dummy].lower_bounds.is_empty() || summary.reads_dummy(dummy);
             actuals[dummy] = argument.expression();
-            values[dummy] = summary.uses_dummy(dummy).then(|| self.lower_actual(argument, is_array)).flatten();
+            values[dummy] =
+                argument.expression().filter(|_| summary.uses_dummy(dummy)).and_then(|actual| match is_array {
+                    true => self.lower_array_argument(actual),
+                    false => Some(self.lower_expression(actual, alignments)),
+                });
         }
         let actual_values: Vec<Option<Vec<Index>>> =
             actuals.iter().map(|actual| actual.map(|actual| self.evaluator.evaluate(actual))).collect();
@@ -236,15 +236,14 @@ impl Lowering<'_, '_> {
             });
         }
         self.attribute_reads(first_read, span);
-        let operation = match self.instantiate(summary, (name, &actuals), &values, &elements, span) {
+        match self.instantiate(summary, name, &actuals, &values, &elements, span) {
             Some(result) => Operation::Sum(smallvec![result]),
             None => {
                 // Their sum does not depend on the order in which the function makes its reads.
                 let elements = self.push(Operation::Sum(elements.into_iter().flatten().collect()), span, false);
                 Operation::Opaque(name.into(), values.into_iter().flatten().chain([elements]).collect())
             }
-        };
-        self.push(operation, span, is_integer)
+        }
     }
 
     /// Lowers a function's use of a scalar component, such as `grid%dx`, if the actual argument is a scalar structure.
@@ -267,7 +266,8 @@ impl Lowering<'_, '_> {
     fn instantiate(
         &mut self,
         summary: &FunctionReads,
-        (name, actuals): (&str, &[Option<&Expression>]),
+        name: &str,
+        actuals: &[Option<&Expression>],
         values: &[Option<NodeId>],
         elements: &[Option<NodeId>],
         span: Span,
@@ -334,35 +334,24 @@ impl Lowering<'_, '_> {
     /// Returns the caller's symbol for a non-local variable that a function in this file uses. Returns `None` unless
     /// the caller and the function see the variable under the same name.
     fn caller_symbol(&self, symbol: SymbolId) -> Option<SymbolId> {
-        let context = self.evaluator.context;
-        let variable = context.resolved.symbol(symbol);
-        let caller_symbol = context.resolved.symbol_at(context.statement, variable.name)?;
-        if caller_symbol == symbol {
-            return Some(caller_symbol);
-        }
-        let path = |symbol| variable_path(context.tree, context.resolved, symbol);
-        (context.resolved.symbol(caller_symbol).use_associated && path(caller_symbol) == path(symbol))
-            .then_some(caller_symbol)
+        let ExpressionContext { tree, resolved, statement } = self.context();
+        let own = resolved.symbol_at(statement, resolved.symbol(symbol).name)?;
+        (own == symbol || variable_path(tree, resolved, own) == variable_path(tree, resolved, symbol)).then_some(own)
     }
 
-    /// Lowers an actual argument. If it is passed as an array, it has no node, because the summary lists its reads.
-    fn lower_actual(&mut self, argument: &Argument, is_array: bool) -> Option<NodeId> {
-        let (expression, alignments) = (argument.expression()?, Alignments::scalar());
-        if !is_array {
-            return Some(self.lower_expression(expression, &alignments));
-        }
-        let Some(reference) = as_reference(expression).filter(|reference| self.is_variable(reference)) else {
-            return Some(self.lower_expression(expression, &Alignments::unknown()));
+    /// Lowers an argument whose reads the summary lists. A variable therefore has no node.
+    fn lower_array_argument(&mut self, actual: &Expression) -> Option<NodeId> {
+        let Some(reference) = as_reference(actual).filter(|reference| is_variable(self.context(), reference)) else {
+            return Some(self.lower_expression(actual, &Alignments::unknown()));
         };
         let lists = reference.parts.iter().flat_map(|part| &part.lists);
-        self.reads_only(|lowering| lists.for_each(|list| lowering.collect_arguments(list, &alignments)));
+        let ExpressionContext { tree, resolved, statement } = self.context();
+        self.reads_only(|lowering| match scalar_variable(tree, resolved, statement, reference) {
+            // A structure as a whole is an input too.
+            Some(_) => lowering.collect_expression(actual, &Alignments::scalar()),
+            None => lists.for_each(|list| lowering.collect_arguments(list, &Alignments::scalar())),
+        });
         None
-    }
-
-    fn is_variable(&self, reference: &Reference) -> bool {
-        let context = self.evaluator.context;
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
-        classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar))
     }
 
     /// Translates one read of a dummy argument into a read of the actual argument.
@@ -392,7 +381,7 @@ impl Lowering<'_, '_> {
         };
         let actual = (*actuals.get(dummy)?)?;
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
-        if !self.is_variable(reference) {
+        if !is_variable(self.context(), reference) {
             return None;
         }
         let symbol = context.resolved.symbol_at(context.statement, reference.parts.first()?.name.name)?;

@@ -35,10 +35,11 @@ mod section;
 mod subroutine_call;
 
 pub(super) use array::is_array_valued;
+pub use array::may_be_array;
 pub use dimension::SectionRange;
 pub use operands::has_specifiable_operands;
 pub(super) use operands::{is_in_association, lower_operands, operands};
-pub(super) use subroutine_call::{CallReads, SubroutineCall, defined_by_functions, passed_reads};
+pub(super) use subroutine_call::{SubroutineCall, defined_by_functions, passed_reads};
 
 use std::collections::BTreeMap;
 use std::mem::take;
@@ -71,6 +72,9 @@ pub struct LoweredStatement {
     pub(super) nodes: IndexVec<NodeId, Node>,
     /// The symbol nodes that are scalar variables, in order.
     pub(super) scalars: Vec<(NodeId, ScalarUse)>,
+    /// The scalars that flow into the result although the unit's flow does not say so: those in selectors, and all
+    /// those of a statement that is not an assignment.
+    pub(super) inputs: Vec<ScalarUse>,
 }
 
 /// A use of a scalar variable.
@@ -87,7 +91,7 @@ pub(super) struct ScalarUse {
 /// Lowers the assignment at a position. Returns `None` for any other statement.
 pub(super) fn lower_assignment(unit: &UnitContext<'_>, position: FlowPosition) -> Option<LoweredStatement> {
     let (target, value) = unit.values.assignment(position)?;
-    let mut lowering = Lowering::new(unit, position);
+    let mut lowering = Lowering { records_inputs: false, ..Lowering::new(unit, position) };
     let written = lowering.collect_target(target);
     let value = lowering.lower_term(value, &Alignments::aligned(lowering.axes.len()), false);
     lowering.convert(value, lowering.is_integer(target));
@@ -107,6 +111,8 @@ struct Lowering<'a, 't> {
     arguments: BTreeMap<SymbolId, NodeId>,
     /// The number of statement functions that are currently being inlined.
     inlining_depth: usize,
+    /// Whether the scalars that are found now are [inputs](LoweredStatement::inputs).
+    records_inputs: bool,
     reads: Vec<ArrayReference>,
     arithmetic: Arithmetic,
 }
@@ -116,6 +122,7 @@ struct Lowering<'a, 't> {
 struct Arithmetic {
     nodes: IndexVec<NodeId, Node>,
     scalars: Vec<(NodeId, ScalarUse)>,
+    inputs: Vec<ScalarUse>,
     /// The pending operands.
     operands: Vec<NodeId>,
     /// Whether the nodes that are added now will be discarded, so that their details need not be computed.
@@ -127,7 +134,7 @@ impl<'a, 't> Lowering<'a, 't> {
     fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
         let evaluator = Evaluator::new(&unit.values, position);
         let (axes, limits, arguments, inlining_depth, reads, arithmetic) = Default::default();
-        Lowering { unit, evaluator, axes, limits, arguments, inlining_depth, reads, arithmetic }
+        Lowering { unit, evaluator, axes, limits, arguments, inlining_depth, records_inputs: true, reads, arithmetic }
     }
 
     /// Returns the statement, given the references on its left side.
@@ -135,9 +142,9 @@ impl<'a, 't> Lowering<'a, 't> {
         if self.context().is_from_macro() {
             number_macro_reads(&mut self.reads);
         }
-        let Arithmetic { nodes, scalars, .. } = self.arithmetic;
+        let Arithmetic { nodes, scalars, inputs, .. } = self.arithmetic;
         let written = written.into_iter().map(Rc::new).collect();
-        LoweredStatement { written, reads: self.reads.into_iter().map(Rc::new).collect(), nodes, scalars }
+        LoweredStatement { written, reads: self.reads.into_iter().map(Rc::new).collect(), nodes, scalars, inputs }
     }
 
     fn values(&self) -> &'a ValueContext<'t> {
@@ -212,11 +219,11 @@ impl<'a, 't> Lowering<'a, 't> {
 
     /// Keeps the reads that `collect` records, but not their arithmetic. An example is the reads in a subscript.
     fn reads_only<T>(&mut self, collect: impl FnOnce(&mut Self) -> T) -> T {
-        let Arithmetic { nodes, scalars, operands, is_discarded } = &mut self.arithmetic;
+        let Arithmetic { nodes, scalars, operands, is_discarded, .. } = &mut self.arithmetic;
         let counts = (nodes.len(), scalars.len(), operands.len());
         let was_discarded = std::mem::replace(is_discarded, true);
         let result = collect(self);
-        let Arithmetic { nodes, scalars, operands, is_discarded } = &mut self.arithmetic;
+        let Arithmetic { nodes, scalars, operands, is_discarded, .. } = &mut self.arithmetic;
         nodes.truncate(counts.0);
         scalars.truncate(counts.1);
         operands.truncate(counts.2);
@@ -225,8 +232,11 @@ impl<'a, 't> Lowering<'a, 't> {
     }
 
     fn has_integer_value(&self, expression: &Expression) -> bool {
-        !self.arithmetic.is_discarded
-            && self.context().type_of(expression).is_some_and(|type_| type_.category == TypeCategory::Integer)
+        !self.arithmetic.is_discarded && self.has_category(expression, TypeCategory::Integer)
+    }
+
+    fn has_category(&self, expression: &Expression, category: TypeCategory) -> bool {
+        self.context().type_of(expression).is_some_and(|type_| type_.category == category)
     }
 }
 

@@ -3,13 +3,15 @@
 //! If the dummy argument is an array, passing an element gives access to all following elements (sequence association,
 //! clause 15.5.2.12). So `vlmax(a(i), 3)` may read `a` at *i*, *i + 1*, *i + 2*, or anywhere else.
 
-use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::names::{BaseType, ExpressionContext, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, UnitId};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Reference, UnitId};
 
 use super::Lowering;
 use super::alignment::Alignments;
+use super::array::may_be_array;
 use crate::computations::Reason;
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind};
 
@@ -142,37 +144,11 @@ impl Lowering<'_, '_> {
     /// Returns the array, array element or section that an actual argument denotes, or `None` if the argument is a
     /// computed value.
     fn passed_array<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
-        let context = self.context();
-        match &expression.kind {
-            ExpressionKind::PercentFunction(_, operand) => self.passed_array(operand),
-            ExpressionKind::Reference(reference) => {
-                let classes = context.resolved.classify(context.tree, context.statement, reference);
-                let last: Option<(&Part, &PartClass)> = reference.parts.last().zip(classes.last());
-                let is_array = last.is_some_and(|(part, class)| match class {
-                    PartClass::Array { .. } => true,
-                    PartClass::Unknown => !part.lists.is_empty(),
-                    PartClass::Scalar
-                    | PartClass::Substring
-                    | PartClass::Function
-                    | PartClass::StatementFunction
-                    | PartClass::Intrinsic
-                    | PartClass::StructureConstructor
-                    | PartClass::Constant => false,
-                });
-                is_array.then_some(expression)
-            }
-            ExpressionKind::Literal(_)
-            | ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::Parenthesised(_)
-            | ExpressionKind::Unary(..)
-            | ExpressionKind::Binary(_)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => None,
+        if let ExpressionKind::PercentFunction(_, operand) = &expression.kind {
+            return self.passed_array(operand);
         }
+        let (ExpressionContext { tree, resolved, statement }, reference) = (self.context(), as_reference(expression)?);
+        let classes = resolved.classify(tree, statement, reference);
+        may_be_array((reference.parts.last()?, classes.last()?)).then_some(expression)
     }
 }

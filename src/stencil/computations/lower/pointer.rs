@@ -34,7 +34,7 @@ impl<'t> Lowering<'_, 't> {
         if !resolved.symbol(symbol).is_pointer {
             return None;
         }
-        let position = *self.unit.neighbour_pointers.get_or_init(|| neighbour_pointers(self.unit)).get(&symbol)?;
+        let position = *self.unit.memo.neighbour_pointers.get_or_init(|| neighbour_pointers(self.unit)).get(&symbol)?;
         let statement = flow.statements[position];
         let StatementKind::PointerAssignment { value, .. } = &tree.statements[statement].kind else { return None };
         // In any other place, the bounds of the section may be those of an earlier iteration.

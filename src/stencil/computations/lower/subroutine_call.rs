@@ -4,32 +4,22 @@
 //! unknown elements of each of its arguments.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camfort_semantics::flow::{FlowPosition, VariableId, scalar_variable};
 use camfort_semantics::names::{ExpressionContext, PartClass, ProcedureInterface, SymbolId, SymbolKind};
 use camfort_source::Span;
-use camfort_syntax::visit::{walk_references, walk_subexpressions};
+use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
 use thin_vec::ThinVec;
 
-use super::Lowering;
 use super::alignment::Alignments;
+use super::{LoweredStatement, Lowering};
 use crate::computations::function::{
-    FunctionDummy, FunctionReads, OutputArgument, SubroutineReads, object_argument, with_passed_object,
+    FunctionReads, OutputArgument, SubroutineReads, dummy_index, object_argument, with_passed_object,
 };
-use crate::computations::subscript::ArrayReference;
 use crate::computations::unit::UnitContext;
 use crate::indices::ValueContext;
-
-/// The array reads of a CALL that flow into one variable that the CALL assigns.
-#[derive(Default)]
-pub(crate) struct CallReads {
-    pub reads: Vec<ArrayReference>,
-    /// The scalars that flow into the variable.
-    pub input_scalars: BTreeSet<VariableId>,
-}
 
 /// Returns the variables that the functions in a statement assign through their arguments. An argument counts if its
 /// INTENT declares it as an output, or if nothing else defines the variable. Any impure function may change any
@@ -75,7 +65,7 @@ pub(crate) fn passed_reads(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     call: Option<&SubroutineCall<'_, '_>>,
-) -> Vec<ArrayReference> {
+) -> LoweredStatement {
     let ValueContext { tree, flow, .. } = unit.values;
     let mut lowering = Lowering::new(unit, position);
     if let Some(call) = call {
@@ -87,7 +77,7 @@ pub(crate) fn passed_reads(
     let callees = unit.functions.procedures.callees_at(flow.unit, position);
     lowering.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
     lowering.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
-    lowering.reads
+    lowering.finish(Vec::new())
 }
 
 pub(crate) struct SubroutineCall<'a, 't> {
@@ -165,32 +155,25 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     }
 
     /// Returns the reads that flow into a variable that the call may define, or `None` if they are unknown.
-    pub(crate) fn reads_flowing_into(&self, variable: VariableId) -> Option<CallReads> {
+    pub(crate) fn reads_flowing_into(&self, variable: VariableId) -> Option<LoweredStatement> {
         let summary = self.summary.as_deref()?;
-        let mut call_reads = CallReads::default();
+        let mut lowering = Lowering::new(self.unit, self.position);
         let mut is_argument = false;
         for (position, actual) in self.list.items.iter().enumerate() {
             if actual.expression().and_then(|argument| self.scalar_variable(argument)) != Some(variable) {
                 continue;
             }
             is_argument = true;
-            match summary.outputs.get(self.dummy_index(&summary.dummies, position, actual)?)? {
+            match summary.outputs.get(dummy_index(&summary.dummies, position, actual, self.unit.values.tree)?)? {
                 OutputArgument::Unchanged => {}
-                OutputArgument::Value(reads) => {
-                    call_reads.reads.extend(self.result_reads(reads)?);
-                    call_reads.input_scalars.extend(self.input_scalars(summary, reads));
+                OutputArgument::Value(result) if lowering.is_expressible_in_caller(result) => {
+                    self.read_result(&mut lowering, result)
                 }
-                OutputArgument::Unknown => return None,
+                OutputArgument::Value(_) | OutputArgument::Unknown => return None,
             }
         }
         // The variable may be a part of an argument, or contain one.
-        is_argument.then_some(call_reads)
-    }
-
-    /// Returns the index of the dummy argument that corresponds to the actual argument `actual` at `position`.
-    fn dummy_index(&self, dummies: &[FunctionDummy], position: usize, actual: &Argument) -> Option<usize> {
-        let names = dummies.iter().map(|dummy| dummy.name.as_str());
-        actual.dummy_index(position, names, &self.unit.values.tree.names)
+        is_argument.then(|| lowering.finish(Vec::new()))
     }
 
     /// Returns the scalar variable that an expression consists of, or `None` for any other expression.
@@ -202,16 +185,12 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         values.flow.effects.variables.get(symbol, components)
     }
 
-    /// Returns the array reads on which one result of the callee depends, or `None` if an element or section is passed
-    /// to a dummy array.
-    fn result_reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
-        let mut lowering = Lowering::new(self.unit, self.position);
-        if !lowering.is_expressible_in_caller(summary) {
-            return None;
-        }
-        lowering.lower_summarised(summary, self.name, &self.list, self.span, false);
+    /// Records in `lowering` the reads on which one result of the callee depends. Those of an element or section that
+    /// is passed to a dummy array are unknown.
+    fn read_result(&self, lowering: &mut Lowering<'_, '_>, summary: &FunctionReads) {
+        lowering.lower_summarised(summary, self.name, &self.list, self.span, &Alignments::scalar());
         let arrays = self.list.items.iter().enumerate().filter_map(|(position, actual)| {
-            let dummy = summary.dummies.get(self.dummy_index(&summary.dummies, position, actual)?)?;
+            let dummy = summary.dummies.get(dummy_index(&summary.dummies, position, actual, self.unit.values.tree)?)?;
             let reference = actual.reference()?;
             let is_part = reference.parts.iter().any(|part| !part.lists.is_empty());
             let key = self.unit.values.expression_context(self.position).array_key(reference)?;
@@ -221,22 +200,6 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             let array_reads = lowering.reads.iter_mut().filter(|read| read.array == array);
             array_reads.for_each(|read| read.is_passed_to_unknown = true);
         }
-        Some(lowering.reads)
-    }
-
-    /// Returns the caller's scalar variables that occur in the actual arguments on which one result of the callee
-    /// depends.
-    fn input_scalars(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
-        let mut variables = Vec::new();
-        for (position, actual) in self.list.items.iter().enumerate() {
-            let Some(dummy) = self.dummy_index(&summary.dummies, position, actual) else { continue };
-            if result.uses_dummy(dummy)
-                && let Some(argument) = actual.expression()
-            {
-                walk_subexpressions(argument, &mut |expression| variables.extend(self.scalar_variable(expression)));
-            }
-        }
-        variables
     }
 
     /// Records in `lowering` every array element that the callee may read through its arguments.
@@ -252,7 +215,10 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     fn intent(&self, position: usize, actual: &Argument) -> Option<Intent> {
         let names = &self.unit.values.tree.names;
         if let Some(summary) = &self.summary {
-            return summary.dummies.get(self.dummy_index(&summary.dummies, position, actual)?)?.intent;
+            return summary
+                .dummies
+                .get(dummy_index(&summary.dummies, position, actual, self.unit.values.tree)?)?
+                .intent;
         }
         self.interface.as_ref()?.dummy_for(actual, position, names)?.attributes.intent
     }

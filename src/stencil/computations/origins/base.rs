@@ -75,7 +75,7 @@ impl Classifier<'_, '_> {
         variable.is_dummy
             && self.unit.functions.procedures.is_local(values.flow.unit, variable)
             && values.assigned_version(self.position, symbol).is_none()
-            && !self.unit.names_in_bounds.get_or_init(|| names_in_bounds(values)).contains(&variable.name)
+            && !self.unit.memo.names_in_bounds.get_or_init(|| names_in_bounds(values)).contains(&variable.name)
     }
 }
 

@@ -35,8 +35,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use camfort_semantics::flow::{FlowPosition, LoopId, VariableId, scalar_variable};
-use camfort_semantics::values::ArrayKey;
-use camfort_source::{Span, limits};
+use camfort_source::limits;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::Evaluation;
 use oxc_index::{IndexVec, index_vec};
@@ -44,8 +43,8 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
 
-use super::contribution::{Contribution, Root, SharedDistance};
-use super::lower::{CallReads, LoweredStatement, SubroutineCall, passed_reads};
+use super::contribution::{Contribution, Root};
+use super::lower::{LoweredStatement, SubroutineCall, passed_reads};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::indices::Index;
@@ -101,12 +100,10 @@ pub(super) struct FlowSearch<'a, 't> {
 
 /// The array reads that occur in a node's own statement.
 #[derive(Default)]
-struct StatementReads {
+pub(super) struct StatementReads {
     statement: Rc<LoweredStatement>,
     /// Whether the node is an assignment whose right side is not a selection with MERGE.
     is_arithmetic: bool,
-    /// For a call, the scalars that flow into its result, if they are known.
-    input_scalars: Option<BTreeSet<VariableId>>,
     /// For a call with unknown reads, the first of the call's result nodes that the search visited. All results of such
     /// a call have the same reads.
     unknown_call: Option<FlowNodeId>,
@@ -427,13 +424,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
             },
             FlowNode::CallResult(position, variable) => {
                 let call = SubroutineCall::at_position(unit, position, variable);
-                let Some(CallReads { reads, input_scalars }) =
-                    call.as_ref().and_then(|call| call.reads_flowing_into(variable))
-                else {
+                let Some(statement) = call.as_ref().and_then(|call| call.reads_flowing_into(variable)) else {
                     return self.unknown_call_reads(node, position, call.as_ref());
                 };
-                let (statement, input_scalars) = (without_formula(reads), Some(input_scalars));
-                StatementReads { statement, input_scalars, ..StatementReads::default() }
+                StatementReads { statement: Rc::new(statement), ..StatementReads::default() }
             }
             FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => StatementReads::default(),
         };
@@ -448,7 +442,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<StatementReads> {
         let own_reads = self.unknown_calls.entry(position).or_insert_with(|| {
-            let statement = without_formula(passed_reads(self.unit, position, call));
+            let statement = Rc::new(passed_reads(self.unit, position, call));
             Rc::new(StatementReads { statement, unknown_call: Some(node), ..StatementReads::default() })
         });
         Rc::clone(self.statement_reads[node].insert(Rc::clone(own_reads)))
@@ -472,11 +466,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if limits::exceeds!(self.computed_count, FOUND) {
             return None;
         }
-        let flow_node = self.nodes.get(node);
-        let own_reads = matches!(flow_node, FlowNode::CallResult(..)).then(|| self.statement_reads(node));
-        let input_scalars = own_reads.as_ref().and_then(|own_reads| own_reads.input_scalars.as_ref());
-        let inflow =
-            Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, input_scalars, &mut self.distances));
+        let (flow_node, own_reads) = (self.nodes.get(node), self.statement_reads(node));
+        let inflow = Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &own_reads, &mut self.distances));
         self.computed_count += inflow.edges.len() + inflow.unparsed.len() + 1;
         if self.cached_count < MAX_CACHED_DEFINITIONS {
             self.cached_count += inflow.edges.len() + 1;
@@ -486,14 +477,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 }
 
-fn without_formula(reads: Vec<ArrayReference>) -> Rc<LoweredStatement> {
-    Rc::new(LoweredStatement { reads: reads.into_iter().map(Rc::new).collect(), ..LoweredStatement::default() })
-}
-
 /// Returns the key for sorting and deduplicating the reads that flow to a root.
-fn contribution_key(contribution: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
+fn contribution_key(contribution: &Contribution) -> impl Ord {
     let Contribution { read, position, distance, is_passed_to_unknown } = contribution;
-    (*position, read.span, read.ordinal, &read.array, *is_passed_to_unknown, distance)
+    (*position, read.span, read.ordinal, &read.array, *is_passed_to_unknown, distance, read.id)
 }
 
 /// Returns whether a read that flows to a root counts as part of the root's computation. The read must be in the root's

@@ -112,9 +112,14 @@ impl FlowSearch<'_, '_> {
                     root.is_incomplete = true;
                     continue;
                 }
-                let scalars = own_reads.input_scalars.as_ref();
-                self.examined_count +=
-                    collect_unvisited_inputs(self.unit, &self.nodes, node, scalars, &mut visited_values, &mut pending);
+                self.examined_count += collect_unvisited_inputs(
+                    self.unit,
+                    &self.nodes,
+                    node,
+                    &own_reads,
+                    &mut visited_values,
+                    &mut pending,
+                );
             }
             outer_nodes.sort_unstable();
             outer_nodes.dedup();

@@ -1,19 +1,14 @@
 //! The definitions that reach one node.
 
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
 
-use camfort_semantics::flow::{
-    Definition, DefinitionKind, FlowPosition, Use, VariableId, canonical_symbol, scalar_variable, selector_of,
-};
-use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{Argument, Expression, ExpressionKind};
+use camfort_semantics::flow::{Definition, DefinitionKind, FlowPosition, Use, VariableId};
 use fixedbitset::FixedBitSet;
 
+use super::StatementReads;
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
 use crate::computations::lower::SubroutineCall;
-use crate::computations::lower::{is_in_association, operands};
 use crate::computations::unit::UnitContext;
 use crate::indices::ValueContext;
 
@@ -43,19 +38,18 @@ pub(super) struct FlowEdge {
     pub(super) may_be_history: bool,
 }
 
-/// Returns the definitions that reach a node. For a call, `input_scalars` is the set of scalars on which the result
-/// depends, if known; only their definitions are returned.
+/// Returns the definitions that reach a node.
 pub(super) fn reaching_definitions(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
-    input_scalars: Option<&BTreeSet<VariableId>>,
+    own_reads: &StatementReads,
     distances: &mut Distances,
 ) -> Inflow {
     let effects = &unit.values.flow.effects;
     let enclosing_loop = unit.values.flow.loops.innermost(node.position());
     let mut inflow = Inflow::default();
-    for index in input_uses(unit, node, input_scalars) {
+    for index in input_uses(unit, node, own_reads) {
         let variable = effects.uses[index].variable;
         if unit.values.is_summarising && unit.values.flow.may_read_entry_value(index) {
             inflow.entry_variables.push(variable);
@@ -95,13 +89,13 @@ pub(super) fn collect_unvisited_inputs(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
-    input_scalars: Option<&BTreeSet<VariableId>>,
+    own_reads: &StatementReads,
     visited_values: &mut FixedBitSet,
     sources: &mut Vec<FlowNodeId>,
 ) -> usize {
     let flow = unit.values.flow;
     let mut count = 0;
-    for index in input_uses(unit, node, input_scalars) {
+    for index in input_uses(unit, node, own_reads) {
         let add = |id| {
             let definition: Definition = flow.effects.definitions[id];
             if may_belong(unit, node, definition.position) {
@@ -113,9 +107,8 @@ pub(super) fn collect_unvisited_inputs(
     count
 }
 
-/// Returns the variable uses whose values flow into a node. For a call, `input_scalars` is the set of scalars on which
-/// the result depends, if known; only their uses are returned.
-fn input_uses(unit: &UnitContext<'_>, node: FlowNode, input_scalars: Option<&BTreeSet<VariableId>>) -> Vec<usize> {
+/// Returns the variable uses whose values flow into a node.
+fn input_uses(unit: &UnitContext<'_>, node: FlowNode, own_reads: &StatementReads) -> Vec<usize> {
     let (flow, position) = (unit.values.flow, node.position());
     // A function also receives arguments inside a condition.
     let is_function = matches!(node, FlowNode::CallResult(..)) && !SubroutineCall::is_at(unit, position);
@@ -123,69 +116,23 @@ fn input_uses(unit: &UnitContext<'_>, node: FlowNode, input_scalars: Option<&BTr
         let Use { variable, is_data_flow, .. } = flow.effects.uses[index];
         match node {
             FlowNode::Statement(_) => is_data_flow,
-            FlowNode::CallResult(..) => {
-                (is_data_flow || is_function) && input_scalars.is_none_or(|scalars| scalars.contains(&variable))
-            }
+            FlowNode::CallResult(..) => own_reads.unknown_call.is_some() && (is_data_flow || is_function),
             FlowNode::ReturnedValue(_, returned_variable) => is_data_flow && variable == returned_variable,
             FlowNode::Operands(_) => false,
         }
     };
     let mut uses: Vec<usize> = flow.uses_at(position).filter(is_wanted).collect();
-    let tree = unit.values.tree;
-    let kind = &tree.statements[flow.statements[position]].kind;
-    if matches!(node, FlowNode::Operands(_)) {
-        operands(tree, kind, false).into_iter().for_each(|operand| add_uses(unit, position, operand, true, &mut uses));
-    } else if !unit.values.paper_mode && is_in_association(tree, flow.statements[position]) {
-        let expressions = match unit.values.assignment(position) {
-            Some((target, value)) if !is_function => target
-                .parts
-                .iter()
-                .flat_map(|part| &part.lists)
-                .flat_map(|list| &list.items)
-                .filter_map(Argument::expression)
-                .chain([value])
-                .collect(),
-            _ => operands(tree, kind, false),
-        };
-        expressions.into_iter().for_each(|expression| add_uses(unit, position, expression, false, &mut uses));
-    }
+    uses.extend(
+        own_reads.statement.inputs.iter().filter_map(|input| unit.values.use_index(input.position, input.variable?)),
+    );
+    uses.sort_unstable();
+    uses.dedup();
     // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
     uses.retain(|&index| {
         let Use { position, variable, .. } = flow.effects.uses[index];
         !unit.values.is_loop_counter(position, flow.effects.variables.symbol(variable))
     });
     uses
-}
-
-/// Adds the uses of the scalars in the selectors of the associate names in an expression, and the uses of its own
-/// scalars too if `includes_own` is set.
-fn add_uses(
-    unit: &UnitContext<'_>,
-    position: FlowPosition,
-    expression: &Expression,
-    includes_own: bool,
-    uses: &mut Vec<usize>,
-) {
-    let ValueContext { tree, resolved, flow, .. } = unit.values;
-    let mut pending = vec![(position, expression, includes_own)];
-    let mut visited = BTreeSet::new();
-    while let Some((position, expression, includes_own)) = pending.pop() {
-        let statement = flow.statements[position];
-        walk_subexpressions(expression, &mut |subexpression| {
-            let ExpressionKind::Reference(reference) = &subexpression.kind else { return };
-            let scalar = includes_own.then(|| scalar_variable(tree, resolved, statement, reference)).flatten();
-            let variable = scalar.and_then(|(symbol, components)| flow.effects.variables.get(symbol, components));
-            uses.extend(variable.and_then(|variable| unit.values.use_index(position, variable)));
-            if let Some(symbol) = resolved.symbol_at(statement, reference.parts[0].name.name)
-                && let Some((association, selector)) = selector_of(tree, resolved, canonical_symbol(resolved, symbol))
-                && visited.insert(symbol)
-            {
-                pending.extend(flow.position(association).map(|association| (association, selector, true)));
-            }
-        });
-    }
-    uses.sort_unstable();
-    uses.dedup();
 }
 
 /// Returns whether a definition is a result that adds no read: `status` from an earlier execution of

@@ -3,7 +3,7 @@
 //! The oracle applies the search's rules literally to every path, without memoisation. That takes exponential time, so
 //! it gives up on some roots, which are counted.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::Path;
@@ -234,6 +234,8 @@ struct AllPaths<'a, 't> {
     /// The cached definitions that reach each node.
     reaching: BTreeMap<FlowNodeId, Rc<Inflow>>,
     nodes: Nodes,
+    /// A search that only supplies the reads of each statement.
+    statements: RefCell<FlowSearch<'a, 't>>,
     /// The nodes from the root to the current one, each with the variable that it defines.
     path: Vec<(FlowNodeId, Option<VariableId>)>,
     flowing: FlowingNodes,
@@ -249,6 +251,7 @@ impl<'a, 't> AllPaths<'a, 't> {
             distances: Distances::new(),
             reaching: BTreeMap::new(),
             nodes: Nodes::new(unit),
+            statements: FlowSearch::new(unit).into(),
             path: Vec::new(),
             flowing: BTreeSet::new(),
             passed_to_unknown: BTreeSet::new(),
@@ -278,49 +281,31 @@ impl<'a, 't> AllPaths<'a, 't> {
 
     fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
         let flow_node = self.nodes.get(node);
-        let input_scalars = self.known_call_reads(node).map(|call_reads| call_reads.input_scalars);
-        let find = || {
-            Rc::new(reaching_definitions(
-                self.unit,
-                &self.nodes,
-                flow_node,
-                input_scalars.as_ref(),
-                &mut self.distances,
-            ))
-        };
+        let own_reads = self.own_reads(node);
+        let find = || Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &own_reads, &mut self.distances));
         Rc::clone(self.reaching.entry(node).or_insert_with(find))
     }
 
-    fn known_call_reads(&self, node: FlowNodeId) -> Option<CallReads> {
-        let FlowNode::CallResult(position, variable) = self.nodes.get(node) else { return None };
-        SubroutineCall::at_position(self.unit, position, variable)?.reads_flowing_into(variable)
-    }
-
     fn is_unknown_call(&self, node: FlowNodeId) -> bool {
-        matches!(self.nodes.get(node), FlowNode::CallResult(..)) && self.known_call_reads(node).is_none()
+        self.own_reads(node).unknown_call.is_some()
     }
 
-    /// Returns the array reads in the statement of a node.
-    fn reads(&self, node: FlowNodeId) -> Vec<ArrayReference> {
-        let position = self.nodes.get(node).position();
-        match self.nodes.get(node) {
-            FlowNode::CallResult(_, variable) if self.is_unknown_call(node) => {
-                passed_reads(self.unit, position, SubroutineCall::at_position(self.unit, position, variable).as_ref())
-            }
-            FlowNode::CallResult(..) => self.known_call_reads(node).unwrap_or_default().reads,
-            FlowNode::Statement(_) | FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => {
-                let statement = self.unit.assignment(position).unwrap_or_default();
-                statement.reads.iter().map(|read| ArrayReference::clone(read)).collect()
-            }
-        }
+    /// Returns the reads in the statement of a node.
+    fn own_reads(&self, node: FlowNodeId) -> Rc<StatementReads> {
+        self.statements.borrow_mut().statement_reads(node)
     }
 
     /// Returns two flags: whether some read of a node belongs to a root, and whether all its reads do. Each node has at
     /// most one read.
     fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
         let position = self.nodes.get(node).position();
-        let memberships =
-            self.reads(node).iter().map(|read| belongs_to_root(self.unit, root, position, read)).collect::<Vec<_>>();
+        let memberships = self
+            .own_reads(node)
+            .statement
+            .reads
+            .iter()
+            .map(|read| belongs_to_root(self.unit, root, position, read))
+            .collect::<Vec<_>>();
         (memberships.contains(&true), !memberships.contains(&false))
     }
 
@@ -329,17 +314,9 @@ impl<'a, 't> AllPaths<'a, 't> {
         let mut pending = vec![call];
         while let Some(node) = pending.pop() {
             if self.passed_to_unknown.insert(node) {
-                let input_scalars = self.known_call_reads(node).map(|call_reads| call_reads.input_scalars);
                 let mut visited_values = FixedBitSet::with_capacity(self.unit.values.flow.values.all.len());
-                let (nodes, node) = (&self.nodes, self.nodes.get(node));
-                collect_unvisited_inputs(
-                    self.unit,
-                    nodes,
-                    node,
-                    input_scalars.as_ref(),
-                    &mut visited_values,
-                    &mut pending,
-                );
+                let (own_reads, node) = (self.own_reads(node), self.nodes.get(node));
+                collect_unvisited_inputs(self.unit, &self.nodes, node, &own_reads, &mut visited_values, &mut pending);
             }
         }
     }
