@@ -75,7 +75,7 @@ fn each_slip_is_caught_and_each_harmless_edit_is_accepted() {
             hint_count += usize::from(checked.output.contains(&format!("changed to '{old}'")));
         }
     }
-    assert_eq!((slip_count, hint_count), (109, 43), "the numbers of slips, and of hints that undo them");
+    assert_eq!((slip_count, hint_count), (110, 43), "the numbers of slips, and of hints that undo them");
 }
 
 #[test]

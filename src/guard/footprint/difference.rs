@@ -300,7 +300,8 @@ pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChang
         let is_update =
             |read: &ElementRead| read.name == footprint.target && !read.indices.iter().any(is_shifted_origin);
         let is_array = footprint.kind == FootprintKind::ASSIGNMENT && !footprint.range.is_empty();
-        let reads = [footprint.swept_reads(|_| true), footprint.swept_reads(|read| !is_update(read))];
+        let sections = footprint.sections.keys().cloned().collect();
+        let reads = [footprint.swept_reads(|_| true), footprint.swept_reads(|read| !is_update(read)), sections];
         Vec::from_iter(
             reads.into_iter().filter(|reads| is_array && !reads.is_empty()).map(|reads| (footprint.region_hash, reads)),
         )

@@ -65,8 +65,8 @@ impl ValueContext<'_> {
         })
     }
 
-    /// Returns a version for the variables that a callee uses but the unit does not name. A call may change them, and so
-    /// may the definition of a module or COMMON variable, which may be the same one under another name.
+    /// Returns a version for the variables that a callee uses but the unit does not name. A call may change them, and
+    /// so may the definition of a module or COMMON variable, which may be the same one under another name.
     pub(crate) fn nonlocal_version(&self, position: FlowPosition) -> Option<FlowPosition> {
         let effects = &self.flow.effects;
         let changes = self.memo.nonlocal_changes.get_or_init(|| {

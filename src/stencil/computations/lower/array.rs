@@ -219,19 +219,9 @@ fn axis(dimension: &ReferenceDimension<'_>) -> Option<SectionRange> {
     }
 }
 
-/// Returns the subscripts of one part of a reference, as CamFort interprets them.
+/// Returns the subscripts of a part that may be an array, as CamFort interprets them.
 fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClass) -> Vec<Subscript> {
-    let rank = match class {
-        PartClass::Array { rank } => *rank,
-        PartClass::Unknown => 0,
-        PartClass::Scalar
-        | PartClass::Substring
-        | PartClass::Function
-        | PartClass::StatementFunction
-        | PartClass::Intrinsic
-        | PartClass::StructureConstructor
-        | PartClass::Constant => return Vec::new(),
-    };
+    let rank = if let PartClass::Array { rank } = class { *rank } else { 0 };
     let whole_dimension = SubscriptKind::Aligned { axis: 0, offset: Ok(0), value: None };
     let subscript_kind = |subscript: &Argument| match &subscript.value {
         ArgumentValue::Expression(expression) => SubscriptKind::Index(evaluator.evaluate(expression)),

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
 use camfort_semantics::flow::{canonical_symbol, scalar_variable};
-use camfort_semantics::names::{ExpressionContext, PartClass, PassedObject, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, PartClass, PassedObject, SymbolId, SymbolKind, TypeCategory};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::as_reference;
@@ -296,9 +296,13 @@ impl Lowering<'_, '_> {
                     scalar = symbol.filter(is_same).map(|symbol| canonical_symbol(resolved, symbol)).zip(components);
                     node.identity = FxBuildHasher.hash_one((path, *version));
                 }
-                // An inquiry such as SIZE or PRESENT depends on the arguments that have no value of their own.
+                // An inquiry such as SIZE, PRESENT or LEN depends on the arguments that are not numbers.
                 _ if node.identity != 0 => {
-                    let others = actuals.iter().zip(values).filter(|(_, value)| value.is_none());
+                    let is_text = |actual: &Expression| self.has_category(actual, TypeCategory::Character);
+                    let others = actuals
+                        .iter()
+                        .zip(values)
+                        .filter(|(actual, value)| value.is_none() || actual.is_some_and(is_text));
                     let texts =
                         Vec::from_iter(others.map(|(actual, _)| actual.map(|actual| context.text(actual.span))));
                     node.identity = FxBuildHasher.hash_one((node.identity, name, texts, *version));
@@ -324,7 +328,8 @@ impl Lowering<'_, '_> {
         };
         // A summary does not record the ends of a section that is read as a whole, but a comparison must see them.
         let is_inexact = |index: &FunctionSubscript| !matches!(index, FunctionSubscript::Values { .. });
-        if self.values().is_comparing && summary.reads.iter().flat_map(|read| &read.subscripts).any(is_inexact) {
+        let mut arguments = summary.reads.iter().filter(|read| matches!(read.base, FunctionArray::Dummy(_)));
+        if self.values().is_comparing && arguments.any(|read| read.subscripts.iter().any(is_inexact)) {
             return false;
         }
         let mut scalars = summary.nonlocal_scalars.iter().filter_map(symbol_of);

@@ -44,12 +44,8 @@ impl<'t> Lowering<'_, 't> {
             next_branch.is_none_or(|&header| header > self.context().statement)
                 && tree.construct_ids_around(self.context().statement).any(|around| around == id)
         });
-        let is_skipped = flow
-            .control
-            .jumps
-            .all()
-            .iter()
-            .any(|jump| jump.from < statement && (statement..=self.context().statement).contains(&jump.to));
+        let mut earlier_jumps = flow.control.jumps.all().iter().filter(|jump| jump.from < statement);
+        let is_skipped = earlier_jumps.any(|jump| (statement..=self.context().statement).contains(&jump.to));
         (position < self.evaluator.position && is_current && !is_skipped).then_some((statement, value))
     }
 }
