@@ -12,8 +12,8 @@ use camfort_project::workspace::{Project, SourceOptions};
 use camfort_solve::DecisionProcedure;
 use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions};
 
-/// The maximum number of elementary operations for one generated file. It is several times the sum of all budgets.
-const MAX_OPERATIONS: u64 = 200_000_000;
+/// The maximum number of elementary operations for one generated file. It is twice the sum of all budgets.
+const MAX_OPERATIONS: u64 = 50_000_000;
 /// The number of region variables and of named constants.
 const NAME_COUNT: usize = 4;
 
