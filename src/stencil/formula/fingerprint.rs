@@ -88,7 +88,7 @@ impl Add for Value {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        Value([0, 1].map(|point| (self.0[point] + other.0[point]) % PRIME), self.1 + other.1)
+        Value([0, 1].map(|point| (self.0[point] + other.0[point]).rem_euclid(PRIME)), self.1 + other.1)
     }
 }
 

@@ -87,12 +87,12 @@ impl Lowering<'_, '_> {
     fn lower_literal(&mut self, literal: &Literal, span: Span) -> NodeId {
         let text = self.context().tree.names.text(literal.text);
         let digits = || text.split('_').next().unwrap_or(text).replace(['d', 'q'], "e");
-        let node = match &literal.kind {
-            &LiteralKind::Integer(Some(value)) => Some(Node::number(value as f64, span, true)),
-            kind if *kind == LiteralKind::Real => digits().parse().ok().map(|value| Node::number(value, span, false)),
-            _ => None,
+        let is_integer = matches!(literal.kind, LiteralKind::Integer(_));
+        let node = match (is_integer || literal.kind == LiteralKind::Real).then(|| digits().parse().ok()).flatten() {
+            Some(value) => Node::number(value, span, is_integer),
+            None => Node::new(Operation::Symbol(text.into()), span, false),
         };
-        self.push_node(node.unwrap_or_else(|| Node::new(Operation::Symbol(text.into()), span, false)))
+        self.push_node(node)
     }
 
     /// Lowers an expression that may have a sign before it.

@@ -57,16 +57,12 @@ impl Lowering<'_, '_> {
         let is_of_scalars =
             summary.reads.is_empty() && summary.dummies.iter().all(|dummy| dummy.lower_bounds.is_empty());
         let is_known = is_of_scalars || alignments.are_scalar() && self.is_expressible_in_caller(&summary);
-        (is_known && self.unit.try_count_inlining()).then(|| {
-            let call = self.lower_summarised(
-                &summary,
-                context.tree.names.text(name.name),
-                argument_list,
-                whole.span,
-                alignments,
-            );
-            self.push(call, whole.span, self.has_integer_value(whole))
-        })
+        if !is_known || !self.unit.try_count_inlining() {
+            return None;
+        }
+        let name = context.tree.names.text(name.name);
+        let call = self.lower_summarised(&summary, name, argument_list, whole.span, alignments);
+        Some(self.push(call, whole.span, self.has_integer_value(whole)))
     }
 
     /// Lowers a reference with lists that is neither an array nor a call whose reads are known.
@@ -101,11 +97,8 @@ impl Lowering<'_, '_> {
             actuals.sort_by_key(|(actual, _)| actual.keyword.map(|keyword| context.tree.names.text(keyword.name)));
             operands = actuals.into_iter().map(|(_, value)| value).collect();
         }
-        self.push(
-            Operation::Opaque(self.name_of(reference).into(), operands),
-            whole.span,
-            self.has_integer_value(whole),
-        )
+        let call = Operation::Opaque(self.name_of(reference).into(), operands);
+        self.push(call, whole.span, self.has_integer_value(whole))
     }
 
     /// Returns whether a user-defined function is elemental, so that its arguments have the same alignments as its
