@@ -1,6 +1,6 @@
 //! Lowers one statement to its array reads and the arithmetic between them.
 //!
-//! This is the only walk over the expressions of a statement, and so the only place that knows sections, ASSOCIATE,
+//! This is the only walk that finds the reads of a statement, and so the only place that knows sections, ASSOCIATE,
 //! pointers, intrinsic functions and calls. Regions, weights, `guard` and `survey` all use its result. A new way to
 //! read a neighbour therefore goes here: `expression` dispatches on the syntax, `array` records a read, `designator`
 //! and `pointer` find the array behind another name, `alignment` has the intrinsic functions, and `function_call` and

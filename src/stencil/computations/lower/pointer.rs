@@ -96,27 +96,23 @@ impl PointerUses {
                 self.by_target.entry(array).or_default().push(association);
             }
         }
+        let mut moved = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, access| {
-            let mut moved = Vec::new();
             // A dummy argument may be a pointer too, and the reads of a callee are recorded under the actual's name.
             if access == Access::Called || resolved.classify(tree, statement, reference).contains(&PartClass::Function)
             {
+                let has_arrays = |actual: &&Expression| context.is_array(actual) || context.is_derived(actual);
                 let actuals = reference.arguments().filter_map(Argument::expression);
-                moved.extend(
-                    actuals
-                        .filter(|actual| context.is_array(actual) || context.is_derived(actual))
-                        .filter_map(as_reference),
-                );
+                moved.extend(actuals.filter(has_arrays).filter_map(as_reference));
             } else if matches!(access, Access::PointerAssigned | Access::Allocated) {
                 moved.push(reference);
             } else if access == Access::Read && values.assignment(position).is_some() {
                 self.read_arrays.extend(context.array_key(reference));
             }
-            moved
-                .into_iter()
-                .filter_map(symbol_of)
-                .for_each(|symbol| self.moves.entry(symbol).or_default().push(position));
         });
+        for symbol in moved.into_iter().filter_map(symbol_of) {
+            self.moves.entry(symbol).or_default().push(position);
+        }
     }
 
     /// Returns whether a pointer keeps its target, and the target's name keeps its meaning, from their association on.
