@@ -114,14 +114,15 @@ impl FootprintFormula {
 
     /// Returns whether two formulas differ, and not because one has a function inlined that the other only names.
     pub(crate) fn has_other_arithmetic(&self, other: &FootprintFormula) -> bool {
-        let [own_functions, other_functions] =
-            [self, other].map(|own| {
-                let nodes = own.formula.nodes.iter();
-                BTreeSet::from_iter(nodes.filter_map(|node| {
-                    if let Operation::Opaque(name, _) = &node.operation { Some(name) } else { None }
-                }))
-            });
-        self.formula != other.formula && own_functions == other_functions && self.fingerprint() != other.fingerprint()
+        self.formula != other.formula
+            && self.functions() == other.functions()
+            && self.fingerprint() != other.fingerprint()
+    }
+
+    /// Returns the names of the functions that are not inlined.
+    fn functions(&self) -> BTreeSet<&str> {
+        let operations = self.formula.nodes.iter().map(|node| &node.operation);
+        operations.filter_map(|call| if let Operation::Opaque(name, _) = call { Some(&**name) } else { None }).collect()
     }
 
     /// Renames the arrays and the scalars.

@@ -9,9 +9,9 @@ use fixedbitset::FixedBitSet;
 
 use super::contribution::Root;
 use super::describe::is_pointwise;
-use super::lower::SubroutineCall;
+use super::lower::{SubroutineCall, has_specifiable_operands, lower_operands};
 use super::search::FlowSearch;
-use super::splice::{SplicedFormula, splice};
+use super::splice::{SplicedFormula, may_be_spliced, splice};
 use super::unit::UnitContext;
 
 /// The maximum number of reads that are followed from one statement. Beyond it, only the statement's own reads count.
@@ -57,24 +57,27 @@ impl UnitContext<'_> {
             if !is_within_limits(&root) {
                 root.contributions.retain(|contribution| contribution.position == position);
             } else {
-                let is_spliced = |&source: &FlowPosition| {
-                    values.is_in_nest_of(position, source) || values.flow.loops.innermost(source).is_none()
-                };
+                let is_spliced = |&source: &FlowPosition| may_be_spliced(values, position, source);
                 has_user.extend(sources.iter().map(|source| source.index()));
                 is_in_formula.extend(sources.into_iter().filter(is_spliced).map(FlowPosition::index));
             }
             visit(&root, kind);
         }
-        for position in values.flow.statements.indices() {
-            let Some(mut root) = self.non_root(&mut search, position, false) else { continue };
+        for (position, &statement) in values.flow.statements.iter_enumerated() {
+            if !has_specifiable_operands(&values.tree.statements[statement].kind) {
+                continue;
+            }
+            let operands = lower_operands(self, position, false);
+            // Only a condition is computed from its scalars. A call merely passes them on.
+            if operands.reads.is_empty() && SubroutineCall::is_at(self, position) {
+                continue;
+            }
+            let mut root = search.operand_reads(position, operands);
             let is_followed = is_within_limits(&root);
             root.contributions.retain(|read| {
                 read.position == position || is_followed && values.is_in_nest_of(position, read.position)
             });
-            // Only a condition is computed from its scalars. A call merely passes them on.
-            if !root.statement.reads.is_empty() || !SubroutineCall::is_at(self, position) {
-                visit(&root, RootKind::Operands);
-            }
+            visit(&root, RootKind::Operands);
         }
     }
 }

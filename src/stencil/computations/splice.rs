@@ -70,6 +70,11 @@ pub(super) fn splice(
     })
 }
 
+/// Returns whether an assignment can be part of a root's formula: it is in the root's loop nest, or outside all loops.
+pub(super) fn may_be_spliced(values: &ValueContext<'_>, root: FlowPosition, source: FlowPosition) -> bool {
+    values.flow.loops.innermost(source).is_none() || values.is_in_nest_of(root, source)
+}
+
 /// An assignment or a call that may have defined a scalar, with its age at the use.
 struct Source {
     position: FlowPosition,
@@ -95,8 +100,8 @@ struct NodeFacts {
     depth: usize,
 }
 
-/// Builds a formula. Its methods return the new node, or `None` if there is no formula. A `distance` is the number of
-/// iterations by which a statement precedes the root.
+/// Builds a formula. Its methods return the new node, or `None` if the formula cannot be built. A `distance` is the
+/// number of iterations by which a statement precedes the root.
 struct Splice<'a, 't> {
     unit: &'a UnitContext<'t>,
     values: &'a ValueContext<'t>,
@@ -297,8 +302,7 @@ impl Splice<'_, '_> {
             }
             _ => false,
         };
-        let is_outside_loops = values.flow.loops.innermost(source.position).is_none();
-        let is_visible = is_outside_loops || self.values.is_in_nest_of(self.root, source.position);
+        let is_visible = may_be_spliced(values, self.root, source.position);
         (is_only && is_visible && source.is_assignment && !self.open_statements.contains(&source.position))
             .then_some(source)
     }

@@ -137,13 +137,13 @@ impl UnitRecorder<'_, '_> {
             return self.record_call(position, reference);
         }
         let Some(symbol) = values.symbol(position, reference.parts[0].name.name) else { return };
-        let array = (Some(symbol), values.array_name(&ArrayKey::new(symbol, &reference.parts)));
         if let SymbolKind::Parameter(Some(value)) = file.resolved.symbol(symbol).kind {
-            self.footprints.constants.insert(array.1.clone(), value);
+            self.footprints.constants.insert(values.name(symbol).to_owned(), value);
         }
         if !reference.parts.iter().zip(&classes).any(may_be_array) {
             return;
         }
+        let array = (Some(symbol), values.array_name(&ArrayKey::new(symbol, &reference.parts)));
         if self.arrays.insert(array.clone()) {
             let shapes = file.resolved.part_shapes(file.tree, id, reference);
             let bounds = shapes.into_iter().flatten().flat_map(|shape| &shape.bounds).map(|dimension| {

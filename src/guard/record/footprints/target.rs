@@ -52,6 +52,7 @@ pub(super) fn root_footprint(
         (None, None) => operands_target(values, position),
     };
     let target = Target::new(values, position, name, indices);
+    regions.insert(position, target.region.conditions_hash);
     let span = left_side.map_or(values.statement(position).span, Reference::span);
     let mut footprint = target.footprint(FootprintKind::Root(kind), file.provenance(span));
     // If several statements read an element, the location nearest to the root is retained.

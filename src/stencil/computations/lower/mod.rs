@@ -3,7 +3,7 @@
 //! This is the only walk that finds the reads of a statement, and so the only place that knows sections, ASSOCIATE,
 //! pointers, intrinsic functions and calls. Regions, weights, `guard` and `survey` all use its result. A new way to
 //! read a neighbour therefore goes here: `expression` dispatches on the syntax, `array` records a read, `designator`
-//! and `pointer` find the array behind another name, `alignment` has the intrinsic functions, and `function_call` and
+//! and `pointer` find the array that an alias denotes, `alignment` has the intrinsic functions, and `function_call` and
 //! `subroutine_call` have the calls.
 //!
 //! - *section*: a subscript with bounds, or a dimension of a whole array;
