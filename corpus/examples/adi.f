@@ -32,12 +32,12 @@ c        Lines along x.
                rhs = lam*t(i,j-1) + (1.0d0 - 2.0d0*lam)*t(i,j)
      &             + lam*t(i,j+1)
                if (i .eq. 1) then
-c= stencil value + 1/2*diff2(dim=2) :: t
+c= stencil value + diff2(dim=2) :: t
                   dp(i,j) = rhs/(1.0d0 + 2.0d0*lam)
                else
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: dp
-c= stencil value + 1/2*diff2(dim=2) :: t
+c= stencil value + diff2(dim=2) :: t
                   dp(i,j) = (rhs + lam*dp(i-1,j))
      &                    /(1.0d0 + 2.0d0*lam + lam*cp(i-1))
                end if
@@ -56,12 +56,12 @@ c        Lines along y: the inner loop runs over the second index.
                rhs = lam*half(i-1,j) + (1.0d0 - 2.0d0*lam)*half(i,j)
      &             + lam*half(i+1,j)
                if (j .eq. 1) then
-c= stencil value + 1/2*diff2(dim=1) :: half
+c= stencil value + diff2(dim=1) :: half
                   dp(i,j) = rhs/(1.0d0 + 2.0d0*lam)
                else
 c= stencil readOnce, backward(along=2, depth=1, dim=1, nonpointed) :: cp
 c= stencil readOnce, backward(depth=1, dim=2, nonpointed)*pointed :: dp
-c= stencil value + 1/2*diff2(dim=1) :: half
+c= stencil value + diff2(dim=1) :: half
                   dp(i,j) = (rhs + lam*dp(i,j-1))
      &                    /(1.0d0 + 2.0d0*lam + lam*cp(j-1))
                end if

@@ -40,10 +40,10 @@ program biharmonic
     do i = 1, n - 1
       wxx = (w(i+1, j) - 2d0*w(i, j) + w(i-1, j))/h**2
       wyy = (w(i, j+1) - 2d0*w(i, j) + w(i, j-1))/h**2
-      != stencil -diff2(dim=1) - diff2(dim=2) :: w
+      != stencil -diff2(dim=1)/h**2 - diff2(dim=2)/h**2 :: w
       mxx(i, j) = -(wxx + poisson*wyy)
       ! Only the four corners: nonpointed in both dimensions.
-      != stencil -diff(dim=1)*diff(dim=2) :: w
+      != stencil -diff(dim=1)*diff(dim=2)/h**2 :: w
       mxy(i, j) = -(1d0 - poisson)*(w(i+1, j+1) - w(i-1, j+1) - w(i+1, j-1) + w(i-1, j-1))/(4d0*h**2)
     end do
   end do
@@ -51,7 +51,7 @@ program biharmonic
   ! The thirteen points are two five-point operators after one another.
   do j = 0, n
     do i = 0, n
-      != stencil diff2(dim=1) + diff2(dim=2) :: w
+      != stencil diff2(dim=1)/h**2 + diff2(dim=2)/h**2 :: w
       lap(i, j) = (w(i-1, j) + w(i+1, j) + w(i, j-1) + w(i, j+1) - 4d0*w(i, j))/h**2
     end do
   end do

@@ -22,11 +22,11 @@ program burgers
     do i = 0, n
       a = max(abs(u(i)), abs(u(i+1)))
       jump = u(i+1) - u(i)
-      != stencil forward(depth=1, dim=1) :: u
+      != stencil interp(dim=1, at=1/2) - 1/2*diff(dim=1, at=1/2) :: u
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2) - 0.5*a*jump
     end do
     do i = 1, n
-      != stencil -diff(dim=1, at=-1/2) :: flux; value + diff2(dim=1) :: u
+      != stencil -diff(dim=1, at=-1/2)/dx :: flux; value + diff2(dim=1)/dx**2 :: u
       u_new(i) = u(i) - dt/dx*(flux(i) - flux(i-1)) + dt*nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n
@@ -55,11 +55,11 @@ program burgers
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2)
     end do
     do i = 1, n
-      != stencil diff2(dim=1) :: u
+      != stencil diff2(dim=1)/dx**2 :: u
       visc(i) = nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n
-      != stencil -diff(dim=1, at=-1/2) :: flux; readOnce, pointed :: u, visc
+      != stencil -diff(dim=1, at=-1/2)/dx :: flux; readOnce, pointed :: u, visc
       u(i) = u(i) + dt*(visc(i) - (flux(i) - flux(i-1))/dx)
     end do
     != access readOnce, fixed(at=n, dim=1) :: u

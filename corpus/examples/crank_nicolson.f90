@@ -20,7 +20,7 @@ program crank_nicolson
   do step = 1, steps
     ! Explicit half.
     do i = 1, n - 1
-      != stencil value + 1/2*diff2(dim=1) :: u
+      != stencil value + diff2(dim=1) :: u
       rhs(i) = r*u(i-1) + (1d0 - 2d0*r)*u(i) + r*u(i+1)
     end do
 

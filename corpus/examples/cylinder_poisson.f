@@ -54,9 +54,9 @@ c     Field and the charge within: an integral with the weight r.
       charge = 0.0
       do 90 k = 2, nz - 1
          do 80 i = 2, nr - 1
-c= stencil -diff(dim=1) :: v
+c= stencil -diff(dim=1)/h :: v
             er(i,k) = (v(i-1,k) - v(i+1,k))/(2.0*h)
-c= stencil -diff(dim=2) :: v
+c= stencil -diff(dim=2)/h :: v
             ez(i,k) = (v(i,k-1) - v(i,k+1))/(2.0*h)
 c= access readOnce, pointed(dim=1) :: r
 c= access readOnce, pointed(dim=1)*pointed(dim=2) :: rho

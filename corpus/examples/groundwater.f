@@ -61,8 +61,9 @@ c= stencil forward(depth=1, dim=2)*pointed :: T
          FE = TX(I,J)*(H(I+1,J) - H(I,J))
          FS = TY(I,J-1)*(H(I,J-1) - H(I,J))
          FN = TY(I,J)*(H(I,J+1) - H(I,J))
-c= stencil value + diff2(dim=1) + diff2(dim=2) :: H; diff(dim=1, at=-1/2) :: TX
-c= stencil diff(dim=2, at=-1/2) :: TY; readOnce, pointed :: Q, S
+c= stencil value + diff2(dim=1) + diff2(dim=2) :: H; readOnce, pointed :: Q, S
+c= stencil readOnce, backward(depth=1, dim=1)*pointed :: TX
+c= stencil readOnce, backward(depth=1, dim=2)*pointed :: TY
          HN(I,J) = H(I,J) + DT/S(I,J)*(FW + FE + FS + FN - Q(I,J))
    10 CONTINUE
    20 CONTINUE

@@ -37,7 +37,8 @@ contains
           north = 0.5*(cond(i, j, k) + cond(i, j+1, k))*(old(i, j+1, k) - old(i, j, k))
           below = 0.5*(cond(i, j, k) + cond(i, j, k-1))*(old(i, j, k) - old(i, j, k-1))
           above = 0.5*(cond(i, j, k) + cond(i, j, k+1))*(old(i, j, k+1) - old(i, j, k))
-          != stencil diff(dim=1) + diff(dim=2) + diff(dim=3) :: cond
+          != stencil (centered(depth=1, dim=1) + centered(depth=1, dim=2) + &
+          != & centered(depth=1, dim=3))*pointed :: cond
           != stencil value + diff2(dim=1) + diff2(dim=2) + diff2(dim=3) :: old
           new(i, j, k) = old(i, j, k) + r*(east - west + north - south + above - below)
         end do

@@ -68,7 +68,7 @@ contains
     do j = 1, jm
       do i = 1, im
         do k = 1, km
-          != stencil value + diff2(dim=3) :: c; diff(dim=1, along=3, at=-1/2) :: kz
+          != stencil value + diff2(dim=3) :: c; readOnce, backward(along=3, depth=1, dim=1) :: kz
           c_new(i, j, k) = c(i, j, k) + dt*(kz(k)*(c(i, j, k+1) - c(i, j, k)) - kz(k-1)*(c(i, j, k) - c(i, j, k-1)))
         end do
       end do

@@ -22,7 +22,7 @@ program periodic_ghosts
     do i = 1, n
       mean = (u(i+1) + u(i) + u(i-1))/3d0
       third = (u(i+2) - 2d0*u(i+1) + 2d0*u(i-1) - u(i-2))/(2d0*dx**3)
-      != stencil centered(depth=2, dim=1) :: u; readOnce, pointed :: u_old
+      != stencil -2*diff(dim=1)/dx - 2*diff3(dim=1)/dx**3 :: u; readOnce, pointed :: u_old
       u_new(i) = u_old(i) - 2d0*dt*(mean*(u(i+1) - u(i-1))/(2d0*dx) + delta2*third)
     end do
     ! Ghost cells one by one, at fixed indices.

@@ -29,7 +29,8 @@ C        The same as a formula; both neighbours are always read.
          DO 30 I = 1, N
             UP = 0.5*(U(I) + ABS(U(I)))
             UM = 0.5*(U(I) - ABS(U(I)))
-c= stencil value - diff(dim=1) + 1/2*diff2(dim=1) :: QN; pointed :: U
+c= stencil value - diff(dim=1, at=-1/2) - diff(dim=1, at=1/2) :: QN
+c= stencil pointed :: U
             Q(I) = QN(I) - DTDX*(UP*(QN(I) - QN(I-1))
      +                         + UM*(QN(I+1) - QN(I)))
    30    CONTINUE

@@ -6,13 +6,12 @@ use camfort_diagnostics::{Contents, Finding, Report, Severity, edit, rules};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::FileView;
 use camfort_stencil::attach::may_have_checked_comments;
-use camfort_stencil::check::Require;
 use camfort_stencil::{Check, CheckCounts, CheckOptions, CheckOutcome};
 use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::choices::Choice;
+use super::choices::{Choice, Requirement};
 use super::fixing::{FileFixes, FixScope};
 use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
@@ -24,7 +23,7 @@ use super::terminal::Terminal;
 pub(super) const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
-  camfort-rs check --require nontrivial src/    also report missing specifications
+  camfort-rs check --require schemes src/       also report missing specifications
   camfort-rs check --diff --fix-code a.f90      show the repairs of the code that are certain
   camfort-rs check --since main src/            report only the findings that this branch added
   camfort-rs check --baseline known.txt src/    hide known findings (see --write-baseline)
@@ -50,11 +49,11 @@ pub(super) struct CheckArguments {
     /// With --fix or --diff, also correct the code where a finding suggests exactly one replacement; review the result
     #[arg(long, requires = "mode")]
     pub fix_code: bool,
-    /// Also report array computations that have no specification: `all` of them, or only the `nontrivial` ones, which
-    /// excludes those like `b(i) = a(i)` that need only `pointed` [default: nothing]
-    #[arg(long, value_parser = Require::parser(), value_name = "nontrivial|all", hide_possible_values = true)]
-    #[arg(hide_short_help = true)]
-    pub require: Option<Require>,
+    /// Also report the missing specifications that `infer --annotate LEVEL` would write; without a level, those of a
+    /// plain `infer`
+    #[arg(long, value_parser = Requirement::parser(), value_name = "schemes|neighbours|all", hide_possible_values = true)]
+    #[arg(num_args = 0..=1, hide_short_help = true)]
+    pub require: Option<Option<Requirement>>,
 
     #[command(flatten)]
     pub narrowing: NarrowingArguments,
@@ -126,7 +125,7 @@ impl FindingCommand for CheckOptions {
     }
 
     fn ignores_branches(&self, view: &FileView<'_>) -> bool {
-        let needs_comments = self.require == Require::Nothing && !self.finds_slips;
+        let needs_comments = self.require.is_none() && !self.finds_slips;
         needs_comments && !view.tree().source.inactive_spans.is_empty() && !may_have_checked_comments(view)
     }
 

@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Format, Level};
 use camfort_solve::DecisionProcedure;
-use camfort_stencil::check::Require;
+use camfort_stencil::infer::Annotation;
 use camfort_survey::render::SurveyFormat;
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
@@ -82,9 +82,21 @@ choices! {
         Native = "native": "The native procedure",
         Both = "both": "Both; a disagreement is an error",
     }
-    Require {
-        Nothing = "nothing": "None",
-        Nontrivial = "nontrivial": "Computations whose specification would say more than `pointed`",
-        All = "all": "All computations that can have a specification",
+    Annotation {
+        Schemes = "schemes": "Arrays of which an assignment combines two elements with an operator, or three or more",
+        Neighbours = "neighbours": "Every array of a statement that reads a neighbour",
+        All = "all": "Every array of an array computation",
+    }
+}
+
+/// The level whose specifications `check` requires, if any.
+pub(super) type Requirement = Option<Annotation>;
+
+impl Choice for Requirement {
+    fn choices() -> Vec<(Self, PossibleValue)> {
+        // Scripts that were written for version 1.0.0 say `nontrivial`.
+        let alias = |level| (level == Annotation::Neighbours).then_some("nontrivial");
+        let levels = Annotation::choices().into_iter().map(|(level, value)| (Some(level), value.aliases(alias(level))));
+        [(None, PossibleValue::new("nothing").help("No specifications"))].into_iter().chain(levels).collect()
     }
 }

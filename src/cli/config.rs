@@ -16,11 +16,12 @@ use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{discovery, files};
 use camfort_solve::DecisionProcedure;
 use camfort_source::SourceTexts;
-use camfort_stencil::check::Require;
+use camfort_stencil::infer::Annotation;
 use serde::Deserialize;
 use toml::de::DeTable;
 
 use super::arguments::{AnalysedBranches, FormArgument, MarkerArgument, Stops};
+use super::choices::Requirement;
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
 use crate::RULES;
@@ -66,14 +67,14 @@ pub(super) struct Config {
     /// The severity of rules, by code or name.
     #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]
     pub rules: RuleTable,
-    /// The computations for which `check` requires a specification.
-    pub require: Option<Located<EnumValue<Require>>>,
+    /// The arrays for which `check` requires a specification, as a level of `annotate`.
+    pub require: Option<Located<EnumValue<Requirement>>>,
     /// The solver that compares code with specifications.
     pub solver: Option<Located<EnumValue<DecisionProcedure>>>,
     /// Whether to infer as the paper and CamFort do.
     pub paper: Option<Located<bool>>,
-    /// Whether `infer` omits specifications that say no more than `pointed`.
-    pub nontrivial: Option<Located<bool>>,
+    /// The arrays that `infer` annotates.
+    pub annotate: Option<Located<EnumValue<Annotation>>>,
     /// Whether `infer` also specifies fixed indices in a dimension where every read has a fixed index.
     pub fixed: Option<Located<bool>>,
     /// The character after the comment sign in inserted specifications.
@@ -265,7 +266,7 @@ impl Config {
             require: self.require.or(other.require),
             solver: self.solver.or(other.solver),
             paper: self.paper.or(other.paper),
-            nontrivial: self.nontrivial.or(other.nontrivial),
+            annotate: self.annotate.or(other.annotate),
             fixed: self.fixed.or(other.fixed),
             marker: self.marker.or(other.marker),
             line_length: self.line_length.or(other.line_length),

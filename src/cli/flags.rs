@@ -6,9 +6,10 @@ use std::path::PathBuf;
 use camfort_diagnostics::Format;
 use camfort_project::workspace::FixedLineLength;
 use camfort_solve::DecisionProcedure;
-use camfort_stencil::check::Require;
+use camfort_stencil::infer::Annotation;
 
 use super::arguments::{FormArgument, MarkerArgument, SourceArguments};
+use super::choices::Requirement;
 
 /// The command-line options that determine settings. A command omits the options that it does not have.
 #[derive(Clone, Debug, Default)]
@@ -23,10 +24,11 @@ pub(super) struct Flags {
     pub primary_only: bool,
     pub isolated: bool,
     pub exclude: Vec<String>,
-    pub require: Option<Require>,
+    pub annotate: Option<Annotation>,
+    /// The value of `--require`, if that option is present. Without a value, it means the level of `annotate`.
+    pub require: Option<Option<Requirement>>,
     pub solver: Option<DecisionProcedure>,
     pub paper: bool,
-    pub nontrivial: bool,
     pub fixed: bool,
     pub marker: Option<MarkerArgument>,
     pub line_length: Option<NonZeroUsize>,

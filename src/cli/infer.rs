@@ -15,7 +15,7 @@ use camfort_diagnostics::{Contents, Entry, Format, Report, Severity};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::infer::{
-    IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
+    Annotation, IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
 };
 use camfort_stencil::upkeep::{ChangedClaim, CommentedText};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts, slips};
@@ -23,6 +23,7 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{MarkerArgument, OutputArguments, PathArguments, SourceArguments};
+use super::choices::Choice;
 use super::flags::Flags;
 use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
@@ -77,12 +78,12 @@ pub(super) struct InferArguments {
     /// Infer only for this array
     #[arg(long, value_name = "NAME", hide_short_help = true)]
     pub array: Option<String>,
-    /// Annotate every array computation, and not only the statements that read a neighbour; --paper implies this
-    #[arg(long)]
+    /// Choose the arrays to annotate; --paper implies `all` [default: schemes]
+    #[arg(long, value_parser = Annotation::parser(), value_name = "LEVEL")]
+    pub annotate: Option<Annotation>,
+    /// Annotate every array computation, like `--annotate all`
+    #[arg(long, conflicts_with = "annotate", hide_short_help = true)]
     pub all: bool,
-    /// Omit specifications that use only `pointed`, such as the one for `c` in `b(i) = c(i)*a(i+1)`
-    #[arg(long, hide_short_help = true)]
-    pub nontrivial: bool,
     /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
     /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
     #[arg(long, hide_short_help = true)]
@@ -198,7 +199,6 @@ impl InferTask {
             output_settings.output.lowest_severity = Severity::Note;
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
-        infer_options.neighbours_only &= !arguments.all;
         infer_options.omits_pointwise = mode != InferMode::Report
             && arguments.array.is_none()
             && !(arguments.why || options.statistics || settings.format.includes_all_findings());
@@ -450,7 +450,7 @@ impl Task for InferTask {
             edits.push(FileEdit { path, old, new, insertion_count: 0, changed_claims });
         }
         edits.sort_by(|left, right| left.path.cmp(&right.path));
-        let mut outcome = FileOutcome::default();
+        let mut outcome = FileOutcome { notes: self.revisions.take_notes(), ..FileOutcome::default() };
         for edit in edits {
             if let Err(error) = self.write(edit, &mut outcome) {
                 outcome.failures.push(format!("{error:#}"));
@@ -479,7 +479,7 @@ impl Task for InferTask {
 pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InferArguments { paths, source, output_options, .. } = arguments;
     let flags = Flags {
-        nontrivial: arguments.nontrivial,
+        annotate: arguments.annotate.or(arguments.all.then_some(Annotation::All)),
         fixed: arguments.fixed,
         marker: arguments.marker,
         line_length: arguments.line_length,

@@ -19,7 +19,7 @@ use camfort_project::workspace::{HeaderSearch, SourceOptions};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
 use camfort_solve::DecisionProcedure;
-use camfort_stencil::check::Require;
+use camfort_stencil::infer::Annotation;
 use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
@@ -51,7 +51,7 @@ pub(super) struct Settings {
     /// The baseline and the revisions that narrow the run.
     pub known_findings: Arc<KnownFindings>,
     /// Which computations must have a specification.
-    pub require: Require,
+    pub require: Option<Annotation>,
     /// The statements that `requires` and `inputs` treat as failures.
     pub failures: FailureOptions,
     /// The axes that the configuration states.
@@ -132,10 +132,13 @@ impl Settings {
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
         let headers = HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions);
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
-        let require = merge.choice("require", flags.require, &config.require, Require::Nothing);
         let solver = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
         let paper = merge.switch("paper", flags.paper, &config.paper);
-        let nontrivial = merge.switch("nontrivial", flags.nontrivial, &config.nontrivial);
+        let annotation = merge.choice("annotate", flags.annotate, &config.annotate, Annotation::Schemes);
+        // The paper knows only one level.
+        let effective = |level| if paper { Annotation::All } else { level };
+        let required_level = flags.require.map(|level| level.unwrap_or(Some(annotation)));
+        let require = merge.choice("require", required_level, &config.require, None).map(effective);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
         let marker = merge.choice("marker", flags.marker, &config.marker, MarkerArgument::Equals);
         let line_length = merge.line_length(flags.line_length, &config.line_length);
@@ -170,7 +173,7 @@ impl Settings {
             source,
             stencils: StencilOptions {
                 paper,
-                nontrivial,
+                annotation: effective(annotation),
                 fixed,
                 marker: marker.character(),
                 line_length,
@@ -209,11 +212,7 @@ impl Settings {
     }
 
     pub(super) fn infer_options(&self) -> InferOptions {
-        InferOptions {
-            stencils: self.stencils.clone(),
-            neighbours_only: !self.stencils.paper,
-            ..InferOptions::default()
-        }
+        InferOptions { stencils: self.stencils.clone(), ..InferOptions::default() }
     }
 
     pub(super) fn check_options(&self) -> CheckOptions {

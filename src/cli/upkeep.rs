@@ -6,12 +6,13 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::ensure;
+use camfort_diagnostics::Location;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::check::StaleClaim;
 use camfort_stencil::infer::RequestedArrays;
 use camfort_stencil::upkeep::CommentedText;
-use camfort_stencil::{Check, CheckOptions, StencilOptions, rules};
+use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions, rules};
 
 /// The specifications that are deleted before inference.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,9 +33,13 @@ pub(super) struct Revision {
     pub revised: Vec<u8>,
 }
 
-/// The revisions that have not been written yet, by resolved path.
+/// The results of the first step that have not been written or reported yet.
 #[derive(Debug, Default)]
-pub(super) struct Revisions(Mutex<BTreeMap<PathBuf, Revision>>);
+pub(super) struct Revisions {
+    by_resolved_path: Mutex<BTreeMap<PathBuf, Revision>>,
+    /// The notes on the operators that were kept because they are only not checked.
+    notes: Mutex<BTreeMap<Location, BTreeSet<String>>>,
+}
 
 /// A file with specifications to delete, as one of its includers sees it.
 struct Candidate {
@@ -63,7 +68,11 @@ impl Revisions {
         let session =
             Session::<Check>::new(project, CheckOptions { stencils: options.clone(), ..CheckOptions::default() });
         let mut candidates: BTreeMap<PathBuf, Candidate> = BTreeMap::new();
-        let find = |_: &PathBuf, view: &FileView<'_>| find_candidates(upkeep, &session, view);
+        let find = |_: &PathBuf, view: &FileView<'_>| {
+            let outcome = (upkeep == Upkeep::Update).then(|| session.analyse(view));
+            outcome.iter().for_each(|outcome| self.note_unchecked_operators(outcome));
+            find_candidates(outcome, view)
+        };
         driver.for_each_file(project, files, PathBuf::as_path, find, |_, found| {
             for mut candidate in found.into_iter().flatten() {
                 let claims = std::mem::take(&mut candidate.stale_claims);
@@ -90,7 +99,7 @@ impl Revisions {
         let candidates = Vec::from_iter(candidates);
         let new_texts: BTreeMap<PathBuf, Vec<u8>> =
             driver.map(&candidates, revise).into_iter().collect::<anyhow::Result<_>>()?;
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) =
+        *self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner) =
             BTreeMap::from_iter(candidates.into_iter().map(|(key, candidate)| {
                 let revised = new_texts[&key].clone();
                 (key, Revision { path: candidate.path, original: candidate.text, revised })
@@ -100,29 +109,49 @@ impl Revisions {
         Ok(has_changes.then(|| project.options().files.clone().with_overlay(overlay)))
     }
 
+    fn note_unchecked_operators(&self, outcome: &CheckOutcome) {
+        for (location, code, message) in &outcome.verdicts.unchecked_operators {
+            let (path, line) = (location.path.display(), location.start.line);
+            let note = format!(
+                "{path}:{line}: {message}. The operator was kept: if it is true, write '! camfort: allow({code})' above \
+                 it, and otherwise delete it"
+            );
+            self.notes.lock().unwrap_or_else(PoisonError::into_inner).entry(location.clone()).or_default().insert(note);
+        }
+    }
+
+    /// Removes and returns the notes on the operators that were kept, in source order.
+    pub(super) fn take_notes(&self) -> Vec<String> {
+        std::mem::take(&mut *self.notes.lock().unwrap_or_else(PoisonError::into_inner))
+            .into_values()
+            .flatten()
+            .collect()
+    }
+
     /// Returns the arrays whose specifications were deleted.
     pub(super) fn lost_arrays(&self) -> RequestedArrays {
         let arrays =
             |Revision { original, revised, .. }: &Revision| original.lost_arrays(&original.with_bytes(revised.clone()));
-        let revisions = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);
         revisions.iter().map(|(path, revision)| (path.clone(), BTreeSet::from_iter(arrays(revision)))).collect()
     }
 
     /// Removes and returns the revision of a file.
     pub(super) fn take(&self, path: &Path) -> Option<Revision> {
-        let mut revisions = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);
         if revisions.is_empty() { None } else { revisions.remove(&resolved(path)) }
     }
 
     /// Removes and returns the remaining revisions, which are those of included files.
     pub(super) fn take_all(&self) -> impl Iterator<Item = Revision> + use<> {
-        std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner)).into_values()
+        std::mem::take(&mut *self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner)).into_values()
     }
 }
 
-/// Returns the files with specifications to delete, among a file and those that it includes.
-fn find_candidates(upkeep: Upkeep, session: &Session<'_, Check>, view: &FileView<'_>) -> Vec<Candidate> {
-    let outcome = (upkeep == Upkeep::Update).then(|| session.analyse(view));
+/// Returns the files with specifications to delete, among a file and those that it includes. `outcome` is the check of
+/// the file, or `None` if all specifications are removed.
+fn find_candidates(outcome: Option<CheckOutcome>, view: &FileView<'_>) -> Vec<Candidate> {
+    let removes_all = outcome.is_none();
     let mistakes = [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE];
     if outcome.iter().flat_map(|outcome| &outcome.findings).any(|finding| mistakes.contains(&finding.rule)) {
         // `infer` reports these at their places on the disk, and leaves the file alone.
@@ -133,7 +162,7 @@ fn find_candidates(upkeep: Upkeep, session: &Session<'_, Check>, view: &FileView
     for file in view.all_texts().all() {
         let claims = stale_claims.iter().flatten().filter(|(path, _)| *path == file.path);
         let stale_claims = BTreeSet::from_iter(claims.map(|(_, claim)| claim.clone()));
-        if upkeep == Upkeep::Remove || !stale_claims.is_empty() {
+        if removes_all || !stale_claims.is_empty() {
             let text = CommentedText::new(file.bytes.clone(), view.tree().source.form);
             let (path, reader) = (file.path.clone(), view.path().to_path_buf());
             candidates.extend(text.has_comments().then_some(Candidate { path, text, stale_claims, reader }));

@@ -7,8 +7,8 @@ use gen_lsp_types::{CompletionItem, CompletionItemKind};
 
 use super::lines::PositionMap;
 
-/// Returns the words of the language, or after `::` the arrays of the next statement. Returns `None` outside a comment
-/// with the marker `=`.
+/// Returns the words of the language, or after `::` and `grid=` the arrays of the next statement. Returns `None`
+/// outside a comment with the marker `=`.
 pub(super) fn completions(
     outcome: &AssistOutcome,
     positions: &PositionMap<'_>,
@@ -23,7 +23,9 @@ pub(super) fn completions(
     let text = comment.trim_start().strip_prefix('=')?.trim_start();
     let item =
         |label: &str, kind| CompletionItem { label: label.to_owned(), kind: Some(kind), ..CompletionItem::default() };
-    if text.starts_with(['s', 'a', 'S', 'A', '&']) && text.rsplit(';').next()?.contains("::") {
+    let before_word = text.trim_end_matches(|character: char| character.is_alphanumeric() || "_% ".contains(character));
+    let is_grid = ["grid=", "widths="].iter().any(|attribute| before_word.to_ascii_lowercase().ends_with(attribute));
+    if is_grid || text.starts_with(['s', 'a', 'S', 'A', '&']) && text.rsplit(';').next()?.contains("::") {
         let computation =
             outcome.computations.iter().find(|computation| computation.location.start.line > cursor.line)?;
         return Some(computation.arrays.iter().map(|array| item(&array.name, CompletionItemKind::Variable)).collect());

@@ -15,9 +15,9 @@ use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
 use super::attach::{AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, whole_span};
-use super::check::{CheckInput, CheckOptions, Require, SlipSearch, offsets_text, weight_grid};
+use super::check::{CheckInput, CheckOptions, SlipSearch, offsets_text, weight_grid};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
-use super::infer::{CommentStyle, CoveredArrays, InferredComputation};
+use super::infer::{Annotation, CommentStyle, CoveredArrays, InferredComputation};
 use super::spec::{Region, SpecificationText};
 use super::{AnalysisDepth, StencilOptions, Stencils, attach};
 
@@ -153,7 +153,7 @@ pub struct RegionVariable {
 #[derive(Debug)]
 pub struct Assist {
     stencils: Stencils,
-    require: Require,
+    require: Option<Annotation>,
 }
 
 impl Analysis for Assist {
@@ -185,7 +185,7 @@ impl Analysis for Assist {
         let specifications = input.specifications.attached.iter();
         AssistOutcome {
             findings,
-            computations: computations(input, &checked_file.covered, lines),
+            computations: computations(input, self.stencils.options.annotation, &checked_file.covered, lines),
             specifications: specifications
                 .filter_map(|specification| written_specification(input, specification))
                 .collect(),
@@ -221,14 +221,14 @@ impl Assist {
 /// Returns the array computations of the input file. `lines` supplies the comment lines that can be inserted for them.
 fn computations(
     input: CheckInput<'_>,
+    level: Annotation,
     covered_arrays: &CoveredArrays,
     lines: impl Fn(Option<&InferredComputation>) -> Vec<LineInsertion>,
 ) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
     let inferences: HashMap<_, &InferredComputation> =
         input.inference.computations.iter().map(|computation| (computation.id(), computation)).collect();
-    let selection =
-        if input.paper { input.inference.clone() } else { input.inference.clone().selected(covered_arrays) };
+    let selection = input.inference.clone().selected(level, covered_arrays, |_, _| false);
     let selected: HashMap<_, &InferredComputation> = selection
         .computations
         .iter()

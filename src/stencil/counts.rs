@@ -65,6 +65,8 @@ pub struct InferenceCounts {
     linear_computations: usize,
     /// The number of computations that are not annotated because they read no neighbour.
     pointwise_computations: usize,
+    /// The number of computations that read a neighbour, but are not annotated because they have no scheme.
+    simple_computations: usize,
     /// The number of arrays without a specification in the other computations.
     omitted_arrays: usize,
     /// The number of inferred specification lines.
@@ -85,6 +87,7 @@ impl Additive for InferenceCounts {
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
         self.pointwise_computations += other.pointwise_computations;
+        self.simple_computations += other.simple_computations;
         self.omitted_arrays += other.omitted_arrays;
         self.insertions += other.insertions;
         self.changed_claims += other.changed_claims;
@@ -113,6 +116,7 @@ impl InferenceCounts {
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
             pointwise_computations: count(is_left_alone),
+            simple_computations: count(|computation| computation.has_no_scheme),
             omitted_arrays: computations
                 .iter()
                 .filter(|computation| !is_left_alone(computation))
@@ -130,11 +134,18 @@ impl InferenceCounts {
 
     /// Returns the lines that account for the remaining computations, and for the arrays without a specification.
     pub fn omissions_text(&self, shows_reasons: bool) -> String {
-        let remaining_count = self.computations - self.specified_computations - self.pointwise_computations;
+        let remaining_count =
+            self.computations - self.specified_computations - self.pointwise_computations - self.simple_computations;
         let hint = if shows_reasons { "" } else { " (--report --why gives the reasons)" };
         let scope = if self.pointwise_computations > 0 { "remaining " } else { "" };
         let lines = [
             (self.pointwise_computations, "pointwise computation", "left alone", " (--all covers these too)"),
+            (
+                self.simple_computations,
+                "computation",
+                "without a scheme left alone",
+                " (--annotate neighbours covers these)",
+            ),
             (remaining_count, "other computation", "without any specification", ""),
             (self.omitted_arrays, "array", &format!("without a specification, over all {scope}computations"), hint),
         ];

@@ -12,10 +12,12 @@ use camfort_source::SourceText;
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{
-    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch, describe_as_specified,
+    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, SlipSearch,
+    describe_as_specified, open_operator_claims,
 };
-use super::computations::{self, Computation, FileReadSummaries, Request, Selection, SummaryLibrary};
-use super::infer::{self, DraftCache, Inference};
+use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
+use super::infer::{self, Annotation, DraftCache, Inference};
+use super::library::{Definers, ProgramLibrary};
 use super::rules;
 use super::spec::CommentLayout;
 
@@ -25,8 +27,8 @@ pub struct StencilOptions {
     /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
     /// docs/reference/semantics.md.
     pub paper: bool,
-    /// Whether to omit inferred specifications that consist only of `pointed`.
-    pub nontrivial: bool,
+    /// The arrays that `infer` annotates. The default is all of them, but that of the command is `schemes`.
+    pub annotation: Annotation,
     /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
     /// The marker of inserted comments: `=`, `!`, `>` or `<`.
@@ -49,7 +51,7 @@ impl Default for StencilOptions {
         let (solver, levels) = (DecisionProcedure::default(), Levels::default());
         StencilOptions {
             paper: false,
-            nontrivial: false,
+            annotation: Annotation::All,
             fixed: false,
             marker: '=',
             line_length: None,
@@ -91,15 +93,9 @@ pub struct Stencils {
     solver_cache: AnswerCache,
     drafts: DraftCache,
     regions: RegionsByFile,
+    definers: Definers,
     /// For each included file, the lines of the comments that some includer compiles.
     compiled_comments: PerFile<BTreeSet<u32>>,
-}
-
-/// Supplies the read summaries of the procedures in other files.
-impl SummaryLibrary for SummaryLookup<'_, FileReadSummaries> {
-    fn file_summaries(&self, file: &Path) -> Option<std::sync::Arc<FileReadSummaries>> {
-        self.file_summary(file)
-    }
 }
 
 /// Returns the read summaries of a file's procedures, for use by other files.
@@ -109,8 +105,8 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 
 impl Stencils {
     pub fn new(options: StencilOptions) -> Self {
-        let (solver_cache, drafts, regions, compiled_comments) = Default::default();
-        Stencils { options, solver_cache, drafts, regions, compiled_comments }
+        let (solver_cache, drafts, regions, definers, compiled_comments) = Default::default();
+        Stencils { options, solver_cache, drafts, regions, definers, compiled_comments }
     }
 
     /// Returns the read summaries of a file's procedures that a specification in another file can rely on.
@@ -156,6 +152,7 @@ impl Stencils {
             modules,
             specifications: attach::find_specifications(analysed_view.tree(), analysed_view.names(), modules),
             computations: Vec::new(),
+            detail: DetailedClaims::default(),
             inference: Inference::default(),
             paper: paper_mode,
             depth,
@@ -189,14 +186,26 @@ impl Stencils {
         if matches!(depth, AnalysisDepth::StencilInference | AnalysisDepth::Inference) {
             file.inference = infer::infer(file.view.tree(), &file.computations, &self.options, &self.drafts);
         }
-        let descriptions = describe_as_specified(file.check_input(&file.scopes()));
-        let mut changed_indices = BTreeSet::new();
-        for ((id, array), description) in descriptions {
-            let index = file.computations.partition_point(|computation| computation.id() < id);
-            file.computations[index].arrays[array] = description;
-            changed_indices.insert(index);
+        let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
+        apply_descriptions(&mut file.computations, descriptions, &withdraw_build_dependent);
+        // Unrolling and the search of other files are slow, so they are only for the operators that need them.
+        if let Some((variations, _)) = builds.as_ref().filter(|_| depth != AnalysisDepth::Lines) {
+            let mut open_claims = open_operator_claims(file.check_input(&file.scopes()), &mut self.solver());
+            let statements = open_claims.iter().map(|&(_, statement)| statement).collect();
+            let library = &ProgramLibrary { summaries: library, project: context.project, definers: &self.definers };
+            let mut computations =
+                detailed_computations(analysed_view.tree(), analysed_view.names(), &statements, library);
+            let withdraw_build_dependent = |computation: &mut Computation| variations.withdraw_dependent(computation);
+            computations.iter_mut().for_each(withdraw_build_dependent);
+            open_claims
+                .retain(|&(_, statement)| computations.iter().any(|computation| computation.statement == statement));
+            file.detail =
+                DetailedClaims { claims: open_claims.into_iter().map(|(claim, _)| claim).collect(), computations };
+            if !file.detail.claims.is_empty() {
+                let descriptions = describe_as_specified(file.check_input(&file.scopes()), true);
+                apply_descriptions(&mut file.detail.computations, descriptions, &withdraw_build_dependent);
+            }
         }
-        changed_indices.into_iter().for_each(|index| withdraw_build_dependent(&mut file.computations[index]));
         file
     }
 
@@ -225,7 +234,7 @@ impl Stencils {
         &self,
         file: &StencilFile<'_>,
         context: &Context<'_, FileReadSummaries>,
-        requirement: Require,
+        requirement: Option<Annotation>,
         slips: SlipSearch,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckedFile {
@@ -250,6 +259,21 @@ impl Stencils {
     }
 }
 
+/// Replaces the descriptions of some arrays, and calls `on_change` with each computation that has one.
+fn apply_descriptions(
+    computations: &mut [Computation],
+    descriptions: Descriptions,
+    on_change: &dyn Fn(&mut Computation),
+) {
+    let mut changed_indices = BTreeSet::new();
+    for ((id, array), description) in descriptions {
+        let index = computations.partition_point(|computation| computation.id() < id);
+        computations[index].arrays[array] = description;
+        changed_indices.insert(index);
+    }
+    changed_indices.into_iter().for_each(|index| on_change(&mut computations[index]));
+}
+
 /// A file's specifications and computations. The computations include every statement that has a specification.
 pub struct StencilFile<'v> {
     /// The file as its configuration compiles it.
@@ -259,6 +283,7 @@ pub struct StencilFile<'v> {
     modules: ModuleRegions<'v>,
     specifications: Specifications,
     computations: Vec<Computation>,
+    detail: DetailedClaims,
     /// The inferred specifications, if they were requested.
     pub inference: Inference,
     paper: bool,
@@ -273,7 +298,7 @@ impl StencilFile<'_> {
     }
 
     pub fn check_input<'s>(&'s self, scopes: &'s RegionScopes<'s>) -> CheckInput<'s> {
-        let StencilFile { specifications, computations, inference, paper, .. } = self;
-        CheckInput { scopes, specifications, computations, inference, paper: *paper }
+        let StencilFile { specifications, computations, detail, inference, paper, .. } = self;
+        CheckInput { scopes, specifications, computations, detail, inference, paper: *paper }
     }
 }

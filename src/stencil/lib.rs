@@ -36,6 +36,7 @@ pub mod formula;
 mod index_record;
 pub mod indices;
 pub mod infer;
+mod library;
 pub mod rules;
 #[cfg(all(test, feature = "schema"))]
 mod schema_tests;

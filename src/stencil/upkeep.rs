@@ -100,9 +100,15 @@ impl CommentedText {
     /// Returns the text without its specifications and region declarations. Prose that only looks like a specification
     /// stays.
     pub fn without_specifications(&self) -> Vec<u8> {
+        // A malformed specification still has its `::`, and a word of the language that prose would not use so.
+        let is_malformed = |text: &[u8]| {
+            let text = String::from_utf8_lossy(text).to_ascii_lowercase().replace(' ', "");
+            let has_mark =
+                |head: &str| ["dim=", "depth=", "readonce", "pointed"].iter().any(|mark| head.contains(mark));
+            text.split_once("::").is_some_and(|(head, rest)| has_mark(if head == "region" { rest } else { head }))
+        };
         let is_specification = |text: &SpecificationText| {
-            text.marker == Marker::Equals && text.text.windows(2).any(|bytes| bytes == b"::")
-                || parse(&text.text).is_ok()
+            parse(&text.text).is_ok() || text.marker == Marker::Equals && is_malformed(&text.text)
         };
         let comments = self.comments.iter().filter(|comment| comment.specifications.iter().any(is_specification));
         apply_changes(self.bytes(), &Vec::from_iter(comments.map(|comment| deletion(&comment.lines))))

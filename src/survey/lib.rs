@@ -135,7 +135,7 @@ fn assignment(
                 .as_ref()
                 .ok()
                 .filter(|_| !paper_mode)
-                .and_then(|access| operator_class(&operator_of(computation, index, access)?)),
+                .and_then(|access| operator_class(&operator_of(computation, index, access)?.sum)),
             outcome,
             specifications,
         }

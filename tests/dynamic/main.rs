@@ -118,6 +118,7 @@ fn main() -> ExitCode {
         trial!(round_trip::a_second_type_is_no_macro, Needs::Nothing),
         trial!(shapes_oracle::what_is_said_of_shapes_is_what_happens, Needs::Gfortran),
         trial!(weights_oracle::operators_have_the_weights_that_kernels_compute, Needs::Gfortran),
+        trial!(weights_oracle::operators_on_stretched_grids_are_exact_for_polynomials, Needs::Gfortran),
         trial!(stencil_oracle::specifications_match_the_elements_that_kernels_read, Needs::Gfortran),
         trial!(undefined_oracle::undefined_values_stop_random_programs, Needs::Gfortran),
     ];

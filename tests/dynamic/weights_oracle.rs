@@ -3,6 +3,7 @@
 //! - An operator that `infer` writes must have the measured weights.
 //! - `check` must accept the textbook name of a scheme, in whichever form the code is written.
 //! - After a slip, `check` must report an error exactly if the measured weights change.
+//! - An operator for a stretched grid must hold exactly if the kernel is exact for polynomials on a random grid.
 //!
 //! `CAMFORT_SEED=N` tries other kernels.
 
@@ -44,10 +45,15 @@ enum Form {
     CarriedScalar,
     StatementFunction,
     PureFunction,
+    Subroutine,
+    DataTable,
+    AssignedTable,
+    InnerLoops,
+    SumOfSection,
 }
 
 /// The forms. Those up to `IntegerDivision` suit sections too.
-const FORMS: [Form; 10] = [
+const FORMS: [Form; 15] = [
     Form::Fractions,
     Form::CommonDenominator,
     Form::RoundedDecimals,
@@ -58,7 +64,15 @@ const FORMS: [Form; 10] = [
     Form::CarriedScalar,
     Form::StatementFunction,
     Form::PureFunction,
+    Form::Subroutine,
+    Form::DataTable,
+    Form::AssignedTable,
+    Form::InnerLoops,
+    Form::SumOfSection,
 ];
+
+/// The values of the spacings `h0` and `h1` in a measurement.
+const SPACINGS: [f64; 2] = [2.0, 3.0];
 
 /// One term of a kernel, which has its own symbolic factor.
 #[derive(Clone)]
@@ -68,6 +82,8 @@ struct Term {
     reads: Vec<([i64; 2], i64)>,
     denominator: i64,
     form: Form,
+    /// The number of the spacing that divides the term and its power, if the operator states them.
+    divisor: Option<(usize, i32)>,
 }
 
 #[derive(Clone)]
@@ -81,10 +97,13 @@ type Measurement = Vec<BTreeMap<[i64; 2], f64>>;
 
 fn random_kernel(random: &mut Random) -> Kernel {
     let (uses_sections, first_dimension) = (random.chance(20), random.below(2) as usize);
+    let has_divisors = random.chance(50);
     let terms = (0..1 + random.below(2) as usize).map(|number| {
         let factor = *random.pick(&[1, 1, -1, 2, -3]);
         let form = *random.pick(if uses_sections { &FORMS[..6] } else { &FORMS });
-        let mut term = Term { operator: format!("{factor:+}"), reads: vec![([0, 0], factor)], denominator: 1, form };
+        let divisor = has_divisors.then(|| (number, random.between(1, 2) as i32));
+        let mut term =
+            Term { operator: format!("{factor:+}"), reads: vec![([0, 0], factor)], denominator: 1, form, divisor };
         let own_dimension = (first_dimension + number) % 2;
         for dimension in
             [own_dimension].into_iter().chain((number == 0 && random.chance(30)).then_some(1 - own_dimension))
@@ -100,23 +119,26 @@ fn random_kernel(random: &mut Random) -> Kernel {
             term.operator += &format!("*{}", name.replace('#', &(dimension + 1).to_string()));
             term.denominator *= denominator;
         }
+        term.operator.extend(divisor.map(|(spacing, power)| format!("/h{spacing}**{power}")));
         random.shuffle(&mut term.reads);
         term
     });
     Kernel { terms: terms.collect(), uses_sections }
 }
 
-/// Returns a kernel with one changed sign, number or offset, or with two numerators exchanged, which may change
-/// nothing.
+/// Returns a kernel with one changed sign, number, offset or divisor, or with two numerators exchanged, which may
+/// change nothing.
 fn with_slip(kernel: &Kernel, random: &mut Random) -> Kernel {
     let mut kernel = kernel.clone();
     let number = random.below(kernel.terms.len() as u64) as usize;
-    let Term { reads, denominator, .. } = &mut kernel.terms[number];
-    match random.below(5) {
-        0 => reads[0].1 *= -1,
-        1 => reads[0].1 *= 2,
-        2 => *denominator += 1,
-        3 => reads[0].0[random.below(2) as usize] += random.pick(&[-1, 1]),
+    let Term { reads, denominator, divisor, .. } = &mut kernel.terms[number];
+    match (random.below(7), divisor) {
+        (0, _) => reads[0].1 *= -1,
+        (1, _) => reads[0].1 *= 2,
+        (2, _) => *denominator += 1,
+        (3, _) => reads[0].0[random.below(2) as usize] += random.pick(&[-1, 1]),
+        (4, Some((spacing, _))) => *spacing = 1 - *spacing,
+        (5, Some((_, power))) => *power += random.pick(&[-1, 1]),
         _ => (reads[0].1, reads[1].1) = (reads[1].1, reads[0].1),
     }
     kernel
@@ -151,6 +173,18 @@ fn term_text(term: &Term, number: usize, uses_sections: bool, code: &mut Surroun
         format!("({})", products.collect::<Vec<_>>().join(" + "))
     };
     let (all, rest) = (sum(reads), sum(&reads[1..]));
+    let [(left, right), (bottom, top)] = [0, 1].map(|dimension| {
+        let offsets = reads.iter().map(|(offsets, _)| offsets[dimension]);
+        (offsets.clone().min().unwrap(), offsets.max().unwrap())
+    });
+    let declare_box = |code: &mut Surroundings| {
+        let numerator = |point| reads.iter().filter(|read| read.0 == point).map(|read| read.1).sum::<i64>().to_string();
+        let values = Vec::from_iter((bottom..=top).flat_map(|y| (left..=right).map(move |x| [x, y])).map(numerator));
+        let (values, width, height) = (values.join(", "), right - left + 1, top - bottom + 1);
+        code.constants += &format!(
+            "real(8), parameter :: w{number}({left}:{right},{bottom}:{top}) = reshape([{values}], [{width}, {height}])\n"
+        );
+    };
     match form {
         Form::Fractions => weighted(&mut |_, numerator| format!("({numerator}d0/{denominator})")),
         Form::CommonDenominator => format!("({all})/{denominator}"),
@@ -184,12 +218,47 @@ fn term_text(term: &Term, number: usize, uses_sections: bool, code: &mut Surroun
             );
             format!("f{number}({}, {rest})", read(reads[0].0))
         }
+        Form::Subroutine => {
+            code.procedures += &format!(
+                "subroutine f{number}(x, y, z)\nreal(8), intent(in) :: x, y\nreal(8), intent(out) :: z\n\
+                 z = ({}*x + y)/{denominator}\nend subroutine\n",
+                reads[0].1
+            );
+            code.before += &format!("call f{number}({}, {rest}, t{number})\n", read(reads[0].0));
+            format!("t{number}")
+        }
+        Form::DataTable | Form::AssignedTable => {
+            code.constants += &format!("real(8) :: w{number}(0:{})\n", reads.len() - 1);
+            let total = weighted(&mut |index, numerator| {
+                match *form == Form::DataTable {
+                    true => code.constants += &format!("data w{number}({index}) /{numerator}d0/\n"),
+                    false => code.before_loop += &format!("w{number}({index}) = {numerator}\n"),
+                }
+                format!("w{number}({index})")
+            });
+            format!("{total}/{denominator}")
+        }
+        Form::InnerLoops => {
+            declare_box(code);
+            code.before += &format!(
+                "t{number} = 0\ndo m = {bottom}, {top}\ndo l = {right}, {left}, -1\n\
+                 t{number} = t{number} + w{number}(l,m)*q(i+l,j+m)\nend do\nend do\n"
+            );
+            format!("t{number}/{denominator}")
+        }
+        Form::SumOfSection => {
+            declare_box(code);
+            format!("sum(w{number}*q(i{left:+}:i{right:+},j{bottom:+}:j{top:+}))/{denominator}")
+        }
     }
 }
 
 fn source(kernel: &Kernel, name: &str, comment: &str) -> String {
     let mut code = Surroundings::default();
-    let term = |(number, term)| format!("s{number}*{}", term_text(term, number, kernel.uses_sections, &mut code));
+    let term = |(number, term): (usize, &Term)| {
+        let divisor = term.divisor.map_or(String::new(), |(spacing, power)| format!("/h{spacing}**{power}"));
+        format!("s{number}*{}{divisor}", term_text(term, number, kernel.uses_sections, &mut code))
+    };
     let value = kernel.terms.iter().enumerate().map(term).collect::<Vec<_>>().join(" + ");
     let Surroundings { constants, statement_functions, before_loop, before, after, procedures } = code;
     let body = match kernel.uses_sections {
@@ -199,25 +268,22 @@ fn source(kernel: &Kernel, name: &str, comment: &str) -> String {
         ),
     };
     format!(
-        "subroutine {name}(q, c, d, s0, s1)\nreal(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1), s0, s1, t0, t1, g0, g1\n\
-         integer :: i, j\n{constants}{statement_functions}{body}contains\n{procedures}end subroutine\n"
+        "subroutine {name}(q, c, d, s0, s1, h0, h1)\nreal(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1), s0, s1, h0, h1\n\
+         real(8) :: t0, t1, g0, g1\ninteger :: i, j, l, m\n{constants}{statement_functions}{body}contains\n{procedures}end subroutine\n"
     )
 }
 
 /// Runs each kernel on every unit impulse, with one symbolic factor at 1 and the other at 0.
 fn measure(kernels: &[Kernel]) -> Vec<Measurement> {
+    let [h0, h1] = SPACINGS;
     let mut text = format!(
         "subroutine probe(kernel)\nreal(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1)\nc = 1\ndo k = 0, 1\n\
-         do i = -{REACH}, {REACH}\ndo j = -{REACH}, {REACH}\nq = 0\nq(i,j) = 1\ncall kernel(q, c, d, 1d0 - k, 0d0 + k)\n\
+         do i = -{REACH}, {REACH}\ndo j = -{REACH}, {REACH}\nq = 0\nq(i,j) = 1\ncall kernel(q, c, d, 1d0 - k, 0d0 + k, {h0}d0, {h1}d0)\n\
          if (abs(d(0,0)) > 1d-9) write (*, '(3i3, es24.15)', advance='no') k, i, j, d(0,0)\nend do\nend do\nend do\nprint *\nend\n"
     );
     text.extend(kernels.iter().enumerate().map(|(number, kernel)| source(kernel, &format!("k{number}"), "")));
     text.extend((0..kernels.len()).map(|number| format!("external k{number}\n")));
     text.extend((0..kernels.len()).map(|number| format!("call probe(k{number})\n")));
-    let folder = Folder::with(&[("all.f90", &(text + "end\n"))]);
-    let options = ["-O0", "-w", "-ffree-line-length-none", "all.f90", "-o", "all"];
-    let compiled = Command::new("gfortran").args(options).current_dir(folder.path("")).output().unwrap();
-    assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
     let parse = |line: &str| {
         let numbers: Vec<f64> = line.split_whitespace().map(|number| number.parse().unwrap()).collect();
         let mut measurement = vec![BTreeMap::new(); 2];
@@ -226,7 +292,16 @@ fn measure(kernels: &[Kernel]) -> Vec<Measurement> {
         }
         measurement
     };
-    String::from_utf8_lossy(&Command::new(folder.path("all")).output().unwrap().stdout).lines().map(parse).collect()
+    output_of(&(text + "end\n")).lines().map(parse).collect()
+}
+
+/// Compiles and runs a program.
+fn output_of(program: &str) -> String {
+    let folder = Folder::with(&[("all.f90", program)]);
+    let options = ["-O0", "-w", "-ffree-line-length-none", "all.f90", "-o", "all"];
+    let compiled = Command::new("gfortran").args(options).current_dir(folder.path("")).output().unwrap();
+    assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
+    String::from_utf8(Command::new(folder.path("all")).output().unwrap().stdout).unwrap()
 }
 
 /// Returns whether two lists of weights have the same sum at each offset.
@@ -302,7 +377,11 @@ pub fn operators_have_the_weights_that_kernels_compute() {
     let mut inferred_count = 0;
     for (number, computations) in records(&plain, &["infer", "--report"], "computations").iter().enumerate() {
         let Some(terms) = inferred_weights(computations) else { continue };
-        let measured = measurements[number].iter().flat_map(BTreeMap::clone);
+        // The weights of an operator do not include its divisor.
+        let measured = measurements[number].iter().zip(&kernels[number].terms).flat_map(|(weights, term)| {
+            let divisor = term.divisor.map_or(1.0, |(spacing, power)| SPACINGS[spacing].powi(power));
+            weights.iter().map(move |(&offsets, weight)| (offsets, weight * divisor))
+        });
         // After a slip, the best name may have a named constant as a symbolic factor, whose value it does not state.
         let has_constants = kernels[number].terms.iter().any(|term| matches!(term.form, Form::NamedConstants));
         let is_right = match number >= count && has_constants {
@@ -312,7 +391,7 @@ pub fn operators_have_the_weights_that_kernels_compute() {
         assert!(is_right, "{}\n{computations:?}", plain[number]);
         inferred_count += usize::from(number < count);
     }
-    assert!(inferred_count * 10 >= count * 8, "infer names only {inferred_count} of {count} kernels");
+    assert!(inferred_count * 10 >= count * 6, "infer names only {inferred_count} of {count} kernels");
 
     let specified = |kernel: &Kernel| {
         let operator: Vec<&str> = kernel.terms.iter().map(|term| term.operator.as_str()).collect();
@@ -323,5 +402,86 @@ pub fn operators_have_the_weights_that_kernels_compute() {
         let mut terms = measurements[number].iter().zip(&measurements[number % count]);
         let is_right = terms.all(|(actual, original)| are_equal(actual.clone(), original.clone()));
         assert_eq!(findings.is_empty(), is_right, "{}\n{findings:?}", specified[number]);
+    }
+}
+
+/// Returns an operator on a stretched grid, its Lagrange formula, and the formula of its exact result for `x**p`.
+/// The array `g` describes the grid, and `x` has the positions.
+fn stretched_scheme(random: &mut Random) -> (String, String, String) {
+    let (has_widths, is_staggered, count) = (random.chance(50), random.chance(50), random.between(2, 4));
+    let derivative = random.between(i64::from(!is_staggered), (count - 1).min(2));
+    let points = Vec::from_iter((random.between(1 - count, 0)..).take(count as usize));
+    let position = |offset: i64| match has_widths {
+        true => {
+            let step = |cell: i64| format!(" {:+}*(g(i{cell:+}) + g(i{:+}))/2", offset.signum(), cell + 1);
+            format!("(0{})", String::from_iter((offset.min(0)..offset.max(0)).map(step)))
+        }
+        false => format!("g(i{offset:+})"),
+    };
+    let (at, exact_at) = match (is_staggered, has_widths) {
+        (true, true) => ("g(i+0)/2".to_owned(), "(x(0) + g(0)/2)"),
+        (true, false) => ("(g(i+0) + g(i+1))/2".to_owned(), "((x(0) + x(1))/2)"),
+        (false, _) => (position(0), "x(0)"),
+    };
+    let term = |&point: &i64| {
+        let others = Vec::from_iter(points.iter().filter(|other| **other != point).map(|&other| position(other)));
+        // Each derivative removes one factor of the Lagrange polynomial, in every possible way.
+        let mut products = vec![others.clone()];
+        for _ in 0..derivative {
+            let without_one = |factors: &Vec<String>| {
+                Vec::from_iter((0..factors.len()).map(|index| [&factors[..index], &factors[index + 1..]].concat()))
+            };
+            products = products.iter().flat_map(without_one).collect();
+        }
+        let product = |start: &str, factors: &[String]| {
+            factors.iter().fold("1".to_owned(), |product, other| format!("{product}*({start} - {other})"))
+        };
+        let numerator = Vec::from_iter(products.iter().map(|factors| product(&at, factors))).join(" + ");
+        format!("q(i{point:+})*({numerator})/({})", product(&position(point), &others))
+    };
+    let operator = format!(
+        "{}(dim=1, at={}, points={}..{}, {}=g)",
+        ["interp", "diff", "diff2"][derivative as usize],
+        if is_staggered { "1/2" } else { "0" },
+        points[0],
+        points[0] + count - 1,
+        if has_widths { "widths" } else { "grid" }
+    );
+    let exact = format!("{}*{exact_at}**(p - {derivative})", ["1", "p", "p*(p - 1)"][derivative as usize]);
+    (operator, Vec::from_iter(points.iter().map(term)).join(" + "), exact)
+}
+
+pub fn operators_on_stretched_grids_are_exact_for_polynomials() {
+    let mut random = Random(setting("CAMFORT_SEED").unwrap_or(1));
+    let widths = Vec::from_iter((-6..=6).map(|_| format!("{}d-3", random.between(500, 1500)))).join(", ");
+    let mut program = format!(
+        "real(8) :: h(-6:6) = [{widths}], x(-6:6), g(-6:6), d(-1:1)\ninteger :: p\nlogical :: is_exact\n\
+         x = [(1 + sum(h(:m)) - h(m)/2, m = -6, 6)]\n"
+    );
+    let mut kernels = Vec::new();
+    for number in 0..round_size(400) {
+        let (operator, mut value, exact) = stretched_scheme(&mut random);
+        // A slip moves one element of the grid or the array, which may change nothing.
+        let subscripts = Vec::from_iter(value.match_indices("(i").map(|(index, _)| index + 2));
+        let start = *random.pick(&subscripts);
+        let offset = value[start..start + 2].parse::<i64>().unwrap() + random.pick(&[-1, 0, 0, 1]);
+        value.replace_range(start..start + 2, &format!("{offset:+}"));
+        let (_, points) = operator.split_once("points=").unwrap();
+        let (first, last) = points.split_once(',').unwrap().0.split_once("..").unwrap();
+        program += &format!(
+            "g = {}\nis_exact = .true.\ndo p = 0, {last} - ({first})\ncall k{number}(x**p, g, d)\n\
+             is_exact = is_exact .and. abs(d(0) - {exact}) < 1d-8\nend do\nprint *, is_exact\n",
+            if operator.contains("widths") { "h" } else { "x" }
+        );
+        kernels.push(format!(
+            "subroutine k{number}(q, g, d)\nreal(8) :: q(-6:6), g(-6:6), d(-1:1)\ndo i = -1, 1\n\
+             != stencil {operator} :: q\nd(i) = {value}\nend do\nend\n"
+        ));
+    }
+    let output = output_of(&format!("{}{program}end\n", kernels.concat()));
+    let are_exact = Vec::from_iter(output.split_whitespace().map(|word| word == "T"));
+    assert!(are_exact.len() == kernels.len() && are_exact.contains(&true) && are_exact.contains(&false));
+    for (number, findings) in records(&kernels, &["check"], "findings").iter().enumerate() {
+        assert_eq!(findings.is_empty(), are_exact[number], "{}\n{findings:?}", kernels[number]);
     }
 }

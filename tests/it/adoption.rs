@@ -310,7 +310,8 @@ fn inference_is_narrowed_to_a_procedure_lines_or_an_array() {
     let text = format!("{KERNEL}{}", called("other", &two));
     let folder = Folder::with(&[("a.f90", &text)]);
     let report = |arguments: &[&str]| {
-        let outcome = folder.run(&[&["infer", "--report", "--format", "concise", "a.f90"], arguments].concat());
+        let outcome =
+            folder.run(&[&["infer", "--all", "--report", "--format", "concise", "a.f90"], arguments].concat());
         outcome.output.lines().map(|line| line.split(": ").next().unwrap().to_owned()).collect::<Vec<_>>()
     };
     assert_eq!(report(&[]), ["a.f90:5:5", "a.f90:12:5", "a.f90:12:5"]);
@@ -322,7 +323,7 @@ fn inference_is_narrowed_to_a_procedure_lines_or_an_array() {
     assert!(report(&["--procedure", "none"]).is_empty());
     assert_eq!(folder.run(&["infer", "--report", "--lines", "1-2", "."]).status, 2);
     assert_eq!(folder.run(&["infer", "--report", "--lines", "3-1", "a.f90"]).status, 2);
-    folder.run(&["infer", "--array", "c", "a.f90"]);
+    folder.run(&["infer", "--all", "--array", "c", "a.f90"]);
     assert_eq!(folder.text("a.f90").lines().count(), text.lines().count() + 1);
 }
 

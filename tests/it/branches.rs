@@ -162,9 +162,9 @@ end subroutine
 #[test]
 fn infer_annotates_the_statements_on_which_all_configurations_agree() {
     let folder = Folder::with(&[("s.F90", SCHEMES), ("smooth.h", "do i = 1, n\n  b(i) = a(i-1) + a(i)\nend do\n")]);
-    let report = folder.run(&["infer", "--report", "--why"]);
+    let report = folder.run(&["infer", "--annotate", "neighbours", "--report", "--why"]);
     assert_eq!(report.output.matches("configurations-differ").count(), 1, "{}", report.output);
-    assert_eq!(folder.run(&["infer"]).status, 0);
+    assert_eq!(folder.run(&["infer", "--annotate", "neighbours"]).status, 0);
     let comment = "    != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
     assert_eq!(folder.text("s.F90"), SCHEMES.replace("    c(i)", &format!("{comment}    c(i)")));
     assert!(folder.text("smooth.h").contains("(dim=1, at=-1/2) :: a"));

@@ -129,7 +129,10 @@ fn missing_specifications_are_inserted_as_infer_inserts_them() {
         folder.text("a.f90")
     };
     for group in ["", "!= stencil readOnce, pointed :: c ! mine\n", "include 'c.inc'\n"] {
-        assert_eq!(after(group, &["check", "--require", "all", "--fix", "a.f90"]), after(group, &["infer", "a.f90"]));
+        assert_eq!(
+            after(group, &["check", "--require", "all", "--fix", "a.f90"]),
+            after(group, &["infer", "--all", "a.f90"])
+        );
     }
 }
 
@@ -192,8 +195,8 @@ fn missing_specifications_can_be_required_and_inserted() {
     let messages: Vec<&str> = require_all_run.output.lines().map(|line| line.split_once("; ").unwrap().0).collect();
     let expected = "S020 error: No specification for 'a'";
     assert_eq!(messages, [format!("./a.f90:5:5: {expected}"), format!("./plain.f90:5:5: {expected}")]);
-    let nontrivial_run = folder.run(&["check", "--require", "nontrivial", "--format", "concise", "."]);
-    assert!(nontrivial_run.status == 1 && nontrivial_run.output.lines().count() == 1, "{}", nontrivial_run.output);
+    let neighbours_run = folder.run(&["check", "--require", "neighbours", "--format", "concise", "."]);
+    assert!(neighbours_run.status == 1 && neighbours_run.output.lines().count() == 1, "{}", neighbours_run.output);
     assert_eq!(folder.run(&["check", "--require", "all", "--fix", "."]).status, 0);
     assert_eq!(folder.text("a.f90"), specified(RIGHT));
 }

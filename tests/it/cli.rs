@@ -460,7 +460,7 @@ fn explain_knows_every_rule_by_code_and_name_in_any_letter_case() {
 fn completions_are_made_for_every_shell() {
     for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {
         let outcome = Folder::with(&[]).run(&["completions", shell]);
-        assert!(outcome.status == 0 && outcome.output.contains("nontrivial"), "{shell}");
+        assert!(outcome.status == 0 && outcome.output.contains("annotate"), "{shell}");
     }
 }
 

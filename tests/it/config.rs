@@ -43,7 +43,7 @@ fn settings_are_shown_with_where_they_come_from() {
              [rules]\nS011 = \"note\"\nmodule-not-found = \"off\"\n[[files]]\nglob = \"old/*.f\"\nfixed-line-length = \"none\"\n",
         ),
     ]);
-    let shown_settings = settings(&folder, &["src", "--form", "auto", "-D", "B", "-I", "mine", "--nontrivial"]);
+    let shown_settings = settings(&folder, &["src", "--form", "auto", "-D", "B", "-I", "mine", "--all"]);
     insta::assert_snapshot!(shown_settings);
     // The output is itself a configuration with the same settings.
     fs::write(folder.path("again.toml"), &shown_settings).unwrap();
@@ -162,8 +162,9 @@ fn some_files_are_read_in_another_form() {
              [[files]]\nglob = \"free.*\"\nform = \"free\"\n",
         ),
     ]);
-    let report_for =
-        |arguments: &[&str]| folder.run(&[&["infer", "--report", "--format", "concise"], arguments].concat()).output;
+    let report_for = |arguments: &[&str]| {
+        folder.run(&[&["infer", "--all", "--report", "--format", "concise"], arguments].concat()).output
+    };
     let expected = "free.f:5:5: stencil 2*interp(dim=1, at=-1/2) :: a\n\
                     old/wide.f:5:4: stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     assert_eq!(report_for(&["free.f", "old"]), expected);
@@ -316,7 +317,7 @@ fn a_setting_can_be_typed() {
         "error: --config names more than one file\n"
     );
     let unconfigured_folder = Folder::with(&[("a.f90", KERNEL)]);
-    assert!(settings(&unconfigured_folder, &["--config", "nontrivial = true", "a.f90"]).contains("nontrivial = true"));
+    assert!(settings(&unconfigured_folder, &["--config", "fixed = true", "a.f90"]).contains("fixed = true"));
 }
 
 #[test]

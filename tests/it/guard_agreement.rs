@@ -7,7 +7,8 @@ use std::rc::Rc;
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_stencil::{Check, CheckOptions, Infer, InferOptions, Verdict};
+use camfort_stencil::infer::Annotation;
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions, StencilOptions, Verdict};
 use regex::Regex;
 
 use crate::common::{Folder, fortran_files, root, round_size};
@@ -54,7 +55,10 @@ fn is_valid(folder: &Folder) -> bool {
 #[test]
 fn guard_reports_every_edit_that_check_rejects() {
     let (project, tokens) = (Project::load(&[], SourceOptions::default()), Regex::new(r"\w+|\*\*|[-+*]").unwrap());
-    let (mut candidates, options) = (Vec::new(), || InferOptions { neighbours_only: true, ..InferOptions::default() });
+    let (mut candidates, options) = (Vec::new(), || InferOptions {
+        stencils: StencilOptions { annotation: Annotation::Neighbours, ..StencilOptions::default() },
+        ..InferOptions::default()
+    });
     for path in
         ["edits", "guarded", "infer"].iter().flat_map(|name| fortran_files(&root().join("tests/fixtures").join(name)))
     {

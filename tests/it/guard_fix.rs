@@ -54,6 +54,42 @@ impl Refactoring {
     }
 }
 
+#[test]
+fn an_operator_moves_with_its_dimensions_and_keeps_its_factors() {
+    let text = |bounds: &str, operator: &str, value: &str| {
+        format!(
+            "subroutine s(b, c, z, dx, dy, n, m)\nreal :: t({bounds}), b(n,m), c(5), z(m)\nt = 1\ndo j = 2, m - 1\n\
+             do i = 2, n - 1\n!= stencil {operator} :: t\nb(i,j) = {value}\nend do\nend do\nend\n"
+        )
+    };
+    let slopes = (
+        "diff(dim=1)/dx + diff(dim=2, at=1/2, grid=z)",
+        "(t(i+1,j) - t(i-1,j))/(2*dx) + (t(i,j+1) - t(i,j))/(z(j+1) - z(j))",
+    );
+    let step = ("value - dy*diff(dim=1, points=-1..0)", "t(i,j) - dy*(t(i,j) - t(i-1,j))");
+    for ((operator, value), bounds, new_value, expected) in [
+        (
+            slopes,
+            "m,n",
+            "(t(j,i+1) - t(j,i-1))/(2*dx) + (t(j+1,i) - t(j,i))/(z(j+1) - z(j))",
+            "diff(dim=2, along=1)/dx + diff(dim=1, along=2, at=1/2, grid=z)",
+        ),
+        (
+            step,
+            "0:n-1,m",
+            "t(i-1,j) - dy*(t(i-1,j) - t(i-2,j))",
+            "interp(dim=1, at=-1) - dy*diff(dim=1, at=-1, points=-2..-1)",
+        ),
+    ] {
+        let (before, after) = (text("n,m", operator, value), text(bounds, operator, new_value));
+        let changes = Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]);
+        assert!(changes.ends_with(&format!("+!= stencil {expected} :: t\n")), "{changes}");
+        // An operator that was wrong before is not a matter of the layout.
+        let wrong = |text: &str| text.replace("!= stencil ", "!= stencil 2*");
+        assert!(Refactoring::of(&[("a.f90", &wrong(&before), &wrong(&after))]).told(&[]).is_empty());
+    }
+}
+
 /// The changed lines of a unified diff, without the blanks before them.
 fn lines_changed(diff: &str) -> String {
     let is_change = |line: &&str| line.starts_with(['+', '-']) && !line.starts_with("+++") && !line.starts_with("---");

@@ -119,7 +119,7 @@ fn a_branch_that_another_inclusion_compiles_is_checked() {
 
 #[test]
 fn the_comment_sign_is_not_a_disagreement() {
-    let source = "c     Fixed form.\n      real a(9), b(9)\n      b(2:9) = a(1:8)\n      end\n";
+    let source = "c     Fixed form.\n      real a(9), b(9)\n      b(2:9) = a(2:9) - a(1:8)\n      end\n";
     let folder = Folder::with(&[("inner/step.f", source), ("wrapper.F", "#include \"inner/step.f\"\n")]);
     folder.run(&["infer"]);
     assert!(folder.text("inner/step.f").contains("\nc= stencil"));

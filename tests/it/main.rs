@@ -59,6 +59,7 @@ mod reasons;
 mod requires_fixtures;
 mod robust;
 mod round_trip;
+mod schemes;
 mod server;
 mod sessions;
 mod shapes_command;

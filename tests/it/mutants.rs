@@ -21,10 +21,10 @@ use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_semantics::names::Resolved;
 use camfort_source::{SourceForm, SourceTexts, Span};
-use camfort_stencil::check::Require;
 use camfort_stencil::computations::{
     self, AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, WrittenSubscript,
 };
+use camfort_stencil::infer::Annotation;
 use camfort_stencil::spec::ComputationKind;
 use camfort_stencil::upkeep::CommentedText;
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
@@ -214,7 +214,7 @@ impl Shares {
 }
 
 fn check_of(project: &Project, path: &Path, bytes: &[u8]) -> Vec<Finding> {
-    let options = CheckOptions { require: Require::All, ..CheckOptions::default() };
+    let options = CheckOptions { require: Some(Annotation::All), ..CheckOptions::default() };
     analyse::<Check>(&project.view(path, bytes), options).findings
 }
 

@@ -37,6 +37,16 @@ fn a_malformed_or_impossible_operator_is_explained() {
         "diff(dim=1, at=1/0)",
         "readOnce, diff(dim=1)",
         "diff(dim=1) :: q;",
+        "diff(dim=1)/dx(i)",
+        "diff(dim=1)/(dx + dy)",
+        "dx/diff(dim=1)",
+        "diff(dim=1)**2",
+        "diff(dim=1)/dx**0.5",
+        "(diff(dim=1) + value",
+        "diff(dim=1) + dx",
+        "diff(dim=1, grid=d(i))",
+        "diff(dim=1, grid=d, widths=d)",
+        "diff(dim=1, grid=d)/d",
     ];
     let output = |operator| {
         let body = format!("!= stencil {operator} :: q\n{FOURTH_ORDER}").replace("; :: q", ";");
@@ -69,7 +79,7 @@ fn factors_with_one_name_and_different_values_do_not_cancel() {
         ("", "sign(a=dx, b=dy)*q(i+1) - sign(b=dx, a=dy)*q(i)"),
     ] {
         let body = format!("{before}\n!= stencil diff(dim=1, along=1, at=1/2) :: q\ne(i,j) = {value}");
-        assert!(run(&body, &["check"]).output.contains("S030"), "{body}");
+        assert!(run(&body, &["check"]).notes.contains("0 hold"), "{body}");
     }
     let carried = "!= stencil diff(dim=1, at=1/2) :: q\nd(i) = i*q(i+1) - t\nt = i*q(i+1)";
     assert!(run(carried, &["check"]).output.contains("S030"));
@@ -142,9 +152,9 @@ fn a_symbolic_factor_leaves_no_number_or_sign_in_the_comment() {
 fn json_and_explain_know_the_operators() {
     let report: Value =
         serde_json::from_str(&run(FOURTH_ORDER, &["infer", "--report", "--format", "json"]).output).unwrap();
-    let term = json!({"text": "diff(dim=1, order=4)", "offsets": [[-2], [-1], [1], [2]], "weights": ["1/12", "-2/3", "2/3", "-1/12"]});
+    let term = json!({"text": "diff(dim=1, order=4)/dx", "factors": {"dx": -1}, "offsets": [[-2], [-1], [1], [2]], "weights": ["1/12", "-2/3", "2/3", "-1/12"]});
     assert_eq!(report["computations"][0]["specifications"][0]["operator"], json!([term]));
-    for word in ["diff", "diff2", "interp", "pointed", "readOnce"] {
+    for word in ["diff", "diff2", "interp", "grid", "widths", "pointed", "readOnce"] {
         let ran = run("", &["explain", word]);
         assert!(ran.status == 0 && ran.output.contains("!= stencil"), "{word}: {}{}", ran.output, ran.notes);
     }

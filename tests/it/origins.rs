@@ -1,4 +1,4 @@
-//! Tests the default selection of `infer`, its short forms, and the origins other than DO variables.
+//! Tests `infer --annotate neighbours`, its short forms, and the origins other than DO variables.
 //!
 //! In `tests/fixtures/edits`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, which
 //! `check` must report. `!keep OLD => NEW` is an edit that it must accept.
@@ -10,6 +10,7 @@ use std::path::Path;
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::infer::Annotation;
 use camfort_stencil::{Assist, CheckOptions};
 
 use crate::common::{Folder, Ran, fortran_files, root};
@@ -18,11 +19,11 @@ fn run(text: &str, arguments: &[&str]) -> Ran {
     Folder::with(&[("a.f90", text)]).run(arguments)
 }
 
-/// Returns a text after a plain `infer`. `check` must accept it, and require nothing more.
+/// Returns a text after `infer --annotate neighbours`. `check` must accept it, and require nothing more.
 fn annotated(text: &str) -> String {
     let folder = Folder::with(&[("a.f90", text)]);
-    assert_eq!(folder.run(&["infer"]).status, 0);
-    let checked = folder.run(&["check", "--require", "nontrivial"]);
+    assert_eq!(folder.run(&["infer", "--annotate", "neighbours"]).status, 0);
+    let checked = folder.run(&["check", "--require", "neighbours"]);
     assert_eq!((checked.status, checked.output.as_str()), (0, ""));
     folder.text("a.f90")
 }
@@ -35,7 +36,7 @@ fn procedure(body: &str) -> String {
 }
 
 /// Returns the edits that a text asks for: whether each is a slip, the text that it replaces, and the edited text.
-fn edits(text: &str) -> Vec<(bool, &str, String)> {
+pub fn edits(text: &str) -> Vec<(bool, &str, String)> {
     let lines: Vec<&str> = text.lines().map(str::trim).collect();
     let mut edits = Vec::new();
     for (number, line) in lines.iter().enumerate() {
@@ -75,7 +76,7 @@ fn each_slip_is_caught_and_each_harmless_edit_is_accepted() {
             hint_count += usize::from(checked.output.contains(&format!("changed to '{old}'")));
         }
     }
-    assert_eq!((slip_count, hint_count), (110, 43), "the numbers of slips, and of hints that undo them");
+    assert_eq!((slip_count, hint_count), (145, 45), "the numbers of slips, and of hints that undo them");
 }
 
 #[test]
@@ -148,7 +149,8 @@ fn a_pointwise_statement_is_annotated_only_on_request() {
 fn an_editor_shows_the_offsets_of_a_row_and_offers_a_pointwise_comment_only_on_request() {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("a.f90"), procedure("d(1,j) = f(2,j) - f(m-1,j)\nc(j) = 2*c(j)"));
-    let options = CheckOptions::default();
+    let mut options = CheckOptions::default();
+    options.stencils.annotation = Annotation::Neighbours;
     let computations = analyse::<Assist>(&view, options).computations;
     let reads: Vec<&str> = computations[0].arrays[0].reads.iter().map(|read| read.text.as_str()).collect();
     assert_eq!(reads, ["(1, 0)", "(fixed index 'm-1', 0)"]);

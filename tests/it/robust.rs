@@ -27,7 +27,7 @@ fn fixtures() -> PathBuf {
 
 /// Runs inference on a file, and returns the output.
 fn run(path: &Path) -> String {
-    run_command(&["infer", "--report", "--why"], path)
+    run_command(&["infer", "--annotate", "neighbours", "--report", "--why"], path)
 }
 
 /// Runs a command on a file, and returns the output.

@@ -4,6 +4,8 @@ use std::fs;
 
 use crate::common::{Folder, Ran};
 
+const NEIGHBOURS: (&str, &str) = ("camfort.toml", "annotate = \"neighbours\"\n");
+
 fn procedure(body: &str) -> String {
     format!(
         "subroutine s(a, b, c, n)\ninteger :: n, i\nreal :: a(n), b(n), c(n), t\ndo i = 2, n - 1\n{body}\nend do\nend\n"
@@ -13,7 +15,7 @@ fn procedure(body: &str) -> String {
 /// Updates the comments in a loop body, and returns the new body and the run. Afterwards, `check` must pass and a
 /// second update must change nothing.
 fn updated(body: &str) -> (String, Ran) {
-    let folder = Folder::with(&[("a.F90", &procedure(body))]);
+    let folder = Folder::with(&[("a.F90", &procedure(body)), NEIGHBOURS]);
     let diff = folder.run(&["infer", "--update", "--diff"]).output;
     assert_eq!(folder.text("a.F90"), procedure(body));
     let ran = folder.run(&["infer", "--update"]);
@@ -25,7 +27,7 @@ fn updated(body: &str) -> (String, Ran) {
 }
 
 fn inferred(body: &str) -> String {
-    let folder = Folder::with(&[("a.f90", &procedure(body))]);
+    let folder = Folder::with(&[("a.f90", &procedure(body)), NEIGHBOURS]);
     assert_eq!(folder.run(&["infer"]).status, 0);
     folder.text("a.f90")
 }
@@ -75,10 +77,10 @@ fn an_update_replaces_each_kind_of_stale_comment() {
 
 #[test]
 fn a_stranded_comment_is_explained_and_moved() {
-    let comment = "!= stencil diff(dim=1, at=1/2) :: a\n";
+    let comment = "!= stencil readOnce, forward(depth=1, dim=1) :: a\n";
     for (before, after, position) in [
-        ("if (n > 3) then\n", "b(i) = a(i+1) - a(i)\nend if", "an IF statement"),
-        ("t = a(i+1) - a(i)\n", "b(i) = t", "the assignment to the scalar 't'"),
+        ("if (n > 3) then\n", "b(i) = max(a(i+1), a(i))\nend if", "an IF statement"),
+        ("t = max(a(i+1), a(i))\n", "b(i) = t", "the assignment to the scalar 't'"),
     ] {
         let body = format!("{comment}{before}{after}");
         let checked = Folder::with(&[("a.f90", &procedure(&body))]).run(&["check"]);
@@ -88,6 +90,33 @@ fn a_stranded_comment_is_explained_and_moved() {
         assert_eq!(body, format!("{before}{comment}{after}"));
         assert!(ran.notes.ends_with("with 0 changes of meaning\n"), "{}", ran.notes);
     }
+}
+
+#[test]
+fn an_update_keeps_an_operator_that_is_only_not_checked() {
+    let text = procedure("!= stencil diff(dim=1) :: a\nb(i) = near*a(i+1) + far*a(i-1)\nc(i) = a(i+1) - a(i)");
+    let folder = Folder::with(&[("a.f90", &text)]);
+    let ran = folder.run(&["infer", "--update"]);
+    assert_eq!(folder.text("a.f90"), text.replace("c(i) =", "!= stencil diff(dim=1, at=1/2) :: a\nc(i) ="));
+    let printed = ran.output + &ran.notes;
+    assert!(printed.contains("'far' and 'near'") && printed.contains("'! camfort: allow(S018)'"), "{printed}");
+    let allowed = text.replace("!= stencil", "! camfort: allow(S018)\n!= stencil");
+    assert_eq!(Folder::with(&[("a.f90", &allowed)]).run(&["check"]).status, 0);
+}
+
+#[test]
+fn no_remark_and_no_prose_is_lost() {
+    let comment = "!= stencil -diff(dim=1) + & ! wind\n!= & diff2(dim=1) :: a ! mixing\n";
+    for option in ["--update", "--remove"] {
+        let folder = Folder::with(&[("a.f90", &procedure(&format!("{comment}b(i) = a(i+1) - a(i)")))]);
+        folder.run(&["infer", option]);
+        let text = folder.text("a.f90");
+        assert!(text.contains("! wind") && text.contains("! mixing") && !text.contains("diff2"), "{text}");
+    }
+    let banner = format!("!= stencil routines: see grid::make_halo\n{}", procedure("b(i) = a(i)"));
+    let folder = Folder::with(&[("a.f90", &banner)]);
+    folder.run(&["infer", "--remove"]);
+    assert_eq!(folder.text("a.f90"), banner);
 }
 
 #[test]
@@ -147,7 +176,7 @@ fn removal_restores_every_byte() {
     let original = b"\xef\xbb\xbf      subroutine s(a, b, n)\r\n      real a(n), b(n)\r\nc caf\xe9 = stencil\r\n\
         !> access to the grid :: all\r\n      do 10 i = 3, n\r\n#ifdef A\r\n      b(i) = max(a(i-1), a(i+2), a(i-3), a(1))\r\n\
         #else\r\n      b(i) = a(i-1)\r\n#endif\r\n10    continue\r\n      end";
-    let folder = Folder::with(&[("camfort.toml", "[rules]\nS001 = \"off\"\n")]);
+    let folder = Folder::with(&[("camfort.toml", "annotate = \"neighbours\"\n[rules]\nS001 = \"off\"\n")]);
     let without_look_alike = String::from_utf8_lossy(original).replace("!> access", "!> way");
     fs::write(folder.path("a.F"), &without_look_alike).unwrap();
     assert_eq!(folder.run(&["infer"]).status, 0);

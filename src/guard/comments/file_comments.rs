@@ -7,14 +7,13 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
 use camfort_math::Budget;
-use camfort_math::operator::OperatorSum;
 use camfort_math::region::{DecodedIndex, Direction, Interval, UnionNormalForm};
 use camfort_solve::Solver;
 use camfort_source::Span;
-use camfort_stencil::infer::operator_of;
 use camfort_syntax::{StatementId, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
+use super::out_of_date::UseOutcomes;
 use camfort_stencil::attach::{
     AttachedSpecification, CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span,
 };
@@ -22,7 +21,7 @@ use camfort_stencil::check::{self, CheckInput};
 use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, to_paper_model};
 use camfort_stencil::infer::{Reason, is_included_or_expanded};
 use camfort_stencil::spec::{
-    self, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText,
+    self, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText, SpelledName,
 };
 
 /// The specification comments of a file and of its included files.
@@ -87,6 +86,8 @@ pub struct CommentClaim {
     pub read: Option<ArrayReads>,
     /// Whether the reads of the array match the specification.
     pub holds: bool,
+    /// The text of the specification for the new layout, if it is an operator that holds only then.
+    pub moved_operator: Option<String>,
 }
 
 /// The reads of one array in a stencil computation.
@@ -106,8 +107,6 @@ pub struct ArrayReads {
     pub followed_dimensions: Option<Vec<Direction>>,
     /// Whether no element is read twice.
     pub read_once: bool,
-    /// The operator that `infer` finds for the reads.
-    pub operator: Option<OperatorSum>,
 }
 
 /// Returns the offsets that a specification denotes for any array, in the paper's model.
@@ -123,8 +122,8 @@ fn paper_region(
 }
 
 impl FileComments {
-    /// Collects the comments of a file.
-    pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
+    /// Collects the comments of a file. Operators are moved to the new layouts of `outcomes`, if that is given.
+    pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver, outcomes: Option<&UseOutcomes<'_>>) -> Self {
         let scopes = input.scopes;
         let specifications = input.specifications.attached.iter().enumerate();
         let comment_location = |text: &SpecificationText, is_editable: bool| CommentLocation {
@@ -143,10 +142,7 @@ impl FileComments {
                 attachment.order,
             ),
             region: paper_region(scopes, attachment, budget),
-            claims: check::check_specification_claims(input, number, attachment, solver, budget)
-                .iter()
-                .map(|claim| comment_claim(input, claim))
-                .collect(),
+            claims: comment_claims(input, (number, attachment), outcomes, solver, budget),
         });
         let comments = comments.collect();
         let regions = scopes.regions.all().iter().map(|(variable, _)| RecordedRegion {
@@ -164,22 +160,36 @@ impl FileComments {
     }
 }
 
-fn comment_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> CommentClaim {
-    let read = claim.read.and_then(|(computation, description)| match description {
+/// Checks the claims of a specification, which is given with its index.
+fn comment_claims(
+    input: CheckInput<'_>,
+    (number, attachment): (usize, &AttachedSpecification),
+    outcomes: Option<&UseOutcomes<'_>>,
+    solver: &mut dyn Solver,
+    budget: &mut Budget,
+) -> Vec<CommentClaim> {
+    let claims = check::check_specification_claims(input, number, attachment, solver, budget);
+    let comment_claim = |(claim, variable): (&check::CheckedClaim<'_>, &SpelledName)| {
+        let read = claimed_reads(input, claim);
+        let moved_operator = read.as_ref().filter(|_| !claim.holds).and_then(|read| {
+            let sum = outcomes?.moved_operator(attachment.specification.operator()?, read)?;
+            let mut moved = attachment.clone();
+            moved.specification.region = Region::Operator { sum, dimension_offset: 0 };
+            moved.specification.variables = vec![variable.clone()];
+            let claims = check::check_specification_claims(input, number, &moved, solver, budget);
+            claims.iter().all(|claim| claim.holds).then(|| moved.specification.to_string())
+        });
+        CommentClaim { read, holds: claim.holds, moved_operator }
+    };
+    claims.iter().zip(&attachment.specification.variables).map(comment_claim).collect()
+}
+
+fn claimed_reads(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> Option<ArrayReads> {
+    claim.read.and_then(|(computation, description)| match description {
         Ok(access) => {
             let reads = access.reads.iter().map(|read| (read.statement, read.span, to_paper_model(&read.offsets)));
             let read = array_reads(input, computation, &access.spelling, reads);
-            let index = computation
-                .arrays
-                .iter()
-                .position(|array| array.as_ref().is_ok_and(|other| other.array == access.array));
-            let operator = index.and_then(|index| operator_of(computation, index, access));
-            Some(ArrayReads {
-                read_once: access.read_once,
-                followed_dimensions: followed_dimensions(access),
-                operator,
-                ..read
-            })
+            Some(ArrayReads { read_once: access.read_once, followed_dimensions: followed_dimensions(access), ..read })
         }
         // There are no offsets to specify.
         Err(omission) if omission.reason == Reason::AbsoluteOnly => {
@@ -188,8 +198,7 @@ fn comment_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> Comm
             Some(array_reads(input, computation, &omission.spelling, reads))
         }
         Err(_) => None,
-    });
-    CommentClaim { read, holds: claim.holds }
+    })
 }
 
 fn array_reads(
@@ -205,7 +214,7 @@ fn array_reads(
     let root_location = input.statement_location(computation.statement);
     let name = spelling.to_ascii_lowercase();
     let followed_dimensions = Some(Vec::new());
-    ArrayReads { name, root_location, reads, offsets, followed_dimensions, read_once: true, operator: None }
+    ArrayReads { name, root_location, reads, offsets, followed_dimensions, read_once: true }
 }
 
 fn followed_dimensions(access: &ArrayAccess) -> Option<Vec<Direction>> {

@@ -3,9 +3,9 @@
 //! Entry point: [`CommentChecker::out_of_date_findings`].
 //!
 //! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
-//! ([`region_updates`]) and all specifications hold afterwards. Any other specification whose uses are up to date is
-//! replaced by the inferred specification, as `check` would do. Comments on code from an included file or a macro are
-//! reported but not edited.
+//! ([`region_updates`]) and all specifications hold afterwards. An operator moves with its dimensions. Any other
+//! specification whose uses are up to date is replaced by the inferred specification, as `check` would do. Comments on
+//! code from an included file or a macro are reported but not edited.
 
 pub(crate) mod file_comments;
 pub(crate) mod out_of_date;
@@ -51,7 +51,8 @@ impl CommentChecker<'_> {
     ) -> Vec<Finding> {
         let session = Session::new(project, self.options.clone());
         let outcomes = UseOutcomes::new(comparison);
-        let mut files = self.collect_comments(&session, &self.files_with_listed_uses(new_snapshot, comparison));
+        let mut files =
+            self.collect_comments(&session, &self.files_with_listed_uses(new_snapshot, comparison), Some(&outcomes));
         let listed_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
         let updates = self.driver.install(|| region_updates(&files, &outcomes));
@@ -86,11 +87,16 @@ impl CommentChecker<'_> {
     }
 
     /// Collects the comments of the given files, skipping unreadable files.
-    fn collect_comments(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
+    fn collect_comments(
+        &self,
+        session: &Session<'_, Check>,
+        paths: &[PathBuf],
+        outcomes: Option<&UseOutcomes<'_>>,
+    ) -> Vec<FileComments> {
         let file_comments = |path: &PathBuf| {
             let view = session.project().read(path).ok()?;
             Some(session.query(|check, context| {
-                check.with_check_input(&view, context, |input, solver| FileComments::new(input, solver))
+                check.with_check_input(&view, context, |input, solver| FileComments::new(input, solver, outcomes))
             }))
         };
         self.driver.map(paths, file_comments).into_iter().flatten().collect()
@@ -135,7 +141,7 @@ impl CommentChecker<'_> {
                 return;
             }
             let sharing_paths: Vec<PathBuf> = sharing_files.into_iter().map(|(path, _)| path).collect();
-            files.extend(self.collect_comments(&session, &sharing_paths));
+            files.extend(self.collect_comments(&session, &sharing_paths, Some(outcomes)));
             left = remaining_files;
         }
     }
@@ -173,7 +179,7 @@ impl CommentChecker<'_> {
             candidates.iter().flat_map(|update| &update.comments).map(|(file, _)| *file).collect();
         let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
         let updated_files: FxHashMap<PathBuf, FileComments> =
-            self.collect_comments(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
+            self.collect_comments(&session, &paths, None).into_iter().map(|file| (file.path.clone(), file)).collect();
         let comment_holds = |(file, comment): &(usize, usize)| {
             let updated_file = updated_files
                 .get(&files[*file].path)
@@ -240,11 +246,12 @@ fn replacement_findings(
     outcomes: &UseOutcomes<'_>,
     is_updated: &dyn Fn(usize) -> bool,
 ) -> Vec<Finding> {
-    let mut old: FxHashSet<(&Path, LineColumn, &str)> = FxHashSet::default();
+    let mut old: FxHashMap<(&Path, LineColumn, &str), Vec<String>> = FxHashMap::default();
     for (number, comment) in file.comments.iter().enumerate() {
         for claim in comment.claims.iter().filter(|claim| outcomes.is_out_of_date(comment, claim)) {
             if let Some(read) = claim.read.as_ref().filter(|_| !is_updated(number)) {
-                old.insert((&read.root_location.path, read.root_location.start, &read.name));
+                let key = (read.root_location.path.as_path(), read.root_location.start, read.name.as_str());
+                old.entry(key).or_default().extend(claim.moved_operator.clone());
             }
         }
     }
@@ -252,8 +259,8 @@ fn replacement_findings(
         return Vec::new();
     }
     let Ok(view) = session.project().read(&file.path) else { return Vec::new() };
-    let is_old = |root: &Location, name: &str| old.contains(&(root.path.as_path(), root.start, name));
-    let result = session.query(|check, context| check.check(&view, context, Some(&is_old)));
+    let replacements = |root: &Location, name: &str| old.get(&(root.path.as_path(), root.start, name)).cloned();
+    let result = session.query(|check, context| check.check(&view, context, Some(&replacements)));
     result.findings.iter().filter(|finding| is_code_mismatch(finding)).map(out_of_date_finding).collect()
 }
 

@@ -7,11 +7,10 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
 use camfort_math::Budget;
-use camfort_math::operator::{OperatorSum, Point, Weights};
-use camfort_math::region::{Component, IntegerSet, Interval, Scheme, UnionNormalForm};
+use camfort_math::operator::{CheckedArithmetic, Operator, OperatorSum, Rational, Term};
+use camfort_math::region::{Component, Direction, IntegerSet, Interval, Scheme, UnionNormalForm};
 use camfort_source::LineColumn;
 use rustc_hash::FxHashMap;
-use std::collections::BTreeSet;
 
 use super::file_comments::{ArrayReads, CommentClaim, SpecificationComment};
 use crate::align::dimensions::LayoutChange;
@@ -92,25 +91,49 @@ impl<'c> UseOutcomes<'c> {
     /// Returns whether a specification comment is out of date for the array in `claim`.
     pub fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
-        self.read_change(read).is_some_and(|change| matched_before_change(comment, read, change))
+        match comment.specification.operator() {
+            Some(_) => claim.moved_operator.is_some(),
+            None => self.read_change(read).is_some_and(|change| matched_before_change(comment, read, change)),
+        }
+    }
+
+    /// Returns an operator for the new layout of the array that it describes, unless it needs a dimension that is gone.
+    pub fn moved_operator(&self, sum: &OperatorSum, read: &ArrayReads) -> Option<OperatorSum> {
+        let ReadChange { layout, has_shift } = self.read_change(read)?;
+        let direction = |index: usize| read.followed_dimensions.as_ref()?.get(index).copied();
+        let mut sum = sum.clone();
+        for operator in sum.terms.iter_mut().flat_map(|term| &mut term.operators) {
+            let index = layout.new_dimension(operator.dimension - 1)?;
+            operator.dimension = index + 1;
+            if operator.direction != Direction::Free {
+                operator.direction = direction(index)?;
+            }
+        }
+        for (_, index) in layout.common_dimensions().into_iter().filter(|_| has_shift) {
+            // The lowest offsets give the shift between the code and the claim.
+            let lowest_point =
+                |term: &Term| match term.operators.iter().find(|operator| operator.dimension == index + 1) {
+                    Some(operator) => operator.extent().ok().map(|(first, _)| first),
+                    None => Some(0),
+                };
+            let lowest_read = read.offsets.iter().filter_map(|offsets| *offsets.get(index)?).min();
+            let shift = lowest_read.unwrap_or(0).checked_sub(sum.terms.iter().map(lowest_point).min()??)?;
+            for term in sum.terms.iter_mut().filter(|_| shift != 0) {
+                shift_term(term, index + 1, direction(index)?, shift)?;
+            }
+        }
+        sum.terms.iter_mut().for_each(|term| term.operators.sort_by_key(|operator| operator.dimension));
+        Some(sum)
     }
 }
 
-/// Returns whether a specification comment would match the reads if the array's dimensions had not changed. Only the
+/// Returns whether the region of a comment would match the reads if the array's dimensions had not changed. Only the
 /// dimensions that exist in both versions are compared.
 fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, change: ReadChange) -> bool {
     let ReadChange { layout, has_shift } = change;
     let specification = &comment.specification;
     let has_layout_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
     let keeps_dimensions = layout.added_dimensions().is_empty() && layout.dropped_dimensions().is_empty();
-    if let Some(operator) = specification.operator() {
-        let (old, new): (Vec<usize>, Vec<usize>) = layout.common_dimensions().into_iter().unzip();
-        let current_weights =
-            read.operator.as_ref().and_then(|current| term_weights(current, layout.rank(), &new, has_shift));
-        return has_layout_rank
-            && current_weights.is_some()
-            && current_weights == term_weights(operator, layout.old_rank, &old, has_shift);
-    }
     // Adding or removing a dimension can change whether two reads are equal.
     if !has_layout_rank || (keeps_dimensions && specification.read_once != read.read_once) {
         return false;
@@ -153,29 +176,17 @@ fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, chan
     is_lower && is_upper
 }
 
-/// Returns the weights of each term of an operator in some dimensions (from 0) of an array. If `has_shift` is set, the
-/// offsets count from the lowest one.
-fn term_weights(
-    operator: &OperatorSum,
-    rank: usize,
-    dimensions: &[usize],
-    has_shift: bool,
-) -> Option<BTreeSet<Weights>> {
-    let is_retained = operator.operators().all(|operator| dimensions.contains(&(operator.dimension - 1)));
-    let terms = operator.terms.iter().map(|term| is_retained.then(|| term.weights(rank).ok())?);
-    let terms: Vec<Weights> = terms.collect::<Option<_>>()?;
-    let origin = |dimension| {
-        terms
-            .iter()
-            .filter_map(|weights| weights.extent(dimension))
-            .min()
-            .filter(|_| has_shift)
-            .map_or(0, |(first, _)| first)
-    };
-    let project = |(point, weight): (Point, _)| {
-        (dimensions.iter().map(|&dimension| point[dimension] - origin(dimension)).collect(), weight)
-    };
-    terms.iter().map(|weights| Weights::sum(weights.entries().map(project))).collect()
+/// Adds a number to the offsets of a term in one dimension (from 1). Returns `None` on overflow.
+fn shift_term(term: &mut Term, dimension: usize, direction: Direction, shift: i64) -> Option<()> {
+    let identity = Operator { direction, ..Operator::new(0, dimension, Rational::ZERO) };
+    let position = term.operators.iter().position(|operator| operator.dimension == dimension);
+    let mut operator = position.map_or_else(|| identity.clone(), |position| term.operators.remove(position));
+    operator.at = operator.at.plus(i128::from(shift).into())?;
+    if let Some((first, last)) = &mut operator.points {
+        (*first, *last) = (first.checked_add(shift)?, last.checked_add(shift)?);
+    }
+    term.operators.extend((operator != identity).then_some(operator));
+    Some(())
 }
 
 /// Returns the lowest offset that a stencil region allows in one dimension, ignoring the terms that leave the dimension

@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Point, Rational, number_text};
 use camfort_stencil::formula::{
-    ArrayWeights, ElementId, Formula, GridRead, MAX_WEIGHT_STEPS, Node, NodeId, Operation, Sample,
+    ArrayWeights, ElementId, Formula, GridRead, Node, NodeId, Operation, Sample, StatedNames,
 };
 use oxc_index::IndexVec;
 use rustc_hash::FxHashSet;
@@ -28,7 +27,7 @@ impl FootprintFormula {
             Operation::Number => Some(number_text(node.coefficient * node.coefficient.numer().signum())),
             Operation::Symbol(name) | Operation::Opaque(name, _) => Some(name.to_string()),
             Operation::Element(element) => Some(self.elements[*element].name.clone()),
-            Operation::Sum(_) | Operation::Product(_) | Operation::Constant(..) => None,
+            Operation::Sum(_) | Operation::Product(_) | Operation::Named(..) => None,
         }
     }
 
@@ -68,12 +67,14 @@ impl FootprintFormula {
             });
             let next = fields.len();
             Sample {
+                array: element.name.as_str().into(),
                 field: *fields.entry(field).or_insert(next),
                 offsets: element.indices.iter().map(offset).collect(),
+                ..Sample::default()
             }
         };
         let samples: IndexVec<ElementId, Sample> = self.elements.iter().map(sample).collect();
-        let read = |(element, Sample { field, offsets }): (ElementId, &Sample)| GridRead {
+        let read = |(element, Sample { field, offsets, .. }): (ElementId, &Sample)| GridRead {
             element,
             offsets: offsets.clone(),
             fixed_indices: Point::from_slice(&[*field as i64]),
@@ -81,8 +82,8 @@ impl FootprintFormula {
         let reads: Vec<GridRead> =
             samples.iter_enumerated().filter(|(id, _)| self.elements[*id].name == array).map(read).collect();
         let has_one_rank = reads.iter().all(|read| read.offsets.len() == reads[0].offsets.len());
-        let reads = Some(reads).filter(|_| has_one_rank)?;
-        ArrayWeights::new(&self.formula, &samples, reads, &mut Budget::new(MAX_WEIGHT_STEPS)).ok()?.operator()
+        let reads = Some(reads).filter(|reads| has_one_rank && !reads.is_empty())?;
+        ArrayWeights::new(&self.formula, &samples, reads, StatedNames::default()).operator().map(|name| name.sum)
     }
 }
 

@@ -5,7 +5,7 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use super::{CheckedArithmetic, Rational};
+use super::{CheckedArithmetic, Grid, GridKind, Rational, TrialGrid};
 use crate::BudgetExhausted;
 use crate::region::Direction;
 
@@ -14,7 +14,7 @@ pub const MAX_POINTS: u32 = 24;
 /// The order of accuracy of an operator that states neither an order nor its points.
 const DEFAULT_ORDER: u32 = 2;
 
-/// The value or a derivative at a position, on a grid of unit spacing: `diff(dim=1, at=1/2, order=4)`.
+/// The value or a derivative at a position: `diff(dim=1, at=1/2, order=4)`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Operator {
     /// The order of the derivative, which is 0 for an interpolation.
@@ -25,12 +25,14 @@ pub struct Operator {
     pub direction: Direction,
     /// The position of the result, as an offset.
     pub at: Rational,
-    /// The order of accuracy, if it is stated.
+    /// The order of accuracy, if it is stated. It may be lower than the points allow.
     pub order: Option<u32>,
     /// The first and the last offset, if they are stated.
     pub points: Option<(i64, i64)>,
     /// Whether the elements are averages over cells, and not values at points.
     pub has_cells: bool,
+    /// The grid, unless its spacing is 1.
+    pub grid: Option<Grid>,
 }
 
 /// The reason why an operator has no weights.
@@ -40,8 +42,16 @@ pub enum OperatorError {
     NoSymmetricPoints(Rational),
     #[error("The operator needs at least {0} in 'points=', in ascending order")]
     TooFewPoints(String),
-    #[error("The operator has order {actual} on these points, not {stated}")]
-    OtherOrder { stated: u32, actual: u32 },
+    #[error("These points allow at most order {highest}, not {stated}")]
+    OrderTooHigh { stated: u32, highest: u32 },
+    #[error("On a stretched grid, the order must be the highest that the points allow")]
+    LowerOrderOnGrid,
+    #[error("Cell averages need the widths of the cells: write 'widths=' in place of 'grid='")]
+    CellsWithoutWidths,
+    #[error("'{0}' describes a grid, so it cannot also be a factor: the weights include the division by lengths")]
+    GridAsFactor(String),
+    #[error("Dimension {0} has different grids in different terms")]
+    SeveralGrids(usize),
     #[error("The operator is too large: it has more than {MAX_POINTS} points, or its weights have too many digits")]
     TooLarge,
     #[error("A product has two operators in dimension {0}")]
@@ -59,7 +69,8 @@ pub enum OperatorError {
 impl Operator {
     /// Creates an operator with the default order and points, in a dimension counted from 1.
     pub fn new(derivative: u32, dimension: usize, at: Rational) -> Self {
-        Operator { derivative, dimension, direction: Direction::Usual, at, order: None, points: None, has_cells: false }
+        let (order, points, has_cells, grid) = Default::default();
+        Operator { derivative, dimension, direction: Direction::Usual, at, order, points, has_cells, grid }
     }
 
     /// Returns the keyword: `interp`, `diff`, `diff2` and so on.
@@ -78,6 +89,9 @@ impl Operator {
     ///
     /// If the attributes contradict each other, or the operator is too large.
     pub fn extent(&self) -> Result<(i64, i64), OperatorError> {
+        if self.has_cells && self.grid.as_ref().is_some_and(|grid| grid.kind == GridKind::Positions) {
+            return Err(OperatorError::CellsWithoutWidths);
+        }
         let Some((first, last)) = self.points else { return self.symmetric_points() };
         if last.saturating_sub(first) >= MAX_POINTS.into() || self.derivative >= MAX_POINTS {
             return Err(OperatorError::TooLarge);
@@ -86,7 +100,8 @@ impl Operator {
             return Err(OperatorError::TooFewPoints(format!("{} {noun}", self.derivative + 1)));
         }
         match (self.order, self.order_on((first, last))?) {
-            (Some(stated), Some(actual)) if stated != actual => Err(OperatorError::OtherOrder { stated, actual }),
+            (Some(stated), Some(highest)) if stated > highest => Err(OperatorError::OrderTooHigh { stated, highest }),
+            _ if self.grid.is_some() && self.free_count() > 0 => Err(OperatorError::LowerOrderOnGrid),
             _ => Ok((first, last)),
         }
     }
@@ -107,14 +122,38 @@ impl Operator {
         Err(OperatorError::TooLarge)
     }
 
-    /// Returns the order of accuracy, or `None` if the operator is exact or invalid.
+    /// Returns the number of weights that can be chosen freely, because the stated order needs fewer points.
+    pub fn free_count(&self) -> u32 {
+        let Some(((first, last), order)) = self.points.zip(self.order) else { return 0 };
+        let count = u32::try_from(last.saturating_sub(first).saturating_add(1)).unwrap_or(0);
+        count.saturating_sub(self.derivative.saturating_add(order))
+    }
+
+    /// Returns a basis of the weights that can be added without losing the stated order. These are the differences of
+    /// the first derivative that the order does not constrain, at each place where they fit.
+    pub(super) fn free_weights(&self) -> Vec<Vec<(i64, Rational)>> {
+        let Some((first, last)) = self.points.filter(|_| self.free_count() > 0) else { return Vec::new() };
+        let derivative = (last - first + 1) as u32 - self.free_count();
+        let difference = |start: i64| {
+            let points = (start, start + i64::from(derivative));
+            Operator { points: Some(points), ..Operator::new(derivative, 1, i128::from(start).into()) }.weights().ok()
+        };
+        (first..).take(self.free_count() as usize).filter_map(difference).collect()
+    }
+
+    /// Returns the grid of a trial, unless the operator is for an even grid.
+    pub fn trial_grid(&self, trial: usize) -> Option<TrialGrid> {
+        self.grid.as_ref().map(|grid| TrialGrid { kind: grid.kind, trial, dimension: self.dimension })
+    }
+
+    /// Returns the highest order of accuracy on the points, or `None` if the operator is exact or invalid.
     pub fn accuracy(&self) -> Option<u32> {
         self.order_on(self.extent().ok()?).ok()?
     }
 
     /// Returns the order of accuracy on some points, or `None` if the operator only selects one of them.
     fn order_on(&self, points: (i64, i64)) -> Result<Option<u32>, OperatorError> {
-        let (nodes, _, derivative) = self.nodes(points).ok_or(OperatorError::TooLarge)?;
+        let (nodes, _, derivative) = self.nodes(points, None).ok_or(OperatorError::TooLarge)?;
         // The leading error is proportional to this derivative of the polynomial that vanishes at all nodes.
         let error = coefficient(nodes.iter().copied(), derivative).ok_or(OperatorError::TooLarge)?;
         Ok((error != 0 || derivative > 0).then(|| nodes.len() as u32 - derivative + u32::from(error == 0)))
@@ -122,26 +161,37 @@ impl Operator {
 
     /// Returns the nodes of the interpolation relative to the position, the factor that makes them integers, and the
     /// derivative to take. For cell averages, the antiderivative is interpolated at the edges of the cells.
-    fn nodes(&self, (first, last): (i64, i64)) -> Option<(Vec<i128>, i128, u32)> {
-        let at = if self.has_cells { self.at.plus(Rational::new(1, 2))? } else { self.at };
-        let node = |offset: i128| offset.checked_mul(*at.denom())?.checked_sub(*at.numer());
-        let nodes = (first.into()..=i128::from(last) + i128::from(self.has_cells)).map(node).collect::<Option<_>>()?;
-        Some((nodes, *at.denom(), self.derivative + u32::from(self.has_cells)))
+    fn nodes(&self, (first, last): (i64, i64), grid: Option<TrialGrid>) -> Option<(Vec<i128>, i128, u32)> {
+        let position = |offset: Rational| grid.map_or(Some(offset), |grid| grid.position(offset));
+        let shift = Rational::new(-i128::from(self.has_cells), 2);
+        let start = position(Rational::from(i128::from(first)).plus(shift)?)?;
+        // The nodes differ by integers, so they have the same denominator.
+        let (at, scale) = (position(self.at)?, *start.plus(-position(self.at)?)?.denom());
+        let node = |offset: i128| position(shift.plus(offset.into())?)?.plus(-at)?.times(scale.into());
+        let offsets = first.into()..=i128::from(last) + i128::from(self.has_cells);
+        let nodes = offsets.map(|offset| Some(node(offset)?.to_integer())).collect::<Option<_>>()?;
+        Some((nodes, scale, self.derivative + u32::from(self.has_cells)))
     }
 
-    /// Returns the weight of each offset in the [extent](Self::extent), in ascending order.
+    /// Returns the weight of each offset in the [extent](Self::extent), in ascending order, on a grid of unit
+    /// spacing. They are those of the highest order.
     ///
     /// # Errors
     ///
     /// As for [`Self::extent`].
     pub fn weights(&self) -> Result<Vec<(i64, Rational)>, OperatorError> {
+        self.weights_on(None)
+    }
+
+    /// Like [`Self::weights`], on a trial grid if one is given.
+    pub(super) fn weights_on(&self, grid: Option<TrialGrid>) -> Result<Vec<(i64, Rational)>, OperatorError> {
         let (first, last) = self.extent()?;
-        let weights = self.weights_on((first, last)).ok_or(OperatorError::TooLarge)?;
+        let weights = self.lagrange_weights((first, last), grid).ok_or(OperatorError::TooLarge)?;
         Ok((first..=last).zip(weights).collect())
     }
 
-    fn weights_on(&self, points: (i64, i64)) -> Option<Vec<Rational>> {
-        let (nodes, scale, derivative) = self.nodes(points)?;
+    fn lagrange_weights(&self, points: (i64, i64), grid: Option<TrialGrid>) -> Option<Vec<Rational>> {
+        let (nodes, scale, derivative) = self.nodes(points, grid)?;
         let weight = |&node: &i128| {
             let others = nodes.iter().copied().filter(|&other| other != node);
             let numerator = Rational::from(coefficient(others.clone(), derivative)?);
@@ -156,6 +206,9 @@ impl Operator {
                 weights[edge - 1] = weights[edge - 1].plus(weights[edge])?;
             }
             weights.remove(0);
+            for (weight, edges) in weights.iter_mut().zip(nodes.windows(2)) {
+                *weight = weight.times(Rational::new(edges[1] - edges[0], scale))?;
+            }
         }
         Some(weights)
     }
@@ -163,7 +216,8 @@ impl Operator {
     /// Returns the same operator with the order and the points that a reader needs, and without the defaults.
     pub(super) fn abbreviated(self) -> Self {
         let stated = Operator { order: self.accuracy(), ..self };
-        let short = Operator { order: stated.order.filter(|&order| order != DEFAULT_ORDER), points: None, ..stated };
+        let order = stated.order.filter(|&order| order != DEFAULT_ORDER);
+        let short = Operator { order, points: None, ..stated.clone() };
         if short.extent().ok() == stated.points { short } else { stated }
     }
 }
@@ -197,6 +251,11 @@ impl Display for Operator {
         }
         if let Some((first, last)) = self.points {
             write!(f, ", points={first}..{last}")?;
+        }
+        match &self.grid {
+            Some(Grid { array, kind: GridKind::Positions }) => write!(f, ", grid={array}")?,
+            Some(Grid { array, kind: GridKind::Widths }) => write!(f, ", widths={array}")?,
+            None => {}
         }
         f.write_str(if self.has_cells { ", cells)" } else { ")" })
     }

@@ -2,12 +2,16 @@
 //!
 //! - [`Weights`]: a rational number for each of some offsets on a grid of unit spacing;
 //! - [`Operator`]: the value or a derivative at a position in one dimension;
-//! - [`OperatorSum`]: a sum of tensor products of operators, each with a factor.
+//! - [`OperatorSum`]: a sum of tensor products of operators, each with a number and [`NamedFactors`];
+//! - [`PartialSums`]: the comparison of such a sum with the weights of a statement.
 //!
 //! [`Operator::weights`] leads from a name to the weights, and [`OperatorSum::from_weights`] back. All arithmetic is
 //! checked, and a function returns `None` if a number gets too large.
 
 mod difference;
+mod factors;
+mod grid;
+mod matching;
 mod naming;
 mod polynomial;
 mod rational;
@@ -17,7 +21,12 @@ mod tests;
 mod weights;
 
 pub use difference::{MAX_POINTS, Operator, OperatorError};
+pub use factors::NamedFactors;
+pub use grid::{Grid, GridKind, TRIAL_COUNT, TrialGrid};
+pub use matching::{Mismatch, PartialSums, WeightGroup};
 pub use polynomial::{Monomial, Polynomial, Variable};
-pub use rational::{CheckedArithmetic, Rational, decimal_text, number_text, simple_rational};
-pub use sum::{Mismatch, OperatorSum, PartialSums, Term, WeightGroup};
+pub use rational::{
+    CheckedArithmetic, Rational, decimal_text, last_place, number_text, rounded_fraction, simple_rational,
+};
+pub use sum::{MAX_TERMS, OperatorSum, Term};
 pub use weights::{Point, Weights};

@@ -8,14 +8,26 @@ use std::collections::BTreeSet;
 use super::{CheckedArithmetic, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
 
 impl OperatorSum {
-    /// Returns the name of the groups of an array's weights, if each group has one. There is no name if one operator
-    /// would occur twice, because no reader could tell which term is which.
-    pub fn from_groups(groups: &[WeightGroup]) -> Option<Self> {
+    /// Returns the name of the groups of an array's weights, if each group has one. The terms state the powers of
+    /// `names`. There is no name if one operator would occur twice, because no reader could tell which term is which.
+    pub fn from_groups(groups: &[&WeightGroup], names: &[&str]) -> Option<Self> {
         let mut terms: Vec<Term> = Vec::new();
         let required_groups = groups.iter().filter(|group| !group.is_optional);
-        for weights in BTreeSet::from_iter(required_groups.map(|group| &group.weights)) {
-            for term in OperatorSum::from_weights(weights)?.terms {
-                terms.push(Some(term).filter(|term| terms.iter().all(|other| other.operators != term.operators))?);
+        let parts =
+            BTreeSet::from_iter(required_groups.map(|group| (&group.weights, group.factor.restricted_to(names))));
+        for (weights, names) in &parts {
+            // A shifted element is worth a name as the start of a blend: `f(k-1) + w*(f(k) - f(k-1))`.
+            let start_of_blend = || {
+                let (point, factor) = weights.entries().next().filter(|_| weights.len() == 1)?;
+                let [dimension] = weights.shifted_dimensions()[..] else { return None };
+                let is_slope = |other: &Weights| other.len() == 2 && other.total() == Some(Rational::ZERO);
+                let operator = Operator::new(0, dimension + 1, i128::from(point[dimension]).into());
+                let is_blend = parts.iter().any(|(other, _)| is_slope(other) && other.get(&point) != Rational::ZERO);
+                is_blend.then(|| vec![Term::new(factor, vec![operator])])
+            };
+            for term in OperatorSum::from_weights(weights).map(|sum| sum.terms).or_else(start_of_blend)? {
+                let term = Some(term).filter(|term| terms.iter().all(|other| other.operators != term.operators))?;
+                terms.push(Term { names: names.clone(), ..term });
             }
         }
         let sum = OperatorSum::sorted(terms);
@@ -33,9 +45,7 @@ impl OperatorSum {
 
     /// Puts `value` first, and orders the other terms by their derivatives and then by their dimensions.
     fn sorted(mut terms: Vec<Term>) -> Self {
-        terms.sort_by_cached_key(|Term { operators, .. }| {
-            (operators.iter().map(|operator| operator.derivative).sum::<u32>(), operators.len(), operators.clone())
-        });
+        terms.sort_by_cached_key(|term| (term.derivative(), term.operators.len(), term.operators.clone()));
         OperatorSum { terms }
     }
 }
@@ -60,7 +70,7 @@ impl Term {
             has_cells,
             ..Operator::new(derivative, dimension + 1, at)
         });
-        Some(Term { factor, operators: vec![operators.into_iter().find(has_weights)?.abbreviated()] })
+        Some(Term::new(factor, vec![operators.into_iter().find(has_weights)?.abbreviated()]))
     }
 }
 
@@ -77,14 +87,14 @@ fn line_through(weights: &Weights, point: &Point, dimension: usize) -> Option<We
 /// Names weights that are a product of one line for each dimension.
 fn tensor_product(weights: &Weights, dimensions: &[usize]) -> Option<Vec<Term>> {
     let (pivot, pivot_weight) = weights.entries().next()?;
-    let mut terms = vec![Term { factor: pivot_weight, operators: Vec::new() }];
+    let mut terms = vec![Term::new(pivot_weight, Vec::new())];
     for &dimension in dimensions {
         let line = line_through(weights, &pivot, dimension)?;
         let factors =
             Term::from_line(&line, dimension).map(|term| vec![term]).or_else(|| sum_over_axes(&line, &[dimension]))?;
         let product = |term: &Term, next: &Term| {
             let factor = term.factor.times(next.factor)?.over(pivot_weight)?;
-            Some(Term { factor, operators: [&term.operators[..], &next.operators].concat() })
+            Some(Term::new(factor, [&term.operators[..], &next.operators].concat()))
         };
         terms = terms.iter().flat_map(|term| factors.iter().map(|next| product(term, next))).collect::<Option<_>>()?;
     }
@@ -99,7 +109,7 @@ fn sum_over_axes(weights: &Weights, dimensions: &[usize]) -> Option<Vec<Term>> {
         return None;
     }
     let centre: Point = weights.entries().next()?.0.iter().map(|_| 0).collect();
-    let value = Term { factor: weights.total()?, operators: Vec::new() };
+    let value = Term::new(weights.total()?, Vec::new());
     let mut terms = Vec::from_iter(Some(value).filter(|value| value.factor != Rational::ZERO));
     for &dimension in dimensions {
         let line = line_through(weights, &centre, dimension)?;

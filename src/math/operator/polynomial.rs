@@ -1,7 +1,8 @@
 //! Polynomials with rational coefficients, in which variables may have negative exponents.
 //!
 //! A monomial may have one *infinitesimal* factor. A product of two infinitesimals is zero, so a polynomial is also the
-//! first-order Taylor expansion of a function.
+//! first-order Taylor expansion of a function. An infinitesimal that is needed exactly becomes the variable with the
+//! same number, and cancels against that variable in a denominator.
 
 use camfort_source::limits;
 use smallvec::{SmallVec, smallvec};
@@ -30,9 +31,17 @@ impl Monomial {
         self.powers.iter().map(|&(variable, _)| variable)
     }
 
-    /// Returns the monomial without its infinitesimal.
-    pub fn finite_part(&self) -> Monomial {
-        Monomial { infinitesimal: None, powers: self.powers.clone() }
+    /// Returns the monomial without its infinitesimal, and without the variables that `is_removed` accepts with their
+    /// exponents.
+    pub fn without(&self, is_removed: impl Fn(Variable, i32) -> bool) -> Monomial {
+        let powers = self.powers.iter().copied().filter(|&(variable, exponent)| !is_removed(variable, exponent));
+        Monomial { infinitesimal: None, powers: powers.collect() }
+    }
+
+    /// Returns the monomial with a variable in place of its infinitesimal, if it has one.
+    fn made_finite(mut self) -> Option<Monomial> {
+        let variable = self.infinitesimal.take()?;
+        self.times_power((variable, 1))
     }
 
     /// Returns whether `other` has all factors of this monomial, in its numerator and in its denominator.
@@ -122,7 +131,10 @@ impl Polynomial {
                 other.0.iter().filter(|(right, _)| right.infinitesimal.and(left.infinitesimal).is_none())
             {
                 let start = Monomial { infinitesimal: left.infinitesimal.or(right.infinitesimal), ..left.clone() };
-                let product = right.powers.iter().copied().try_fold(start, Monomial::times_power)?;
+                let mut product = right.powers.iter().copied().try_fold(start, Monomial::times_power)?;
+                if product.infinitesimal.is_some_and(|variable| product.exponent(variable) < 0) {
+                    product = product.made_finite()?;
+                }
                 terms.push((product, left_coefficient.times(*coefficient)?));
             }
         }
@@ -155,28 +167,11 @@ impl Polynomial {
     /// Returns the terms of the lowest order. If these are infinitesimal, each infinitesimal becomes the variable with
     /// the same number.
     pub fn leading_part(&self) -> Option<Self> {
-        let as_finite = |(monomial, coefficient): &(Monomial, Rational)| {
-            Some((monomial.finite_part().times_power((monomial.infinitesimal?, 1))?, *coefficient))
-        };
+        let as_finite =
+            |(monomial, coefficient): &(Monomial, Rational)| Some((monomial.clone().made_finite()?, *coefficient));
         match self.finite_count() {
             0 => Polynomial::from_terms(self.0.iter().map(as_finite).collect::<Option<_>>()?),
             count => Some(Polynomial(self.0[..count].to_vec())),
         }
-    }
-
-    /// Replaces a variable with a value, except in the denominators in which the value has no reciprocal.
-    pub fn substituted(&self, variable: Variable, value: &Polynomial, budget: &mut Budget) -> Option<Self> {
-        budget.spend(self.0.len()).ok()?;
-        let mut terms = Vec::new();
-        for (monomial, coefficient) in &self.0 {
-            let exponent = monomial.exponent(variable);
-            if exponent == 0 || exponent < 0 && value.finite_count() != 1 {
-                terms.push((monomial.clone(), *coefficient));
-            } else {
-                let rest = Polynomial(vec![(monomial.clone().times_power((variable, -exponent))?, *coefficient)]);
-                terms.extend(rest.times(&value.power(exponent, budget)?, budget)?.0);
-            }
-        }
-        Polynomial::from_terms(terms)
     }
 }

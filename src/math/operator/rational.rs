@@ -12,6 +12,8 @@ pub type Rational = Ratio<i128>;
 const MAX_MAGNITUDE: u128 = 1 << 120;
 /// The number of significant digits from which a decimal number may be a rounded fraction.
 const MIN_ROUNDED_DIGITS: i32 = 6;
+/// The number of significant digits from which a weight that was chosen freely may be rounded.
+const MIN_TUNED_DIGITS: i32 = 4;
 /// The number of digits that survive a few operations in double precision.
 const MAX_RELIABLE_DIGITS: i32 = 14;
 /// The largest denominator of a rounded fraction.
@@ -28,12 +30,20 @@ pub trait CheckedArithmetic: Sized {
 impl CheckedArithmetic for Rational {
     fn plus(self, other: Self) -> Option<Self> {
         steps::count();
-        self.checked_add(&other).filter(is_bounded)
+        // Reducing a fraction is slow, and most numbers are integers.
+        match self.is_integer() && other.is_integer() {
+            true => i128::checked_add(*self.numer(), *other.numer()).map(Rational::from).filter(is_bounded),
+            false => self.checked_add(&other).filter(is_bounded),
+        }
     }
 
     fn times(self, other: Self) -> Option<Self> {
         steps::count();
-        if other == Rational::ONE { Some(self) } else { self.checked_mul(&other).filter(is_bounded) }
+        match (self.is_integer(), *other.numer(), *other.denom()) {
+            (_, 1, 1) => Some(self),
+            (true, factor, 1) => i128::checked_mul(*self.numer(), factor).map(Rational::from).filter(is_bounded),
+            _ => self.checked_mul(&other).filter(is_bounded),
+        }
     }
 
     fn over(self, other: Self) -> Option<Self> {
@@ -86,6 +96,21 @@ pub fn simple_rational(value: f64) -> Option<Rational> {
         }
         rest = 1.0 / (rest - whole);
     }
+}
+
+/// Returns a constant of moderate size as a fraction with 15 decimal places.
+pub fn rounded_fraction(value: f64) -> Option<Rational> {
+    (1e-9..1e9).contains(&value.abs()).then(|| Rational::new((value * 1e15).round() as i128, 10_i128.pow(15)))
+}
+
+/// Returns the value of a unit in the last digit of a constant that may have been rounded: 0.0001 for 0.7709. Returns 0
+/// for an integer, and for a number that is too short, such as 0.75.
+pub fn last_place(value: f64) -> f64 {
+    let text = format!("{:e}", value.abs());
+    let (mantissa, exponent) = text.split_once('e').unwrap_or_default();
+    let digit_count = (mantissa.replace('.', "").len() as i32).min(MAX_RELIABLE_DIGITS);
+    let exponent = exponent.parse::<i32>().unwrap_or(0) + 1 - digit_count;
+    if digit_count >= MIN_TUNED_DIGITS && exponent < 0 { 10_f64.powi(exponent) } else { 0.0 }
 }
 
 /// Returns whether a positive number has no prime factor above 7, like the denominators of most stencil weights.

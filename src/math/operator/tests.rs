@@ -75,18 +75,52 @@ fn cell_averages_have_their_own_weights() {
 }
 
 #[test]
+fn weights_on_a_stretched_grid_are_exact_for_polynomials() {
+    let power = |base: Rational, exponent| base.power(exponent).expect("a small number");
+    for (kind, has_cells) in [(GridKind::Positions, false), (GridKind::Widths, false), (GridKind::Widths, true)] {
+        let grid = Some(Grid { array: "x".into(), kind });
+        let slope = Operator { points: Some((-1, 2)), has_cells, grid, ..Operator::new(1, 1, Rational::new(1, 2)) };
+        for grid in (0..TRIAL_COUNT).flat_map(|trial| slope.trial_grid(trial)) {
+            let position = |halves: i64| grid.position(Rational::new(halves.into(), 2)).expect("a small number");
+            // The value of x³ at an element, or its average over a cell.
+            let cube = |offset: i64| match has_cells {
+                true => {
+                    (power(position(2 * offset + 1), 4) - power(position(2 * offset - 1), 4)) / 4 / grid.element(offset)
+                }
+                false => power(position(2 * offset), 3),
+            };
+            let weights = slope.weights_on(Some(grid)).expect("a valid operator");
+            let result: Rational = weights.into_iter().map(|(offset, weight)| weight * cube(offset)).sum();
+            assert_eq!(result, power(position(1), 2) * 3);
+        }
+    }
+}
+
+#[test]
+fn a_lower_order_allows_all_weights_of_that_order() {
+    let operator = Operator { order: Some(2), points: Some((-2, 2)), ..Operator::new(1, 1, Rational::ZERO) };
+    let sum = OperatorSum { terms: vec![Term::new(Rational::ONE, vec![operator])] };
+    let holds = |row, rounding| {
+        agree(&sum, &[WeightGroup { weights: grid([-2, 0], &[row]), rounding, ..WeightGroup::default() }], true)
+    };
+    assert!(["0 -1/2 0 1/2 0", "-1/4 0 0 0 1/4", "0 0 -3/2 2 -1/2"].into_iter().all(|row| holds(row, 0.0)));
+    assert!(["0 0 -1 1 0", "0 -1 0 1 0", "0 -1/2 0 1/2 1/1000"].into_iter().all(|row| !holds(row, 0.0)));
+    assert!(holds("0 -1/2 0 1/2 1/1000", 1e-3) && !holds("0 -1/2 0 1/2 1/1000", 1e-5));
+}
+
+#[test]
 fn impossible_operators_have_a_reason() {
     let diff = Operator::new(1, 1, Rational::ZERO);
     let error = |operator: Operator| operator.weights().expect_err("impossible").to_string();
-    let stated = Operator { order: Some(4), points: Some((0, 2)), ..diff };
-    assert_eq!(error(stated), "The operator has order 2 on these points, not 4");
-    assert!(error(Operator { points: Some((1, 1)), ..diff }).contains("at least 2 points"));
-    assert!(error(Operator { at: Rational::new(1, 3), ..diff }).contains("symmetric about 1/3"));
+    let stated = Operator { order: Some(4), points: Some((0, 2)), ..diff.clone() };
+    assert_eq!(error(stated), "These points allow at most order 2, not 4");
+    assert!(error(Operator { points: Some((1, 1)), ..diff.clone() }).contains("at least 2 points"));
+    assert!(error(Operator { at: Rational::new(1, 3), ..diff.clone() }).contains("symmetric about 1/3"));
     let huge = [
-        Operator { order: Some(u32::MAX), ..diff },
-        Operator { derivative: u32::MAX, ..diff },
-        Operator { points: Some((i64::MIN, i64::MAX)), ..diff },
-        Operator { at: Rational::new(1, i64::MAX.into()), points: Some((0, 9)), ..diff },
+        Operator { order: Some(u32::MAX), ..diff.clone() },
+        Operator { derivative: u32::MAX, ..diff.clone() },
+        Operator { points: Some((i64::MIN, i64::MAX)), ..diff.clone() },
+        Operator { at: Rational::new(1, i64::MAX.into()), points: Some((0, 9)), ..diff.clone() },
     ];
     assert!(huge.into_iter().all(|operator| operator.weights() == Err(OperatorError::TooLarge)));
 }
@@ -114,13 +148,13 @@ fn weights_have_the_names_that_an_author_would_use() {
 /// Returns whether a sum has the weights of some groups in two dimensions, if the code reads all points or none.
 fn agree(sum: &OperatorSum, groups: &[WeightGroup], are_points_read: bool) -> bool {
     let budget = &mut crate::Budget::new(u64::MAX);
-    sum.partial_sums(2, budget).and_then(|sums| sums.mismatch(groups, |_| are_points_read, budget)) == Ok(None)
+    PartialSums::new(sum, 2, 0, budget).and_then(|sums| sums.mismatch(groups, |_| are_points_read, budget)) == Ok(None)
 }
 
 #[test]
 fn every_group_and_every_term_needs_a_counterpart() {
-    let group = |row| WeightGroup { weights: grid([-1, 0], &[row]), names: Vec::new(), is_optional: false };
-    let sum = OperatorSum::from_groups(&[group("0 1 0"), group("1 -2 1")]).expect("a name");
+    let group = |row| WeightGroup { weights: grid([-1, 0], &[row]), ..WeightGroup::default() };
+    let sum = OperatorSum::from_groups(&[&group("0 1 0"), &group("1 -2 1")], &[]).expect("a name");
     let holds = |groups: &[WeightGroup]| agree(&sum, groups, true);
     assert!(holds(&[group("1 -1 1")]) && holds(&[group("1 -2 1"), group("0 1 0"), group("1 -2 1")]));
     assert!(!holds(&[group("1 -2 1")]) && !holds(&[group("0 1 0"), group("1 -2 1"), group("-1 2 -1")]));
@@ -147,10 +181,10 @@ proptest! {
     ) {
         let points = Some((first, first + i64::from(derivative) + extra));
         let operator = Operator { points, has_cells, ..Operator::new(derivative, 2, Rational::new(halves, 2)) };
-        let weights = Term { factor: Rational::new(-3, 2), operators: vec![operator] }.weights(2).expect("valid");
+        let weights = Term::new(Rational::new(-3, 2), vec![operator]).weights(2).expect("valid");
         prop_assume!(weights.len() > 1);
         let sum = OperatorSum::from_weights(&weights).expect("a name");
-        let group = WeightGroup { weights, names: Vec::new(), is_optional: false };
+        let group = WeightGroup { weights, ..WeightGroup::default() };
         prop_assert!(agree(&sum, &[group], false));
     }
 }

@@ -1,10 +1,13 @@
 //! The weights of a stencil, and their moments.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use smallvec::SmallVec;
 
 use super::{CheckedArithmetic, MAX_POINTS, Rational};
+
+/// The relative error of floating-point arithmetic on weights that counts as 0.
+const FLOAT_TOLERANCE: f64 = 1e-12;
 
 /// An offset in each dimension.
 pub type Point = SmallVec<[i64; 4]>;
@@ -52,6 +55,38 @@ impl Weights {
         let ratio = self.0.values().next()?.over(*other.0.values().next()?)?;
         let is_scaled = |(point, weight): (&Point, &Rational)| weight.times(ratio) == Some(self.get(point));
         (self.len() == other.len() && other.0.iter().all(is_scaled)).then_some(ratio)
+    }
+
+    /// Returns whether some linear combination of `basis` has these weights, if each may be wrong by `rounding`. The
+    /// test is in floating-point arithmetic, by Gram–Schmidt orthogonalisation.
+    pub fn is_combination_of(&self, basis: &[&Weights], rounding: f64) -> bool {
+        let all = || basis.iter().copied().chain([self]);
+        let points: BTreeSet<&Point> = all().flat_map(|weights| weights.0.keys()).collect();
+        let as_float = |weight: Rational| *weight.numer() as f64 / *weight.denom() as f64;
+        let product = |left: &[f64], right: &[f64]| left.iter().zip(right).map(|(x, y)| x * y).sum::<f64>();
+        let (mut units, mut is_dependent): (Vec<Vec<f64>>, _) = (Vec::new(), false);
+        for (index, weights) in all().enumerate() {
+            let mut vector: Vec<f64> = points.iter().map(|point| as_float(weights.get(point))).collect();
+            let uncertainty = if index == basis.len() { rounding * (points.len() as f64).sqrt() } else { 0.0 };
+            let tolerance = uncertainty + FLOAT_TOLERANCE * product(&vector, &vector).sqrt();
+            // A second round removes the rounding errors of the first.
+            for unit in units.iter().chain(&units) {
+                let length = product(&vector, unit);
+                vector.iter_mut().zip(unit).for_each(|(component, direction)| *component -= length * direction);
+            }
+            let length = product(&vector, &vector).sqrt();
+            is_dependent = length <= tolerance;
+            units.extend((!is_dependent).then(|| vector.iter().map(|component| component / length).collect()));
+        }
+        is_dependent
+    }
+
+    /// Returns whether the weights are integers without a common divisor, and so need no numeric factor.
+    pub fn are_coprime_integers(&self) -> bool {
+        let without_common = |divisor: Rational, weight: &Rational| divisor / (weight / divisor).denom();
+        let mut weights = self.0.values();
+        weights.clone().all(Rational::is_integer)
+            && weights.next().is_some_and(|&first| weights.fold(first, without_common).numer().abs() == 1)
     }
 
     /// Returns the dimensions (from 0) in which some point with a weight has an offset other than 0.

@@ -123,7 +123,7 @@ impl Project {
         let indices = [Some(&self.index), self.merged_index.as_ref()];
         let mut facts = FactDigests::default();
         indices.iter().flatten().for_each(|index| index.add_digests(&mut facts));
-        facts.add(files_key(), &self.paths);
+        facts.add(files_key(), &(&self.paths, &self.other_paths));
         for (file, included_paths) in &self.inclusions {
             included_paths.iter().for_each(|included_path| facts.add(files_key(), &(file, included_path)));
         }
@@ -183,6 +183,7 @@ impl Project {
 
     /// Returns the project's files, followed by the other files of the same program.
     pub fn all_paths(&self) -> impl Iterator<Item = &Path> {
+        files_key().record();
         self.paths.iter().chain(&self.other_paths).map(PathBuf::as_path)
     }
 

@@ -64,6 +64,7 @@ pub struct UnitFlow {
     pub effects: Effects,
     /// The scalars in SSA form: the value that each use reads.
     pub values: SsaValues,
+    dominators: Dominators,
 }
 
 /// Computes the control flow and data flow of a unit, from its own `statements` (see [`own_statements`]) and their
@@ -78,8 +79,9 @@ pub fn unit_flow(
     let statements = IndexVec::from_vec(statements);
     let (loops, control) = loops_and_control(tree, resolved, &statements);
     let preorder = control.preorder();
-    let values = values::build_ssa(&control, &Dominators::new(&control, &preorder), &effects);
-    UnitFlow { unit, statements, control, loops, effects, values }
+    let dominators = Dominators::new(&control, &preorder);
+    let values = values::build_ssa(&control, &dominators, &effects);
+    UnitFlow { unit, statements, control, loops, effects, values, dominators }
 }
 
 /// Computes the loops and the control-flow graph of a unit, without its data flow.
@@ -105,6 +107,11 @@ pub fn own_statements(tree: &Tree) -> IndexVec<UnitId, Vec<StatementId>> {
 }
 
 impl UnitFlow {
+    /// Returns whether every path to the statement at `later` passes through an earlier statement.
+    pub fn always_precedes(&self, earlier: FlowPosition, later: FlowPosition) -> bool {
+        earlier < later && self.dominators.dominates(self.control.block_of[earlier], self.control.block_of[later])
+    }
+
     /// Returns the rule by which the last statement of a basic block selects one of the block's `successors`. Returns
     /// `None` if the choice does not depend on an expression's value, as for a counted loop, SELECT TYPE or an ERR=
     /// label.

@@ -42,6 +42,8 @@ pub enum Constant<N> {
     Chain(Box<Constant<N>>, Vec<(IntegerOperation, Constant<N>)>),
     /// An array constructor, `[a, b, …]`.
     Array(Vec<Constant<N>>),
+    /// A value of an array constructor with a type, such as `[real :: 1, 2]`, and whether that type is INTEGER.
+    Converted(Box<Constant<N>>, bool),
     /// An expression that is not arithmetic and so cannot be evaluated.
     Unknown,
 }
@@ -77,24 +79,38 @@ pub(super) trait Environment<N> {
 impl<N: Clone> Constant<N> {
     /// Returns the expression with `rename` applied to each name.
     pub fn map<M>(&self, rename: &impl Fn(&N) -> Option<M>) -> Constant<M> {
+        self.substituted(rename, &|_| None)
+    }
+
+    /// Like [`Constant::map`], but replaces each name for which `value` has an integer.
+    pub(super) fn substituted<M>(
+        &self,
+        rename: &impl Fn(&N) -> Option<M>,
+        value: &dyn Fn(&N) -> Option<i64>,
+    ) -> Constant<M> {
+        let map = |operand: &Constant<N>| operand.substituted(rename, value);
         match self {
             Constant::Integer(value) => Constant::Integer(*value),
             Constant::Typed(literal) => {
                 let TypedLiteral { base, value, real_value, ref kind, length } = **literal;
-                let kind = kind.as_ref().map(|kind| kind.map(rename));
+                let kind = kind.as_ref().map(map);
                 Constant::Typed(Box::new(TypedLiteral { base, value, real_value, kind, length }))
             }
-            Constant::Name(name) => rename(name).map_or(Constant::Unknown, Constant::Name),
+            Constant::Name(name) => match value(name) {
+                Some(value) => Constant::Integer(value),
+                None => rename(name).map_or(Constant::Unknown, Constant::Name),
+            },
             Constant::Call(name, arguments) => match rename(name) {
-                Some(name) => Constant::Call(name, arguments.iter().map(|argument| argument.map(rename)).collect()),
+                Some(name) => Constant::Call(name, arguments.iter().map(map).collect()),
                 None => Constant::Unknown,
             },
-            Constant::Negate(operand) => Constant::Negate(Box::new(operand.map(rename))),
+            Constant::Negate(operand) => Constant::Negate(Box::new(map(operand))),
             Constant::Chain(first, rest) => {
-                let rest = rest.iter().map(|(operation, operand)| (*operation, operand.map(rename))).collect();
-                Constant::Chain(Box::new(first.map(rename)), rest)
+                let rest = rest.iter().map(|(operation, operand)| (*operation, map(operand))).collect();
+                Constant::Chain(Box::new(map(first)), rest)
             }
-            Constant::Array(values) => Constant::Array(values.iter().map(|value| value.map(rename)).collect()),
+            Constant::Array(values) => Constant::Array(values.iter().map(map).collect()),
+            Constant::Converted(operand, is_integer) => Constant::Converted(Box::new(map(operand)), *is_integer),
             Constant::Unknown => Constant::Unknown,
         }
     }
@@ -150,8 +166,12 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
                 _ => Constant::Unknown,
             }
         }
-        ExpressionKind::ArrayConstructor { values, .. } => {
-            Constant::Array(values.iter().map(|value| convert(value, names, depth + 1)).collect())
+        ExpressionKind::ArrayConstructor { type_spec, values } => {
+            let with_type = |value| match type_spec {
+                Some(type_spec) => Constant::Converted(Box::new(value), type_spec.is_integer()),
+                None => value,
+            };
+            Constant::Array(values.iter().map(|value| with_type(convert(value, names, depth + 1))).collect())
         }
         _ => Constant::Unknown,
     }
@@ -234,7 +254,8 @@ pub(super) fn evaluate<N>(constant: &Constant<N>, environment: &impl Environment
             }
             evaluate_intrinsic(intrinsics::function(environment.text(name))?, arguments, environment)
         }
-        Constant::Array(_) | Constant::Unknown => None,
+        Constant::Converted(operand, true) => evaluate(operand, environment),
+        Constant::Converted(_, false) | Constant::Array(_) | Constant::Unknown => None,
     }
 }
 
@@ -294,6 +315,9 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
         Constant::Call(name, arguments) => {
             let is_conversion = matches!(environment.text(name), "real" | "dble" | "float");
             evaluate_real(arguments.first().filter(|_| is_conversion)?, environment)
+        }
+        Constant::Converted(operand, is_integer) => {
+            evaluate_real(operand, environment).map(|value| if *is_integer { value.trunc() } else { value })
         }
         Constant::Integer(_) | Constant::Array(_) | Constant::Unknown => None,
     }

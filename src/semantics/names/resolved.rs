@@ -308,6 +308,19 @@ impl Resolved {
         self.integer_constant_with_names(&tree.names, statement, expression)
     }
 
+    /// Like [`Resolved::integer_constant`], if some variables have the values that `value` returns.
+    pub fn integer_value(
+        &self,
+        tree: &Tree,
+        statement: StatementId,
+        expression: &Expression,
+        value: &dyn Fn(Name) -> Option<i64>,
+    ) -> Option<i64> {
+        let view = ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) };
+        let constant = Constant::from_expression(expression, &tree.names);
+        evaluate(&constant.substituted(&|&name| Some(name), &|&name| value(name)), &view)
+    }
+
     /// Returns the value of a scalar integer named constant.
     pub(super) fn named_constant(&self, tree: &Tree, statement: StatementId, name: Name) -> Option<i64> {
         ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) }.integer_parameter(&name)

@@ -17,8 +17,8 @@ pub struct CommentLines {
     pub line_count: u32,
     /// The bytes before the keyword on the first line: blanks, comment sign and marker.
     pub prefix: Vec<u8>,
-    /// The trailing comment on the last line, including its `!`.
-    trailing_comment: Vec<u8>,
+    /// The trailing comments of the lines that have one, each with its `!`.
+    remarks: Vec<Vec<u8>>,
     /// The texts of all specifications in the comment, each with the keyword.
     pub specifications: Vec<String>,
     /// The index of this specification in `specifications`.
@@ -33,14 +33,18 @@ impl CommentLines {
         let (path, start, end) = texts.locate(span);
         let source_text = texts.text_at(span.start);
         let length = span.start.checked_sub(source_text.base + source_text.line_start(start.line))?;
-        let end_column = (span.end - source_text.base - source_text.line_start(end.line)) as usize;
-        let trailing_comment = source_text.line(end.line).get(end_column..).unwrap_or_default().trim_ascii();
+        let remark = |number: u32| {
+            let line = source_text.line(number);
+            // The text of a continuation line starts after its `&`.
+            let text = line.get(if number == start.line { length as usize } else { memchr::memchr(b'&', line)? }..)?;
+            Some(text[memchr::memchr(b'!', text)?..].trim_ascii_end().to_vec())
+        };
         Some(CommentLines {
             path: path.to_path_buf(),
             first_line: start.line,
             line_count: end.line - start.line + 1,
             prefix: source_text.line(start.line).get(..length as usize)?.to_vec(),
-            trailing_comment: trailing_comment.to_vec(),
+            remarks: (start.line..=end.line).filter_map(remark).collect(),
             specifications: text.comment_specifications(),
             position: text.position,
         })
@@ -48,7 +52,7 @@ impl CommentLines {
 
     /// Returns whether the comment is in the form that `infer` writes, so that it can be rearranged.
     pub fn has_inferred_form(&self) -> bool {
-        self.trailing_comment.is_empty() && self.specifications.iter().all(|text| printed_form(text).is_some())
+        self.remarks.is_empty() && self.specifications.iter().all(|text| printed_form(text).is_some())
     }
 
     /// Returns the change that replaces this specification with `text`, and keeps the comment on one line.
@@ -59,16 +63,16 @@ impl CommentLines {
     }
 
     /// Returns the change that replaces the whole comment with some specifications. They are merged if they are all in
-    /// the form that `infer` writes. A trailing comment stays, at the end of the first new line or on its own.
+    /// the form that `infer` writes. Each remark stays, at the end of a new line or on its own.
     pub fn rewritten(&self, specifications: &[String], layout: CommentLayout) -> LineChange {
         let printed_forms: Option<Vec<String>> = specifications.iter().map(|text| printed_form(text)).collect();
         let merged = printed_forms.map(|texts| merged_specifications(texts.iter().map(String::as_str)));
         let mut lines = layout.lines(&self.prefix, merged.as_deref().unwrap_or(specifications));
-        if !self.trailing_comment.is_empty() {
-            let indentation = &self.prefix[..self.prefix.len() - self.prefix.trim_ascii_start().len()];
-            match lines.first_mut() {
-                Some(first) => first.extend([b" ", self.trailing_comment.as_slice()].concat()),
-                None => lines.push([indentation, &self.trailing_comment].concat()),
+        let indentation = &self.prefix[..self.prefix.len() - self.prefix.trim_ascii_start().len()];
+        for (index, remark) in self.remarks.iter().enumerate() {
+            match lines.get_mut(index) {
+                Some(line) => line.extend([b" ", remark.as_slice()].concat()),
+                None => lines.push([indentation, remark].concat()),
             }
         }
         LineChange { first_line: self.first_line, line_count: self.line_count, lines }

@@ -32,8 +32,8 @@ use camfort_syntax::{ConstructKind, Statement, StatementId, StatementKind, Tree,
 use super::computations::{has_specifiable_operands, statements_on_line};
 use super::rules;
 use super::spec::{
-    Approximation, MAX_EXPANSION_STEPS, OldSpelling, ParsedSpecification, Region, Specification, SpecificationLine,
-    SpecificationText, SpelledName, is_declaration, misspelt_keyword, parse, specification_texts,
+    MAX_EXPANSION_STEPS, OldSpelling, ParsedSpecification, Region, Specification, SpecificationLine, SpecificationText,
+    SpelledName, is_declaration, misspelt_keyword, parse, parse_without_operators, specification_texts,
 };
 use position::{comment_texts, statement_below, unit_at};
 use regions::RegionDeclarations;
@@ -146,7 +146,7 @@ fn read_comment(
             return;
         }
     };
-    if let SpecificationLine::Specification(specification) = &mut line
+    if let SpecificationLine::Specification(specification) = &line
         && let Some(operator) = specification.operator()
     {
         let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
@@ -157,12 +157,13 @@ fn read_comment(
                 whole_span(&text),
                 error.to_string(),
             ));
-        } else if operator.to_string() == "value" {
-            // The word is not reserved, so a region variable takes precedence.
-            let offset = text.text.to_ascii_lowercase().windows(5).position(|word| word == b"value").unwrap_or(0);
-            let variable = Region::Variable(SpelledName { text: "value".to_owned(), offset });
-            if !scopes.sources(&variable, unit, order).is_empty() {
-                (specification.region, specification.approximation) = (variable, Approximation::Exact);
+        } else if operator.operators().next().is_none() {
+            // The word `value` is not reserved, so a region variable takes precedence.
+            let variable = Region::Variable(SpelledName { text: "value".to_owned(), offset: 0 });
+            if !scopes.sources(&variable, unit, order).is_empty()
+                && let Ok(parsed) = parse_without_operators(&text.text)
+            {
+                line = parsed.line;
             }
         }
     }

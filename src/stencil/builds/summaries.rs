@@ -9,7 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Variations;
 use super::openmp::has_conditional_line;
-use crate::computations::{FileReadSummaries, SummaryLibrary, file_summaries};
+use crate::computations::{FileReadSummaries, OutputArgument, SummaryLibrary, file_summaries};
 
 /// Returns the summary of each procedure on which all configurations that compile it agree.
 pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn SummaryLibrary) -> FileReadSummaries {
@@ -31,6 +31,14 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
             // The reads may be the same in all builds although the arithmetic is not.
             if let Some(other) = merged.functions.get_mut(name).filter(|other| other.formula != summary.formula) {
                 (Arc::make_mut(other).formula, Arc::make_mut(summary).formula) = (None, None);
+            }
+        }
+        for (name, summary) in &mut summaries.subroutines {
+            let Some(other) = merged.subroutines.get_mut(name).filter(|other| *other != summary) else { continue };
+            for output in Arc::make_mut(other).outputs.iter_mut().chain(&mut Arc::make_mut(summary).outputs) {
+                if let OutputArgument::Value(reads) = output {
+                    reads.formula = None;
+                }
             }
         }
         let differing_functions = merge(&mut merged.functions, summaries.functions);

@@ -8,11 +8,12 @@ use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with
 use camfort_solve::Solver;
 use camfort_syntax::nesting::Omission;
 
-use super::input::{CheckInput, CheckedFile, ClaimFilter, Require, SlipSearch};
+use super::input::{CheckInput, CheckedFile, ClaimFilter, SlipSearch};
 use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::Combinations;
 use crate::computations::FileReadSummaries;
+use crate::infer::Annotation;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules, slips};
 
 /// The options of `check`.
@@ -20,7 +21,7 @@ use crate::{AnalysisDepth, StencilOptions, Stencils, rules, slips};
 pub struct CheckOptions {
     pub stencils: StencilOptions,
     /// Which computations must have a specification.
-    pub require: Require,
+    pub require: Option<Annotation>,
     /// Whether to report the slips that need no specification, as `lint` does, unless their rules are off.
     pub finds_slips: bool,
 }
@@ -78,7 +79,7 @@ impl CheckOutcome {
 #[derive(Debug)]
 pub struct Check {
     stencils: Stencils,
-    require: Require,
+    require: Option<Annotation>,
     finds_slips: bool,
 }
 
@@ -127,9 +128,9 @@ impl Check {
         let finds_slips = self.finds_slips && self.stencils.options.levels.is_any_on(&slips::RULES, view.path());
         let slips = if finds_slips { SlipSearch::Everywhere } else { SlipSearch::Nowhere };
         let depth = match self.require {
-            Require::Nontrivial | Require::All => AnalysisDepth::Inference,
-            Require::Nothing if finds_slips => AnalysisDepth::Computations,
-            Require::Nothing => AnalysisDepth::Specified,
+            Some(_) => AnalysisDepth::Inference,
+            None if finds_slips => AnalysisDepth::Computations,
+            None => AnalysisDepth::Specified,
         };
         let check = |depth| {
             self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, self.require, slips, filter)

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use camfort_diagnostics::Finding;
+use camfort_diagnostics::{Finding, Location};
 use camfort_syntax::StatementId;
 
 use super::verdict::StaleClaim;
@@ -56,17 +56,36 @@ pub(super) struct AttributedFinding {
     pub edits: CommentEdits,
     /// The claims that an update of the comments deletes because of this finding.
     pub stale_claims: Vec<(PathBuf, StaleClaim)>,
+    /// Whether the finding only says that an operator is not checked.
+    pub is_unchecked_operator: bool,
 }
 
 impl AttributedFinding {
     /// Creates a finding that concerns the given comments above the statement `anchor`, and proposes no edits yet.
     pub(super) fn for_statement(finding: Finding, anchor: StatementId, comments: &[usize]) -> Self {
         let edits = comments.iter().map(|&number| (number, CommentEdit::default())).collect();
-        AttributedFinding { finding, anchor: Some(anchor), array: None, edits, stale_claims: Vec::new() }
+        AttributedFinding { anchor: Some(anchor), edits, ..AttributedFinding::unattached(finding) }
     }
 
     /// Returns a finding that belongs to no specification.
     pub(super) fn unattached(finding: Finding) -> Self {
-        AttributedFinding { finding, anchor: None, array: None, edits: CommentEdits::new(), stale_claims: Vec::new() }
+        let (anchor, array, edits, stale_claims, is_unchecked_operator) = Default::default();
+        AttributedFinding { finding, anchor, array, edits, stale_claims, is_unchecked_operator }
+    }
+
+    /// Records that the finding concerns an operator that may be true. No update replaces such an operator, because no
+    /// inferred specification could say as much.
+    pub(super) fn mark_as_unchecked_operator(&mut self) {
+        let code = self.finding.rule.code;
+        let advice = format!("If the operator is true, write '! camfort: allow({code})' above it. Otherwise delete it");
+        self.finding.add_remark(advice);
+        self.stale_claims.clear();
+        self.is_unchecked_operator = true;
+    }
+
+    /// Returns the location, the code and the message, if the finding only says that an operator is not checked.
+    pub(super) fn unchecked_operator(&self) -> Option<(Location, String, String)> {
+        let Finding { location, rule, message, .. } = &self.finding;
+        self.is_unchecked_operator.then(|| (location.clone(), rule.code.to_owned(), message.clone()))
     }
 }

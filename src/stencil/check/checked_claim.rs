@@ -2,13 +2,16 @@
 
 use camfort_math::Budget;
 use camfort_solve::Solver;
+use camfort_syntax::StatementId;
 
 use super::claim::{self, Claim};
 use super::conformance;
 use super::input::CheckInput;
-use super::locate::locate_claim;
+use super::locate::{described_computation, locate_claim};
 use crate::attach::AttachedSpecification;
 use crate::computations::{ArrayAccess, Computation, UndescribedArray};
+use crate::formula::Obstacle;
+use crate::spec::MAX_EXPANSION_STEPS;
 
 /// A claim of one specification about one array, with its verdict.
 #[derive(Clone, Copy, Debug)]
@@ -18,6 +21,33 @@ pub struct CheckedClaim<'s> {
     pub read: Option<(&'s Computation, Result<&'s ArrayAccess, &'s UndescribedArray>)>,
     /// Whether the claim holds, regardless of other claims on the same array.
     pub holds: bool,
+}
+
+/// Returns the claims of operators that do not hold, each with the assignment that it describes. A claim is given as in
+/// [`DetailedClaims`](super::DetailedClaims).
+pub(crate) fn open_operator_claims(
+    input: CheckInput<'_>,
+    solver: &mut dyn Solver,
+) -> Vec<((usize, usize), StatementId)> {
+    let (mut open_claims, mut budget) = (Vec::new(), Budget::new(MAX_EXPANSION_STEPS));
+    let attachments = input.specifications.attached.iter().enumerate();
+    for (number, attachment) in attachments.filter(|(_, attachment)| attachment.specification.operator().is_some()) {
+        let claims = check_specification_claims(input, number, attachment, solver, &mut budget);
+        for (claim, variable) in
+            claims.iter().zip(&attachment.specification.variables).filter(|(claim, _)| !claim.holds)
+        {
+            let computation =
+                claim.read.map(|(computation, _)| computation).or_else(|| described_computation(input, attachment));
+            let is_alone = |computation: &&Computation| {
+                let depends_on_build = computation.formula.as_ref().err() == Some(&Obstacle::DependsOnBuild);
+                computation.is_assignment && computation.shared_arrays.is_empty() && !depends_on_build
+            };
+            open_claims.extend(
+                computation.filter(is_alone).map(|computation| ((number, variable.offset), computation.statement)),
+            );
+        }
+    }
+    open_claims
 }
 
 /// Returns the claims of one specification, one for each array that it names. All specifications of a file share the

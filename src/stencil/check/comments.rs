@@ -10,10 +10,10 @@ use camfort_syntax::Tree;
 use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
 use super::fix;
-use super::input::{CheckInput, CheckRequest, Require};
+use super::input::{CheckInput, CheckRequest};
 use super::verdict::StaleClaim;
 use crate::attach::{finding, inactive_specifications, span_of, whole_span};
-use crate::infer::{CommentStyle, CoveredArrays, InferredSpecification, without_covered};
+use crate::infer::{CommentStyle, CoveredArrays, without_covered};
 use crate::rules;
 use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter_region};
 
@@ -97,20 +97,12 @@ pub(super) fn missing_specification_findings(
     covered_arrays: &CoveredArrays,
     request: CheckRequest<'_>,
 ) -> Vec<AttributedFinding> {
-    let (tree, require) = (input.scopes.tree, request.require);
+    let (tree, mut findings) = (input.scopes.tree, Vec::new());
+    let Some(level) = request.require else { return findings };
     let style = LazyCell::new(|| CommentStyle::new(tree, request.options));
-    let mut findings = Vec::new();
-    let is_required = |specification: &&InferredSpecification| require == Require::All || !specification.is_trivial();
-    let inference = match require {
-        Require::Nothing => return findings,
-        Require::Nontrivial if !input.paper => input.inference.clone().selected(covered_arrays),
-        Require::Nontrivial | Require::All => input.inference.clone().roots(),
-    };
-    for computation in
-        inference.computations.iter().filter(|computation| computation.reads_neighbour || require == Require::All)
-    {
+    for computation in &input.inference.clone().selected(level, covered_arrays, |_, _| false).computations {
         let covered_names = covered_arrays.get(&computation.id());
-        let requirements: Vec<_> = computation.specifications.iter().filter(is_required).collect();
+        let requirements = &computation.specifications;
         let texts: Vec<String> =
             requirements.iter().filter_map(|specification| without_covered(specification, covered_names)).collect();
         if texts.is_empty() {

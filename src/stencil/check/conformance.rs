@@ -1,7 +1,7 @@
 //! Decides whether the reads of one array satisfy the claims that the comments above the statement make about it.
 
 use camfort_math::Budget;
-use camfort_math::operator::{Mismatch, OperatorSum};
+use camfort_math::operator::OperatorSum;
 use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 use camfort_source::Span;
@@ -9,11 +9,11 @@ use camfort_source::Span;
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
 use crate::computations::{ArrayAccess, GridFormula, Reason};
-use crate::formula::{MAX_WEIGHT_STEPS, Obstacle};
-use crate::spec::{Approximation, Specification};
+use crate::formula::{Disagreement, MAX_WEIGHT_STEPS, Obstacle};
+use crate::spec::{Approximation, ComputationKind, Specification};
 
 /// The way in which the code violates a claim.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub(super) enum Violation {
     /// A `stencil` is specified as an `access`, or the reverse (S013).
     Kind,
@@ -44,8 +44,8 @@ pub(super) enum Violation {
     },
     /// No element is read twice, but the claim lacks `readOnce` (S011).
     MissingReadOnce,
-    /// The weights differ from those of the operator (S030).
-    Weights(Box<Mismatch>),
+    /// The weights differ from those of the operator (S030), or agree only for certain unknown values (S018).
+    Weights(Box<Disagreement>),
     /// The claim is an operator, but the weights are unknown (S018).
     UnknownWeights(Obstacle),
 }
@@ -83,6 +83,10 @@ pub(super) fn claim_violation(
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
     let specification = &claim.claim.attached.specification;
+    // The reads of one iteration say nothing about the total of a loop.
+    if let Err(obstacle @ Obstacle::InnerLoop(_)) = claim.claim.formula() {
+        return Some(Violation::UnknownWeights(obstacle.clone()));
+    }
     region_violation(reads, specification, &claim.denotation.union, solver).or_else(|| {
         weights_violation(claim.claim.formula(), reads, specification.operator()?, &mut Budget::new(MAX_WEIGHT_STEPS))
     })
@@ -115,11 +119,11 @@ pub(super) fn weights_violation(
     budget: &mut Budget,
 ) -> Option<Violation> {
     let compare = |formula: &GridFormula| {
-        let weights = formula.weights(access, budget)?;
-        weights.mismatch(&weights.partial_sums(operator, budget)?, &weights.readings(), budget)
+        let weights = formula.weights(access, operator.into())?;
+        weights.disagreement(&weights.comparison(operator, budget)?, &weights.readings(), budget)
     };
     match formula.map_err(Obstacle::clone).and_then(compare) {
-        Ok(mismatch) => mismatch.map(|mismatch| Violation::Weights(Box::new(mismatch))),
+        Ok(disagreement) => disagreement.map(|disagreement| Violation::Weights(Box::new(disagreement))),
         Err(obstacle) => Some(Violation::UnknownWeights(obstacle)),
     }
 }
@@ -131,7 +135,9 @@ fn described_violation(
     region: &UnionNormalForm<Interval>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    if specification.kind != access.kind {
+    // The author of a scheme calls it a stencil, wherever the result is stored.
+    let is_scheme = specification.kind == ComputationKind::Stencil && specification.operator().is_some();
+    if specification.kind != access.kind && !is_scheme {
         return Some(Violation::Kind);
     }
     let sets = ComparedSets::new(&access.reads, region);

@@ -12,6 +12,7 @@ use super::sets::{self, ComparedSets};
 use super::{doubt, notation, weights};
 use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
 use crate::computations::{ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, Reason, RelativeRead};
+use crate::formula::Obstacle;
 use crate::index_record::{IndexRecord, index_records};
 use crate::infer::Approximation;
 use crate::rules;
@@ -84,11 +85,15 @@ pub(super) fn violation_finding(
             explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
         }
         Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
-        Violation::Weights(mismatch) => {
-            let message = format!("The weights of '{name}' do not match its specification");
-            finding = new_finding(&rules::WEIGHTS_DIFFER, message);
-            mark_specification(input, &mut finding, &claim.claim, "specifies the weights");
-            weights::explain(&mut finding, specification.operator(), mismatch);
+        Violation::Weights(disagreement) => {
+            if disagreement.unknowns.is_empty() {
+                let message = format!("The weights of '{name}' do not match its specification");
+                finding = new_finding(&rules::WEIGHTS_DIFFER, message);
+                mark_specification(input, &mut finding, &claim.claim, "specifies the weights");
+            } else {
+                finding = not_checked_finding(input, &claim.claim, &weights::unknowns_text(&disagreement.unknowns));
+            }
+            weights::explain(&mut finding, specification.operator(), disagreement);
         }
         Violation::UnknownWeights(obstacle) => {
             finding = not_checked_finding(input, &claim.claim, &obstacle.to_string());
@@ -310,7 +315,11 @@ pub(super) fn not_read_finding(
     computation: &Computation,
 ) -> Finding {
     let tree = input.scopes.tree;
-    let explanation = doubt::doubt_about_unread(input, attachment.statement, computation, variable);
+    let formula = computation.formula.as_ref().ok().filter(|_| attachment.specification.operator().is_some());
+    let inner_read = formula.and_then(|formula| formula.read_in_inner_loop(&variable.key()));
+    let explanation = inner_read.map(|span| Obstacle::InnerLoop(span).to_string());
+    let explanation =
+        explanation.or_else(|| doubt::doubt_about_unread(input, attachment.statement, computation, variable));
     let (rule, message) = match &explanation {
         None => (&rules::ARRAY_NOT_READ, format!("'{}' is not read by this computation", variable.text)),
         Some(explanation) => {
@@ -320,6 +329,10 @@ pub(super) fn not_read_finding(
     let mut finding = finding(tree, rule, input.statement_span(attachment.statement), message);
     let label = if explanation.is_some() { "cannot be verified" } else { "not read by the next statement" };
     mark(input, &mut finding, name_span(&attachment.text, variable), label, false);
+    if let Some(span) = inner_read {
+        mark(input, &mut finding, span, "hides the weights", true);
+        return finding;
+    }
     let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
     finding.add_remark(match read.as_slice() {
         [] => "No array is read here".to_owned(),

@@ -11,19 +11,7 @@ use super::verdict::SpecificationVerdicts;
 use crate::StencilOptions;
 use crate::attach::{RegionScopes, Specifications};
 use crate::computations::Computation;
-use crate::infer::{CoveredArrays, Inference};
-
-/// Which computations must have a specification.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Require {
-    /// No computation.
-    #[default]
-    Nothing,
-    /// In the computations that read a neighbour, the arrays whose specification would say more than `pointed`.
-    Nontrivial,
-    /// All computations that can have a specification.
-    All,
-}
+use crate::infer::{Annotation, CoveredArrays, Inference};
 
 /// Which arrays are examined for slips that need no specification (S031 and S032).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -35,15 +23,15 @@ pub enum SlipSearch {
     Everywhere,
 }
 
-/// A predicate that selects which specifications to check, given the location of a computation and the lower-case name
-/// of an array.
-pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> bool + 'o;
+/// Selects the claims to report, given the location of a computation and the lower-case name of an array. For a
+/// selected claim, it returns the specifications that a fix writes, or none if they are to be inferred.
+pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> Option<Vec<String>> + 'o;
 
 /// The options for checking one file.
 #[derive(Clone, Copy)]
 pub struct CheckRequest<'d> {
-    /// Which computations must have a specification.
-    pub require: Require,
+    /// The level whose specifications must all be present, if any.
+    pub require: Option<Annotation>,
     pub slips: SlipSearch,
     /// Whether to search for changes of the code that would remove the findings.
     pub wants_hints: bool,
@@ -60,6 +48,15 @@ pub struct CheckRequest<'d> {
     pub filter: Option<&'d ClaimFilter<'d>>,
 }
 
+/// The claims that are checked against [detailed](Computation::is_detailed) computations.
+#[derive(Default, Debug)]
+pub struct DetailedClaims {
+    /// Each claim, as the index of its specification and the offset of its array's name there.
+    pub claims: BTreeSet<(usize, usize)>,
+    /// The computations, in source order.
+    pub computations: Vec<Computation>,
+}
+
 /// The input of a check: a file's tree, names, specifications and computations. The computations include every
 /// statement that has a specification.
 #[derive(Clone, Copy)]
@@ -69,6 +66,8 @@ pub struct CheckInput<'s> {
     /// The specifications in the comments.
     pub specifications: &'s Specifications,
     pub computations: &'s [Computation],
+    /// The computations that replace these for the operators that do not hold without unrolling or stored values.
+    pub detail: &'s DetailedClaims,
     pub inference: &'s Inference,
     /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
     /// docs/reference/semantics.md.

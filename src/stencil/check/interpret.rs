@@ -19,12 +19,13 @@ use crate::spec::{MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
 pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
 
 /// Describes each specified array that has several interpretations by the one that its specifications use.
-pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
+/// `is_detailed` selects the kind of computations.
+pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) -> Descriptions {
     let mut groups: BTreeMap<(ComputationId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
     for (number, attachment) in input.specifications.attached.iter().enumerate().filter(|_| !input.paper) {
         for name in &attachment.specification.variables {
             let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attachment, name) else { continue };
-            if computation.has_interpretations(array.index) {
+            if computation.is_detailed == is_detailed && computation.has_interpretations(array.index) {
                 groups.entry((computation.id(), array.index)).or_insert((computation, Vec::new())).1.push(attachment);
             }
         }

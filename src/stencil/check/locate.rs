@@ -26,6 +26,9 @@ pub(super) fn locate_claim<'s>(
     attachment: &'s AttachedSpecification,
     variable: &'s SpelledName,
 ) -> Result<Claim<'s>, Box<Finding>> {
+    let is_detailed = input.detail.claims.contains(&(number, variable.offset));
+    let input =
+        CheckInput { computations: if is_detailed { &input.detail.computations } else { input.computations }, ..input };
     let (computation, array) = match (locate_on_line(input, attachment, variable), attachment.construct_end) {
         (Some(result), _) => result?,
         (None, Some(last)) => locate_in_construct(input, attachment, last, variable)?,

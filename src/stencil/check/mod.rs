@@ -41,16 +41,17 @@ use camfort_syntax::StatementId;
 
 use super::attach::{AttachedSpecification, RegionScopes, finding as finding_at, stranded_message, whole_span};
 use super::computations::{ArrayAccess, Computation, ComputationId};
-use super::infer::{Approximation, CoveredArrays, Language, regions_of, specifications_of};
+use super::infer::{Annotation, Approximation, CoveredArrays, Language, regions_of, specifications_of};
 use super::rules;
 use super::slips::slip_finding;
 use super::spec::{MAX_EXPANSION_STEPS, SpelledName};
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
+pub(crate) use checked_claim::open_operator_claims;
 pub use checked_claim::{CheckedClaim, check_specification_claims};
 pub use finding::WitnessRecord;
-pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, SlipSearch};
-pub(crate) use interpret::describe_as_specified;
+pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, DetailedClaims, SlipSearch};
+pub(crate) use interpret::{Descriptions, describe_as_specified};
 pub use notation::offsets_text;
 pub use verdict::{SpecificationVerdicts, StaleClaim, Verdict};
 pub(crate) use weights::{weight_grid, weight_table};
@@ -71,6 +72,7 @@ pub fn check(
     let mut checker = Checker {
         input,
         solver,
+        filter: request.filter,
         expansion_budget: Budget::new(MAX_EXPANSION_STEPS),
         findings: Vec::new(),
         checked_statements: BTreeMap::new(),
@@ -78,26 +80,31 @@ pub fn check(
     };
     // The verdict on each specification so far. It holds only if some of its claims were checked, and they all hold.
     let mut verdicts: Vec<Option<Verdict>> = vec![None; input.specifications.attached.len()];
-    let mut groups: BTreeMap<(ComputationId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
+    let mut groups: BTreeMap<(ComputationId, ArrayKey, bool), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
         for variable in &attachment.specification.variables {
             match locate::locate_claim(input, number, attachment, variable) {
                 Ok(claim) => {
-                    groups.entry((claim.computation.id(), claim.array.key().clone())).or_default().push(claim);
+                    let key = (claim.computation.id(), claim.array.key().clone(), claim.computation.is_detailed);
+                    groups.entry(key).or_default().push(claim);
                 }
                 Err(finding) => {
                     verdicts[number] = verdicts[number].max(Some(Verdict::from_rule(finding.rule)));
                     checker.record_missing(attachment, variable, &finding);
                     let mut finding = AttributedFinding::for_statement(*finding, attachment.statement, &[number]);
                     let claim = StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable));
-                    finding.stale_claims.extend((finding.finding.rule != &rules::NOT_CHECKED).then_some(claim));
+                    if finding.finding.rule != &rules::NOT_CHECKED {
+                        finding.stale_claims.push(claim);
+                    } else if attachment.specification.operator().is_some() {
+                        finding.mark_as_unchecked_operator();
+                    }
                     checker.findings.push(finding);
                 }
             }
         }
     }
     let mut covered_arrays = CoveredArrays::new();
-    for ((id, _), claims) in groups {
+    for ((id, ..), claims) in groups {
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
         covered_arrays.entry(id).or_default().extend(claims.first().map(|claim| claim.array.name()));
         let finding_count = checker.findings.len();
@@ -127,6 +134,11 @@ pub fn check(
         invalid_count: input.specifications.invalid_count,
         attached: input.specifications.attached.iter().map(location).zip(verdicts).collect(),
         stale_claims: findings.iter().filter(is_error).flat_map(|entry| entry.stale_claims.clone()).collect(),
+        unchecked_operators: findings
+            .iter()
+            .filter(is_error)
+            .filter_map(AttributedFinding::unchecked_operator)
+            .collect(),
     };
     CheckedFile {
         violated_rules: violated_rules(input, &findings),
@@ -137,17 +149,17 @@ pub fn check(
 }
 
 /// Records which of the claims on one array a finding makes stale, unless that is known already: those that its fix
-/// removes, or else all. A claim is not stale if only its author can correct it, or if it may be true and nothing could
-/// replace it.
+/// removes, or else all. A claim is not stale if only its author can correct it, or if it may be true.
 fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut AttributedFinding) {
-    let AttributedFinding { finding, stale_claims, .. } = entry;
-    let needs_author =
-        [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE, &rules::UNDECIDED].contains(&finding.rule);
+    let rule = entry.finding.rule;
     let has_operator = claims.iter().any(|claim| claim.attached.specification.operator().is_some());
-    let is_replaceable = has_operator && finding.inferred_specifications().next().is_some();
-    if needs_author || finding.rule == &rules::NOT_CHECKED && !is_replaceable {
-        return stale_claims.clear();
-    } else if !stale_claims.is_empty() {
+    if has_operator && Verdict::from_rule(rule) == Verdict::NotChecked {
+        return entry.mark_as_unchecked_operator();
+    } else if [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE, &rules::UNDECIDED, &rules::NOT_CHECKED]
+        .contains(&rule)
+    {
+        return entry.stale_claims.clear();
+    } else if !entry.stale_claims.is_empty() {
         return;
     }
     let is_removed = |claim: &Claim<'_>| {
@@ -239,7 +251,7 @@ fn apply_suppressions(
         !suppressions.suppress(&entry.finding, anchor.as_ref())
     });
     // Another run may require the missing specification.
-    let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require == Require::All;
+    let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require == Some(Annotation::All);
     let unused_findings = suppressions.unused_findings(|rule| rule.is_reported_by("check") && is_enabled(rule));
     findings.extend(unused_findings.map(AttributedFinding::unattached));
     findings.extend(suppressions.malformed_comments.into_iter().map(AttributedFinding::unattached));
@@ -249,7 +261,8 @@ fn apply_suppressions(
 /// Returns the rules for which an error was found in the input file.
 fn violated_rules(input: CheckInput<'_>, findings: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
     let input_path = &input.scopes.tree.source.texts.root().path;
-    let findings = findings.iter().map(|entry| &entry.finding);
+    // An operator that is only not checked stays as it is, so it need not keep `infer` from the rest of the file.
+    let findings = findings.iter().filter(|entry| !entry.is_unchecked_operator).map(|entry| &entry.finding);
     let errors = findings.filter(|finding| finding.rule.level == Level::Error && finding.location.path == *input_path);
     errors.map(|finding| finding.rule).collect()
 }
@@ -264,7 +277,7 @@ fn findings_to_report(
     findings.retain(|entry| is_enabled(entry, request));
     if let Some(filter) = request.filter {
         let is_wanted = |(statement, name): &(StatementId, String)| filter(&input.statement_location(*statement), name);
-        findings.retain(|entry| entry.array.as_ref().is_some_and(is_wanted));
+        findings.retain(|entry| entry.array.as_ref().and_then(is_wanted).is_some());
     }
     fix::attach_fixes(input, request.options, &mut findings);
     let with_subject = |AttributedFinding { mut finding, array, .. }| {
@@ -281,10 +294,11 @@ fn findings_to_report(
 struct Checker<'s, 'c> {
     input: CheckInput<'s>,
     solver: &'c mut dyn Solver,
+    filter: Option<&'c ClaimFilter<'c>>,
     expansion_budget: Budget,
     findings: Vec<AttributedFinding>,
-    /// The claims that have been checked so far, keyed by the computation that they describe.
-    checked_statements: BTreeMap<ComputationId, CheckedStatement<'s>>,
+    /// The claims that have been checked so far, keyed by their computation and by whether it is detailed.
+    checked_statements: BTreeMap<(ComputationId, bool), CheckedStatement<'s>>,
     /// The specifications that were already reported as overlong (S021).
     reported_overlong: BTreeSet<usize>,
 }
@@ -324,24 +338,28 @@ impl<'s> Checker<'s, '_> {
         }
     }
 
-    /// Records the verdict for the claims on one array, so that a repair hint can be searched for later. `has_finding`
-    /// is whether the most recent finding concerns these claims.
-    fn record_checked(&mut self, claims: &[Claim<'s>], has_finding: bool) {
+    /// Records the verdict for the claims on one array, so that a repair hint can be searched for later. `violation`
+    /// is the subject of the most recent finding, if that concerns these claims.
+    fn record_checked(&mut self, claims: &[Claim<'s>], violation: Option<&Violation>) {
+        let has_finding = violation.is_some_and(Violation::is_fixable_in_code);
         let Some(first) = claims.first() else { return };
         let group = CheckedGroup {
             array: Some(first.array.index),
             name: &first.variable.text,
             claims: claims.iter().map(|claim| claim.attached).collect(),
             finding: if has_finding { self.findings.len().checked_sub(1) } else { None },
-            has_wrong_weights: has_finding
-                && self.findings.last().is_some_and(|last| last.finding.rule == &rules::WEIGHTS_DIFFER),
+            has_wrong_weights: matches!(violation, Some(Violation::Weights(_))),
         };
         self.record_group(first.computation, group);
     }
 
     fn record_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
         let empty_record = CheckedStatement { computation, groups: Vec::new() };
-        self.checked_statements.entry(computation.id()).or_insert(empty_record).groups.push(group);
+        self.checked_statements
+            .entry((computation.id(), computation.is_detailed))
+            .or_insert(empty_record)
+            .groups
+            .push(group);
     }
 
     fn report(&mut self, finding: Finding, claim: &Claim<'_>, edits: CommentEdits) {
@@ -358,7 +376,7 @@ impl<'s> Checker<'s, '_> {
             Err(undescribed) => {
                 let finding = finding::not_specifiable_finding(self.input, first, undescribed.reason, undescribed.span);
                 self.report(finding, &first, CommentEdits::from([(first.specification_index, CommentEdit::default())]));
-                self.record_checked(&claims, true);
+                self.record_checked(&claims, Some(&Violation::Undescribed(undescribed.reason, undescribed.span)));
                 return Verdict::NotChecked;
             }
         };
@@ -373,7 +391,7 @@ impl<'s> Checker<'s, '_> {
             None => {
                 group.consistent.iter().for_each(|denoted_claim| self.report_overlong(denoted_claim));
                 self.report_loose_bound(&group, access);
-                self.record_checked(&remaining_claims, false);
+                self.record_checked(&remaining_claims, None);
                 if group.is_consistent { Verdict::Holds } else { Verdict::Fails }
             }
             Some((index, violation)) => {
@@ -394,7 +412,7 @@ impl<'s> Checker<'s, '_> {
                     let stale = |claim: Claim<'_>| StaleClaim::new(tree, &claim.attached.text, Some(claim.variable));
                     entry.stale_claims = violated_claims.map(stale).collect();
                 }
-                self.record_checked(&remaining_claims, violation.is_fixable_in_code());
+                self.record_checked(&remaining_claims, Some(violation));
                 verdict
             }
         }
@@ -494,9 +512,12 @@ impl<'s> Checker<'s, '_> {
         edits
     }
 
-    /// Returns the specifications that `infer` would write for the array of a claim.
+    /// Returns the specifications that `infer` would write for the array of a claim, unless the filter has others.
     fn inferred_texts(&self, group: &ClaimGroup<'_>, claim: Claim<'_>) -> Vec<String> {
-        specifications_of(claim.computation, claim.array.index, self.language(group))
+        let location = || self.input.statement_location(claim.computation.statement);
+        let given = self.filter.and_then(|filter| filter(&location(), &claim.array.name()));
+        let inferred = || specifications_of(claim.computation, claim.array.index, self.language(group));
+        given.filter(|texts| !texts.is_empty()).unwrap_or_else(inferred)
     }
 
     /// Returns the features of the specification language that a replacement for these claims may use. `fixed` regions

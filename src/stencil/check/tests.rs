@@ -39,6 +39,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     let inference = Inference::default();
     let scopes = RegionScopes { tree, resolved, modules, regions: &specifications.regions };
     let input = CheckInput {
+        detail: &DetailedClaims::default(),
         scopes: &scopes,
         specifications: &specifications,
         computations: &computations,
@@ -46,7 +47,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
         paper: false,
     };
     let request = CheckRequest {
-        require: Require::Nothing,
+        require: None,
         slips: SlipSearch::Nowhere,
         wants_hints: true,
         options: &crate::StencilOptions::default(),

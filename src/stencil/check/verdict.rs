@@ -59,6 +59,9 @@ pub struct SpecificationVerdicts {
     pub(super) attached: Vec<(Location, Verdict)>,
     /// The claims that cause an error and that `infer --update` replaces or deletes, each with the path of its file.
     pub stale_claims: BTreeSet<(PathBuf, StaleClaim)>,
+    /// The errors for operators that may be true, and that `infer --update` therefore keeps. Each has its location, the
+    /// code of its rule and its message.
+    pub unchecked_operators: BTreeSet<(Location, String, String)>,
 }
 
 impl SpecificationVerdicts {
@@ -76,6 +79,7 @@ impl SpecificationVerdicts {
     /// configuration that contains it.
     pub fn add_configuration(&mut self, view: &FileView<'_>, other: SpecificationVerdicts) {
         self.stale_claims.extend(other.stale_claims);
+        self.unchecked_operators.extend(other.unchecked_operators);
         let mut unmatched_verdicts: FxHashMap<Location, Verdict> = other.attached.iter().cloned().collect();
         for (location, verdict) in &mut self.attached {
             *verdict = unmatched_verdicts.remove(location).unwrap_or(Verdict::Holds).max(*verdict);

@@ -4,8 +4,11 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::Finding;
 use camfort_math::operator::{
-    CheckedArithmetic, MAX_POINTS, Mismatch, OperatorSum, Point, Rational, Term, WeightGroup, Weights,
+    CheckedArithmetic, MAX_POINTS, Mismatch, NamedFactors, Operator, OperatorSum, Point, Rational, Term, WeightGroup,
+    Weights,
 };
+
+use crate::formula::Disagreement;
 
 /// The maximum number of offsets in a table of weights. Of more, only those that differ are shown.
 const MAX_COLUMNS: usize = 13;
@@ -13,22 +16,83 @@ const MAX_COLUMNS: usize = 13;
 /// The maximum number of groups in a table of weights.
 const MAX_GROUPS: usize = 4;
 
-/// Completes an S030 finding with both sets of weights and a sentence on what the code computes instead.
-pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, mismatch: &Mismatch) {
-    let Mismatch { terms, specified, groups, actual } = mismatch;
+/// The maximum number of unknown values that a message lists.
+const MAX_UNKNOWNS: usize = 4;
+
+/// Returns the reason why an operator is not checked, given the unknown values that could make it true.
+pub(super) fn unknowns_text(unknowns: &BTreeSet<String>) -> String {
+    let mut texts: Vec<&str> = unknowns.iter().map(String::as_str).take(MAX_UNKNOWNS).collect();
+    texts.extend((unknowns.len() > MAX_UNKNOWNS).then_some("others"));
+    let last = texts.pop().unwrap_or_default();
+    let others = if texts.is_empty() { String::new() } else { format!("{} and ", texts.join(", ")) };
+    format!("it holds only for certain values of {others}{last}, which are unknown")
+}
+
+/// Completes a finding with both sets of weights and a sentence on what the code computes instead.
+pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, disagreement: &Disagreement) {
+    let mismatch @ Mismatch { terms, specified, groups, actual, .. } = &disagreement.mismatch;
     if !terms.is_empty() && operator.is_some_and(|operator| operator.terms.len() > terms.len()) {
         finding.add_remark(format!("The other terms agree, so this concerns {}", OperatorSum { terms: terms.clone() }));
     }
+    if let Some(sentence) = operator.and_then(|operator| factor_fault(&operator.names(), mismatch)) {
+        return finding.add_remark(sentence);
+    }
     let label = |group: &WeightGroup| {
-        let own_names = group.names.iter().filter(|name| !groups.iter().all(|other| other.names.contains(name)));
-        own_names.fold("code".to_owned(), |label, name| format!("{label}, with {name}"))
+        let is_own = |(name, power): &(&str, i32)| groups.iter().any(|other| other.factor.power(name) != *power);
+        let own_factor: NamedFactors = group.factor.powers().filter(is_own).collect();
+        if own_factor.is_empty() { "code".to_owned() } else { format!("code, times {}", own_factor.applied_to("1")) }
     };
     let labels: Vec<String> = groups.iter().take(MAX_GROUPS).map(label).collect();
     let mut rows = vec![("specified", specified)];
     rows.extend(labels.iter().zip(groups).map(|(label, group)| (label.as_str(), &group.weights)));
     rows.extend(groups.is_empty().then_some(("code", actual)));
     weight_table(&rows).into_iter().for_each(|row| finding.add_remark(row));
-    finding.add_remark(diagnosis(mismatch));
+    if groups.len() > MAX_GROUPS {
+        finding.add_remark(format!("The table shows {MAX_GROUPS} of the code's {} terms", groups.len()));
+    }
+    let grid = terms.iter().flat_map(|term| &term.operators).find_map(|operator| grid_text(operator, mismatch.trial));
+    match grid {
+        Some(grid) => finding.add_remark(format!("These are the weights on a stretched grid on which {grid}")),
+        None if disagreement.unknowns.is_empty() => finding.add_remark(diagnosis(mismatch)),
+        None => {}
+    }
+}
+
+/// Returns the elements of an operator's grid in a trial, if it has a grid.
+fn grid_text(operator: &Operator, trial: usize) -> Option<String> {
+    let (array, grid, (first, last)) =
+        (&operator.grid.as_ref()?.array, operator.trial_grid(trial)?, operator.extent().ok()?);
+    let elements = Vec::from_iter((first..=last).map(|offset| grid.element(offset).to_string()));
+    Some(format!("'{array}' is {} at the offsets {first} to {last}", elements.join(", ")))
+}
+
+/// Describes the fault of weights that are right, except for the powers of the stated names.
+fn factor_fault(names: &[&str], Mismatch { terms, specified, groups, actual, .. }: &Mismatch) -> Option<String> {
+    let ([term, ..], [group, ..]) = (&terms[..], &groups[..]) else { return None };
+    let is_uniform =
+        terms.iter().all(|other| other.names == term.names) && groups.iter().all(|other| other.factor == group.factor);
+    if !is_uniform || actual != specified || group.factor.restricted_to(names) == term.names.restricted_to(names) {
+        return None;
+    }
+    // Only the divisors are shown if the fault is in them.
+    let is_divided =
+        term.names.powers().all(|(_, power)| power < 0) && names.iter().all(|name| group.factor.power(name) <= 0);
+    let divisor = |factor: &NamedFactors| {
+        let divisors = factor.powers().filter(|(_, power)| *power < 0).map(|(name, power)| (name, -power));
+        Some(NamedFactors::from_iter(divisors))
+            .filter(|divisors| !divisors.is_empty())
+            .map(|divisors| divisors.applied_to("1"))
+    };
+    Some(match (divisor(&group.factor), divisor(&term.names)) {
+        (Some(found), Some(wanted)) if is_divided => {
+            format!("The weights are right, but they are divided by '{found}', and the specification says '{wanted}'")
+        }
+        (None, Some(wanted)) if is_divided => format!("The weights are right, but they are not divided by '{wanted}'"),
+        _ => {
+            let (found, wanted) = (group.factor.applied_to("1"), term.names.applied_to("1"));
+            format!("The weights are right, but their factor is '{found}', and the specification says '{wanted}'")
+        }
+    })
 }
 
 /// Returns the rows of an aligned table: the offsets in the dimensions that have any, and then each set of weights.
@@ -86,11 +150,14 @@ fn signed(offset: i64) -> String {
 }
 
 /// Returns a sentence on what the code computes in place of the unmatched terms.
-fn diagnosis(Mismatch { terms, specified, groups, actual }: &Mismatch) -> String {
+fn diagnosis(Mismatch { terms, specified, groups, actual, .. }: &Mismatch) -> String {
     let computed = || OperatorSum::from_weights(actual).map(|sum| format!("The code computes {sum}"));
     let sentence = match actual.ratio_to(specified) {
         _ if groups.is_empty() => Some("The code has no term with these weights".to_owned()),
         _ if terms.is_empty() => Some("The code has a further term, with another symbolic factor".to_owned()),
+        Some(ratio) if ratio == Rational::ONE && terms.iter().any(|term| term.names != terms[0].names) => {
+            Some("The weights are right, but the terms do not have the stated factors".to_owned())
+        }
         Some(ratio) if ratio == Rational::ONE && groups.len() == 1 => Some(
             "The terms have these weights only if they cancel at an element that the code does not read".to_owned(),
         ),

@@ -181,6 +181,8 @@ pub struct Computation {
     /// Whether the computation is a root that evidently reads no neighbour, is the only computation on its line,
     /// and has no specification.
     pub is_pointwise: bool,
+    /// Whether the loops and sums in the formula are unrolled. Such a computation only serves to check operators.
+    pub is_detailed: bool,
     /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,
     /// The enclosing induction variables, innermost first, each with the statements of its loop. The list is empty

@@ -18,7 +18,7 @@ use crate::indices::{Index, IndexAtom, IndexSum};
 use crate::spec::ComputationKind;
 
 /// The loop variable or array section along which a subscript varies.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Axis {
     /// An induction variable.
     Variable(SymbolId),

@@ -13,7 +13,8 @@ use super::contribution::{Contribution, Root};
 use super::origins::{GridDimensions, common_parts};
 use super::relative::{relate, relate_as_in_paper};
 use super::roots::has_two_elements;
-use super::splice::{SplicedFormula, splice};
+use super::search::belongs_to_root;
+use super::splice::{SplicedFormula, splice, splice_in_detail};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{
@@ -114,18 +115,43 @@ pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
         && !has_two_elements(root.contributions.iter().map(|contribution| &*contribution.read))
 }
 
+/// Returns the formula of a root, if it is an assignment and the formula is needed.
+pub(super) fn plain_formula(unit: &UnitContext<'_>, root: &Root, is_needed: bool) -> Result<SplicedFormula, Obstacle> {
+    match is_needed && root.is_assignment {
+        true => splice(unit, root.position, &root.statement).ok_or(Obstacle::TooLarge),
+        false => Err(Obstacle::NoFormula),
+    }
+}
+
+/// Describes a root with its short loops and sums unrolled, and with the values of module variables. Returns `None` if
+/// that adds nothing to the plain description.
+pub(super) fn describe_in_detail(
+    unit: &UnitContext<'_>,
+    grids: &GridDimensions<'_>,
+    mut root: Root,
+) -> Option<Computation> {
+    let formula = splice_in_detail(unit, root.position, &root.statement).transpose()?.map(|(formula, mut reads)| {
+        // The other reads reach the root through calls or choices that the formula does not follow.
+        root.contributions.retain(|old| reads.iter().all(|new| new.position != old.position));
+        reads.retain(|Contribution { read, position, .. }| {
+            unit.values.is_in_inner_loop_of(root.position, *position)
+                || belongs_to_root(unit, root.position, *position, read)
+        });
+        root.contributions.append(&mut reads);
+        formula
+    });
+    let computation = describe(unit, Some(grids), &root, &group_by_array(unit, &root), formula);
+    Some(Computation { is_detailed: true, ..computation })
+}
+
 /// Describes the reads of each array relative to the left side of the root. `grids` is needed if the unit uses origins.
 pub(super) fn describe(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     root: &Root,
     by_array: &[ArrayReads<'_>],
-    needs_formula: bool,
+    formula: Result<SplicedFormula, Obstacle>,
 ) -> Computation {
-    let formula = match needs_formula && root.is_assignment {
-        true => splice(unit, root.position, &root.statement).ok_or(Obstacle::TooLarge),
-        false => Err(Obstacle::NoFormula),
-    };
     let elements = formula.as_ref().map(SplicedFormula::elements_by_read).unwrap_or_default();
     let element = |contribution: &Contribution| elements.get(&(contribution.read.id, &contribution.distance)).copied();
     let mut left = left_side(unit, root);
@@ -133,7 +159,7 @@ pub(super) fn describe(
         by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions, &element)).collect();
     let own_reads = by_array.iter().zip(&reads).filter(|(contributions, _)| !contributions[0].read.is_alias);
     let own_reads = own_reads.filter_map(|(_, reads)| reads.as_deref().ok());
-    let formula = formula.map(|formula| Box::new(formula.on_grid(&left, own_reads)));
+    let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, own_reads)));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
     let statement = unit.values.flow.statements[root.position];
     // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.
@@ -193,6 +219,7 @@ pub(super) fn describe(
         is_root: root.is_root,
         is_origin_root: false,
         is_pointwise: false,
+        is_detailed: false,
         reads_neighbour,
         loops: Vec::new(),
         implied_arrays: implied_arrays.collect(),

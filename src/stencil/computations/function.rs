@@ -8,12 +8,13 @@
 //! Summaries are built from the summaries of callees. Recursive procedures have no summary, nor do procedures whose
 //! result depends on their local arrays. Summaries from other files come from a [`SummaryLibrary`].
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
-use camfort_semantics::names::{BoundProcedure, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
+use camfort_semantics::names::{BoundProcedure, ImportOrigin, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
 use camfort_source::Span;
 use camfort_syntax::{
@@ -22,6 +23,7 @@ use camfort_syntax::{
 use rustc_hash::FxHashMap;
 
 use super::Reason;
+use super::definitions::FileDefinitions;
 use crate::formula::{Formula, NodeId};
 use crate::indices::{IndexSum, LowerBounds};
 
@@ -171,6 +173,17 @@ pub struct FileReadSummaries {
 pub trait SummaryLibrary {
     /// Returns the summaries of a file's procedures, or `None` if they are unavailable.
     fn file_summaries(&self, file: &Path) -> Option<Arc<FileReadSummaries>>;
+
+    /// Returns the only value of a module's variable or named constant, or of one of its elements, if one file gives it
+    /// that value and no other can define it.
+    fn module_value(&self, _origin: &ImportOrigin<'_>, _is_constant: bool, _indices: &[i64]) -> Option<Formula> {
+        None
+    }
+
+    /// Returns whether a file other than `file` may define a module variable, which is given as `module::name`.
+    fn may_be_defined_outside(&self, _file: &Path, _variable: &str) -> bool {
+        true
+    }
 }
 
 /// A `SummaryLibrary` that provides no summaries, for analysing a file on its own.
@@ -189,6 +202,9 @@ pub struct ReadSummaries<'t> {
     pub(super) library: &'t dyn SummaryLibrary,
     /// The array lower bounds that are not constants.
     pub lower_bounds: LowerBounds<'t>,
+    pub(super) definitions: FileDefinitions<'t>,
+    /// Borrowed while the value that a set-up routine stores is being derived.
+    pub(super) open_set_up: RefCell<()>,
     pub(super) function_summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
     pub(super) subroutine_summaries: Summaries<UnitId, Option<Arc<SubroutineReads>>>,
 }
@@ -197,8 +213,17 @@ impl<'t> ReadSummaries<'t> {
     /// Creates the lookup of read summaries for a file. `library` supplies the summaries of procedures in other files.
     pub fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn SummaryLibrary) -> Self {
         let lower_bounds = LowerBounds::new(procedures.tree, procedures.resolved);
-        let (function_summaries, subroutine_summaries) = (Summaries::default(), Summaries::default());
-        ReadSummaries { procedures, library, lower_bounds, function_summaries, subroutine_summaries }
+        let definitions = FileDefinitions::new(procedures.tree, procedures.resolved);
+        let (open_set_up, function_summaries, subroutine_summaries) = Default::default();
+        ReadSummaries {
+            procedures,
+            library,
+            lower_bounds,
+            definitions,
+            open_set_up,
+            function_summaries,
+            subroutine_summaries,
+        }
     }
 
     /// Returns the reads of the function that a symbol denotes.

@@ -22,6 +22,7 @@ mod compared;
 mod computation;
 mod contribution;
 mod coordinate;
+mod definitions;
 mod describe;
 mod dump;
 mod forms;
@@ -48,30 +49,33 @@ pub use contribution::{Contribution, Root, SharedDistance};
 pub use coordinate::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenReference, WrittenSubscript,
 };
+pub use definitions::defined_module_variables;
 pub use dump::dump;
 pub use forms::{IndexForm, SurveyComputation, SurveyRead};
 pub use function::{
     FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
-    NoLibrary, ReadSummaries, SummaryLibrary,
+    NoLibrary, OutputArgument, ReadSummaries, SummaryLibrary,
 };
 pub use lines::statements_on_line;
 pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands, may_be_array};
 pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
-pub use splice::SplicedFormula;
+pub use splice::{SplicedFormula, module_value};
 pub use subscript::{ArrayReference, ReadId, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
 pub use unit::UnitContext;
 pub use weights::GridFormula;
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
-use camfort_semantics::flow::{assignment_of, unit_flow};
-use camfort_semantics::names::{ExpressionContext, Resolved};
+use camfort_semantics::flow::{FlowPosition, assignment_of, unit_flow};
+use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::{StatementId, StatementKind, Tree, UnitId};
 
+use crate::formula::Obstacle;
 use crate::indices::ValueContext;
 use lower::is_array_valued;
 use origins::GridDimensions;
@@ -137,6 +141,39 @@ pub fn computations(
     computations
 }
 
+/// Describes some assignments with their short loops and sums unrolled, and with the values of module variables. The
+/// result is in source order, and omits the assignments to which that adds nothing.
+pub fn detailed_computations(
+    tree: &Tree,
+    resolved: &Resolved,
+    statements: &BTreeSet<StatementId>,
+    library: &dyn SummaryLibrary,
+) -> Vec<Computation> {
+    let (mut computations, grids) = (Vec::new(), GridDimensions::new(tree, resolved));
+    let is_needed = |_, own: &[StatementId]| own.iter().any(|id| statements.contains(id));
+    for_each_unit(tree, resolved, Model::Origins, library, is_needed, |unit| {
+        let mut search = FlowSearch::new(unit);
+        for position in statements.iter().filter_map(|&statement| unit.values.flow.position(statement)) {
+            let root = unit.non_root(&mut search, position, true).map(|root| Root { is_root: true, ..root });
+            let computation = root.and_then(|root| describe::describe_in_detail(unit, &grids, root));
+            computations.extend(
+                computation.map(|computation| Computation { loops: enclosing_loops(unit, position), ..computation }),
+            );
+        }
+    });
+    computations.sort_by_key(Computation::id);
+    computations
+}
+
+/// Returns the induction variables around a position, innermost first, each with the statements of its loop.
+fn enclosing_loops(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<(SymbolId, RangeInclusive<StatementId>)> {
+    let loops = &unit.values.flow.loops.loops;
+    unit.values
+        .counters(position)
+        .map(|(id, counter)| (counter.symbol, loops[id].header..=loops[id].last_statement))
+        .collect()
+}
+
 /// Returns the roots of a unit, and the other computations on their lines, on those of `specified_statements`, and
 /// optionally on those of their distant parts.
 fn unit_computations(
@@ -147,15 +184,14 @@ fn unit_computations(
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let describe = |root: &Root| {
-        let loops = unit.values.counters(root.position).filter(|_| !specified_statements.is_empty());
-        let loops = loops
-            .map(|(id, counter)| (counter.symbol, flow.loops.loops[id].header..=flow.loops.loops[id].last_statement));
+        let loops = if specified_statements.is_empty() { Vec::new() } else { enclosing_loops(unit, root.position) };
         let by_array = describe::group_by_array(unit, root);
         // An operator on a single element is rare enough to wait for the analysis of the whole unit.
         let is_specified =
             selection != Selection::SpecifiedLines && specified_statements.contains(&flow.statements[root.position]);
         let needs_formula = !paper_mode && (is_specified || describe::may_have_operator(&by_array));
-        Computation { loops: loops.collect(), ..describe::describe(unit, grids, root, &by_array, needs_formula) }
+        let formula = describe::plain_formula(unit, root, needs_formula);
+        Computation { loops, ..describe::describe(unit, grids, root, &by_array, formula) }
     };
     let is_alone_on_line = |statement| statements_on_line(tree, statement) == (statement..statement + 1);
     let mut search = FlowSearch::new(unit);
@@ -169,7 +205,7 @@ fn unit_computations(
                 && !has_specifiable_operands(&tree.statements[statement].kind)
                 && describe::is_pointwise(unit, root);
             let computation = match is_pointwise && selection == Selection::Stencils {
-                true => describe::describe(unit, None, root, &[], false),
+                true => describe::describe(unit, None, root, &[], Err(Obstacle::NoFormula)),
                 false => describe(root),
             };
             debug_assert!(!(is_pointwise && computation.reads_neighbour));

@@ -241,19 +241,10 @@ fn has_subscripts(expression: &Expression) -> bool {
 /// Returns whether two references to one array may have different subscripts.
 pub(super) fn has_two_elements<'r>(mut references: impl Iterator<Item = &'r ArrayReference>) -> bool {
     let mut first_references = FxHashMap::default();
-    let is_equal = |(left, right): (&Subscript, &Subscript)| match (&left.kind, &right.kind) {
-        (SubscriptKind::Aligned { offset: Ok(left), .. }, SubscriptKind::Aligned { offset: Ok(right), .. }) => {
-            left == right
-        }
-        _ => {
-            !left.values().is_empty()
-                && left.values().iter().map(|value| &value.form).eq(right.values().iter().map(|value| &value.form))
-        }
-    };
     references.any(|reference| {
         let first = *first_references.entry(&reference.array).or_insert(reference);
         reference.is_known_array
             && !std::ptr::eq(first, reference)
-            && !first.subscripts.iter().zip(&reference.subscripts).all(is_equal)
+            && !first.subscripts.iter().zip(&reference.subscripts).all(|(left, right)| left.is_same_as(right))
     })
 }

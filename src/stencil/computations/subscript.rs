@@ -28,10 +28,28 @@ pub struct Subscript {
 }
 
 impl Subscript {
+    /// Returns the index, if it is a known integer.
+    pub(super) fn as_constant(&self) -> Option<i64> {
+        if let [index] = self.values() { index.form.as_constant() } else { None }
+    }
+
     /// Creates a subscript that is not a named constant.
     pub fn new(kind: SubscriptKind, span: Span) -> Self {
         let (constant_name, name_with_offset, exact, has_other_length, section) = Default::default();
         Subscript { kind, span, constant_name, name_with_offset, exact, has_other_length, section }
+    }
+
+    /// Returns whether two subscripts are known to select the same element.
+    pub(super) fn is_same_as(&self, other: &Subscript) -> bool {
+        match (&self.kind, &other.kind) {
+            (SubscriptKind::Aligned { offset: Ok(own), .. }, SubscriptKind::Aligned { offset: Ok(other), .. }) => {
+                own == other
+            }
+            _ => {
+                !self.values().is_empty()
+                    && self.values().iter().map(|value| &value.form).eq(other.values().iter().map(|value| &value.form))
+            }
+        }
     }
 
     /// Returns the values of the subscript, unless it is aligned with the left side or cannot be described.

@@ -8,7 +8,7 @@ use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{
     ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
 };
-use camfort_source::{Span, limits};
+use camfort_source::limits;
 use camfort_syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
 use oxc_index::index_vec;
 use rustc_hash::FxHashSet;
@@ -174,7 +174,7 @@ impl<'t> ReadSummaries<'t> {
             let mut scalar_reads = |symbol: Option<SymbolId>| {
                 let variable = flow.effects.variables.get(symbol?, Vec::new()).filter(|_| !calls_internal)?;
                 let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
-                self.result_reads(unit, context, dummies, roots, None)
+                self.result_reads(unit, context, dummies, roots, returned_formula(context, symbol?))
             };
             let outputs = dummies.iter().zip(known_outputs).map(|(&(_, symbol), known_output)| {
                 known_output
@@ -322,14 +322,14 @@ pub fn file_summaries(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLib
         let name = (module.map(text), text(name));
         if let Some(summary) = read_summaries.function_summary(unit).filter(|summary| is_closed(summary)) {
             let mut summary = Arc::unwrap_or_clone(summary);
-            for node in summary.formula.iter_mut().flat_map(|function| &mut function.formula.nodes) {
-                (node.is_foreign, node.span) = (true, Span::default());
-            }
+            summary.formula.iter_mut().for_each(|function| function.formula.mark_as_foreign());
             summaries.functions.insert(name, Arc::new(summary));
         } else if let Some(summary) = read_summaries.subroutine_summary(unit) {
             let mut summary = Arc::unwrap_or_clone(summary);
             for output in &mut summary.outputs {
-                if matches!(output, OutputArgument::Value(reads) if !is_closed(reads)) {
+                let OutputArgument::Value(reads) = output else { continue };
+                reads.formula.iter_mut().for_each(|function| function.formula.mark_as_foreign());
+                if !is_closed(reads) {
                     *output = OutputArgument::Unknown;
                 }
             }
@@ -368,7 +368,7 @@ fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<Splic
 /// Expresses a formula in terms of a function's dummy arguments and its `reads`, which begin with the `contributions`.
 fn function_formula(
     context: &UnitContext<'_>,
-    SplicedFormula { mut formula, elements, scalars }: SplicedFormula,
+    SplicedFormula { mut formula, elements, scalars, .. }: SplicedFormula,
     contributions: &[Contribution],
     reads: &[FunctionRead],
     position_of: &dyn Fn(SymbolId) -> Option<usize>,

@@ -3,7 +3,7 @@
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 
-use camfort_semantics::flow::{DefinitionKind, FlowPosition};
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, VariableId};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::visit::walk_references;
@@ -38,6 +38,8 @@ pub(super) struct UnitMemo {
     pub names_in_bounds: OnceCell<FxHashSet<Name>>,
     /// The pointers that name a neighbour throughout the unit, each with its pointer assignment.
     pub neighbour_pointers: OnceCell<FxHashMap<SymbolId, FlowPosition>>,
+    /// The results of calls that have been lowered, by the position of the call and the variable.
+    pub call_results: Cache<(FlowPosition, VariableId), Option<Rc<LoweredStatement>>>,
     /// The assignments to scalars that have been lowered.
     lowered: Cache<FlowPosition, Option<Rc<LoweredStatement>>>,
     /// The number of reads that have an identity so far.

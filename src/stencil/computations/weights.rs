@@ -1,20 +1,23 @@
 //! Relates the elements of a root's formula to its reads, so that weights and regions have the same offsets.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 
-use camfort_math::Budget;
 use camfort_math::operator::Point;
 use camfort_math::region::DecodedIndex;
+use camfort_semantics::flow::FlowPosition;
+use camfort_source::Span;
 use oxc_index::IndexVec;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
+use super::classify::Classifier;
 use super::contribution::SharedDistance;
 use super::origins::origin_on_left;
 use super::splice::SplicedFormula;
 use super::subscript::ReadId;
+use super::unit::UnitContext;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
-use crate::formula::{ArrayWeights, ElementId, Formula, GridRead, Obstacle, Sample};
+use crate::formula::{ArrayWeights, ElementId, Formula, GridRead, Obstacle, Operation, Sample, StatedNames};
 use crate::indices::IndexSum;
 
 /// The formula of a computation, with the position of each element.
@@ -24,16 +27,32 @@ pub struct GridFormula {
     pub samples: IndexVec<ElementId, Sample>,
     /// A hash of the value of each subscript of each element.
     index_hashes: IndexVec<ElementId, Vec<u64>>,
+    /// The names of the scalars that have capital letters in the source.
+    spellings: BTreeSet<Box<str>>,
 }
 
 impl GridFormula {
-    /// Returns the weights of an array of the computation.
+    /// Returns an array of the computation, for an operator that states the given names.
     ///
     /// # Errors
     ///
-    /// The reason why the array has none.
-    pub fn weights(&self, access: &ArrayAccess, budget: &mut Budget) -> Result<ArrayWeights, Obstacle> {
-        ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?, budget)
+    /// If a read is not one element of the formula.
+    pub fn weights<'f>(&'f self, access: &ArrayAccess, names: StatedNames<'f>) -> Result<ArrayWeights<'f>, Obstacle> {
+        Ok(ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?, names))
+    }
+
+    /// Returns the span of a read of an array, given by its lower-case name, in an inner loop.
+    pub fn read_in_inner_loop(&self, name: &str) -> Option<Span> {
+        let is_read = |sample: &Sample| sample.is_in_inner_loop && sample.array.eq_ignore_ascii_case(name);
+        let mut nodes = self.formula.used_nodes().map(|(_, node)| node);
+        nodes
+            .find(|node| matches!(node.operation, Operation::Element(id) if is_read(&self.samples[id])))
+            .map(|node| node.span)
+    }
+
+    /// Returns a scalar's name as the source spells it.
+    pub fn spelling_of<'n>(&'n self, name: &'n str) -> &'n str {
+        self.spellings.iter().find(|spelling| spelling.eq_ignore_ascii_case(name)).map_or(name, |spelling| spelling)
     }
 
     /// Returns the reads of an array as elements of its formula.
@@ -70,36 +89,48 @@ impl SplicedFormula {
     }
 
     /// Places the elements on the grid, given the classified reads of each array. The result does not depend on how
-    /// these reads are interpreted. An element without a read is a uniform field of its own array.
+    /// these reads are interpreted. An element whose subscripts have several values is a uniform field of its own
+    /// array.
     pub(super) fn on_grid<'r>(
         self,
+        (unit, root): (&UnitContext<'_>, FlowPosition),
         left: &LeftSide,
         arrays: impl Iterator<Item = &'r [ClassifiedRead]>,
     ) -> GridFormula {
-        let mut reads: FxHashMap<ElementId, Option<(usize, &ClassifiedRead)>> = FxHashMap::default();
-        for (array, read) in arrays.enumerate().flat_map(|(array, reads)| reads.iter().map(move |read| (array, read))) {
+        let mut reads: FxHashMap<ElementId, Option<&ClassifiedRead>> = FxHashMap::default();
+        for read in arrays.flatten() {
             if let Some(element) = read.element {
-                reads.entry(element).and_modify(|only_read| *only_read = None).or_insert(Some((array, read)));
+                reads.entry(element).and_modify(|only_read| *only_read = None).or_insert(Some(read));
             }
         }
         let mut fields = BTreeMap::new();
         let (mut samples, mut index_hashes) = (IndexVec::new(), IndexVec::new());
         for (element, site) in self.elements.iter_enumerated() {
-            let only_read = reads.get(&element).copied().flatten();
-            let coordinates = only_read.iter().flat_map(|(_, read)| &read.coordinates);
+            // The elements of a table must differ even if their array has no description.
+            let classifier =
+                Classifier { unit, root, left: Some(left), position: site.position, distance: &site.distance };
+            let unlisted: Vec<ClassifiedRead> =
+                (!reads.contains_key(&element)).then(|| classifier.reads(&site.read)).into_iter().flatten().collect();
+            let only_read = reads.get(&element).copied().flatten().or(unlisted.first().filter(|_| unlisted.len() == 1));
+            let coordinates = only_read.iter().flat_map(|read| &read.coordinates);
             index_hashes.push(coordinates.map(|coordinate| FxBuildHasher.hash_one(coordinate.value())).collect());
-            let (field, offsets) = match only_read {
-                Some((array, read)) => {
-                    let (lines, offsets): (Vec<_>, Point) =
-                        (0..read.coordinates.len()).map(|dimension| grid_line(left, read, dimension)).unzip();
-                    (Ok((array, lines)), offsets)
-                }
-                None => (Err(&site.read.array), Point::new()),
-            };
-            let next = fields.len();
-            samples.push(Sample { field: *fields.entry(field).or_insert(next), offsets });
+            let lines = only_read
+                .iter()
+                .flat_map(|read| (0..read.coordinates.len()).map(|dimension| grid_line(left, read, dimension)));
+            let (lines, offsets): (Vec<_>, Point) = lines.unzip();
+            let origins = lines.iter().map(|line| FxBuildHasher.hash_one(line)).collect();
+            let next = (fields.len(), &site.read.spelling);
+            let (field, spelling) = *fields.entry((&site.read.array, lines)).or_insert(next);
+            let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
+            samples.push(Sample { array: spelling.as_str().into(), field, offsets, origins, is_in_inner_loop });
         }
-        GridFormula { samples, index_hashes, formula: self.formula }
+        let spellings = self.formula.nodes.iter().filter_map(|node| {
+            let (Operation::Symbol(name) | Operation::Named(name, _)) = &node.operation else { return None };
+            let text = unit.values.tree.source.texts.bytes(node.span);
+            (text != name.as_bytes() && text.eq_ignore_ascii_case(name.as_bytes()))
+                .then(|| String::from_utf8_lossy(text).into())
+        });
+        GridFormula { samples, index_hashes, spellings: spellings.collect(), formula: self.formula }
     }
 }
 

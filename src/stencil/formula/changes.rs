@@ -1,9 +1,12 @@
-//! Changes of one sign or one number in a formula, and their form in the source.
+//! Changes of one sign, number or name in a formula, and their form in the source.
+
+use std::collections::BTreeSet;
 
 use camfort_math::operator::{CheckedArithmetic, Rational, Weights, decimal_text};
 use camfort_source::{Prescanned, Span, limits};
+use smallvec::smallvec;
 
-use super::{Formula, NodeId, Operation};
+use super::{Formula, Node, NodeId, Operation};
 
 /// The maximum number of nodes in a formula for which changes are tried. The time is quadratic in that number.
 const MAX_NODES: usize = 400;
@@ -63,6 +66,53 @@ impl Formula {
         changes.dedup();
         changes.retain(|change| error_after(change).is_some_and(|weights| weights.is_empty()));
         changes
+    }
+
+    /// Returns the edits of one scalar, or of a power of one, after which `is_repaired` accepts the formula. `powers`
+    /// are the names that the operators state, each with a power.
+    pub fn name_repairs(
+        &self,
+        powers: &BTreeSet<(&str, i32)>,
+        source: &Prescanned,
+        mut is_repaired: impl FnMut(&Formula) -> bool,
+    ) -> Vec<TokenEdit> {
+        let is_scalar =
+            |node: &Node| matches!(node.operation, Operation::Symbol(_) | Operation::Named(..)) && node.literal == 0.0;
+        let is_power = |node: &Node| matches!(&node.operation, Operation::Product(factors) if factors.len() == 1 && is_scalar(&self.nodes[factors[0].0]));
+        let replacements =
+            BTreeSet::from_iter(powers.iter().flat_map(|&(name, power)| [(name, 1), (name, power.abs())]));
+        let mut edits: Vec<TokenEdit> = Vec::new();
+        let is_small = !limits::exceeds!(self.nodes.len(), MAX_NODES);
+        for (id, node) in
+            self.used_nodes().filter(|(_, node)| is_small && !node.is_foreign && (is_scalar(node) || is_power(node)))
+        {
+            // If another name is enough, its power need not be marked too.
+            let is_marked = edits.iter().any(|edit| node.span.encloses(edit.span));
+            let Some(&(name, power)) = replacements
+                .iter()
+                .filter(|_| !is_marked)
+                .find(|&&(name, power)| is_repaired(&self.with_power(id, name, power)))
+            else {
+                continue;
+            };
+            let old = String::from_utf8_lossy(source.texts.bytes(node.span));
+            let new = if power == 1 { name.to_owned() } else { format!("{name}**{power}") };
+            let (label, clause) = (format!("should be '{new}'"), format!("'{old}' is changed to '{new}'"));
+            edits.push(TokenEdit { span: node.span, replacement: Some(new), label, clause });
+        }
+        edits
+    }
+
+    /// Returns the formula with a power of a name in place of one operation.
+    fn with_power(&self, id: NodeId, name: &str, power: i32) -> Formula {
+        let has_name = |node: &&Node| matches!(&node.operation, Operation::Symbol(own) | Operation::Named(own, _) if own.eq_ignore_ascii_case(name));
+        let identity = self.nodes.iter().find(has_name).map_or(0, |node| node.identity);
+        let symbol =
+            Node { identity, ..Node::new(Operation::Symbol(name.to_ascii_lowercase().into()), Span::default(), false) };
+        let shifted = self.nodes.iter().map(|node| node.with_operands(|operand| operand + 1));
+        let mut changed = Formula { nodes: [symbol].into_iter().chain(shifted).collect() };
+        changed.nodes[id + 1].operation = Operation::Product(smallvec![(NodeId::new(0), power)]);
+        changed
     }
 
     /// Returns the edit that makes a change. Returns `None` if there is none, as for a fraction in place of an integer.

@@ -1,178 +1,233 @@
-//! Differentiates a formula with respect to its elements, in reverse mode.
+//! Differentiates a formula with respect to the elements of one array, in reverse mode and in one reading.
 //!
 //! The derivatives are evaluated on smooth fields: an element at the offset `o` is `F*(1 + o·ε)`, with one symbol `F`
 //! for its field and one infinitesimal slope `ε` for each dimension. The finite terms are the weights with frozen
-//! coefficients. The slopes matter only where those terms vanish, as they do for a mean that multiplies a difference.
-
-use std::cell::OnceCell;
-use std::collections::BTreeSet;
+//! coefficients. Where a sum has none, as `x(i+1) - x(i)` has not, its slopes become ordinary symbols, so the field is
+//! taken as linear.
 
 use camfort_math::Budget;
-use camfort_math::operator::{Monomial, Point, Polynomial, Rational, Variable};
-use oxc_index::{IndexSlice, IndexVec, index_vec};
-use rustc_hash::{FxHashMap, FxHashSet};
+use camfort_math::operator::{
+    CheckedArithmetic, Monomial, Polynomial, Rational, Variable, last_place, rounded_fraction, simple_rational,
+};
+use oxc_index::{IndexVec, index_vec};
+use rustc_hash::FxHashMap;
 
-use super::fingerprint::{Values, opaque_value};
-use super::{ElementId, Formula, Node, NodeId, Obstacle, Operation, POWER, TRUNCATION};
-
-/// The position of an element in a field.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Sample {
-    /// A number that identifies the field within one formula.
-    pub field: usize,
-    /// The offsets from any fixed origin of the field. The list is empty if they are unknown.
-    pub offsets: Point,
-}
+use super::fingerprint::opaque_value;
+use super::weights::ArrayWeights;
+use super::{ElementId, Node, NodeId, Obstacle, Operation, POWER, Reading, TRUNCATION};
 
 /// The meaning of a variable in a derivative.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-enum Factor<'f> {
+pub(super) enum Factor<'f> {
+    /// A symbol with its identity.
     Symbol(&'f str, u64),
-    Field(usize),
+    /// A dummy argument of a set-up routine, with its identity.
+    Argument(&'f str, u64),
+    /// A literal that is not a simple fraction.
+    Literal(&'f str),
+    /// A literal that may be rounded, with its text unless it is a simple fraction, and the bits of its value.
+    Rounded(Option<&'f str>, u64),
+    /// A field, with the name of its array.
+    Field(usize, &'f str),
     /// The relative slope of a field in one dimension.
     Slope(usize, usize),
-    /// An opaque operation, identified by its fingerprint on uniform fields.
-    Opaque(u64),
-    Constant(&'f str, NodeId),
-    /// A sum in a denominator.
+    /// An opaque operation with its name, identified by its fingerprint on uniform fields.
+    Opaque(&'f str, u64),
+    /// A scalar that stays whole, with its definition.
+    Named(&'f str, NodeId),
+    /// A sum that stays whole, identified by its bit in a reading, or else by its node.
+    WholeSum(Reading, Option<NodeId>),
+    /// A sum in a denominator whose terms are replaced.
     Sum(Polynomial),
 }
 
-/// The derivatives of a formula with respect to some of its elements.
-pub(super) struct Derivatives {
-    pub by_element: FxHashMap<ElementId, Polynomial>,
-    /// The constants that occur in them, each with its definition, which may contain the constants after it.
-    pub constants: Vec<(Variable, Polynomial)>,
-    /// The field that a variable stands for, if any.
-    pub fields: FxHashMap<Variable, usize>,
-    /// The field whose slope a variable stands for, if any.
-    pub slopes: FxHashMap<Variable, usize>,
-    /// The name of the symbol or constant that a variable stands for, if any.
-    pub names: FxHashMap<Variable, String>,
-    /// Whether some sum has two terms that depend on these elements.
-    pub has_sum: bool,
+/// The values that a comparison with an operator gives to some symbols.
+#[derive(Default, Debug)]
+pub(super) struct Setting {
+    /// The elements of the arrays that describe a grid.
+    pub elements: FxHashMap<ElementId, Rational>,
+    /// Whether each literal is a rounded number, even if it is not a simple fraction, unless it multiplies all weights.
+    pub uses_all_literals: bool,
+}
+
+/// The derivatives of a formula with respect to the elements of one array. An element that is only part of a
+/// coefficient has none.
+pub(super) struct Derivatives<'f> {
+    /// The terms of each derivative. Several may have the same monomial.
+    pub by_element: FxHashMap<ElementId, Vec<(Monomial, Rational)>>,
+    /// The meaning of each variable.
+    pub factors: Vec<Factor<'f>>,
+    /// The largest change of a term that a unit in the last digits of its literals causes.
+    pub rounding: f64,
 }
 
 /// Evaluates the nodes of a formula on demand.
-struct Evaluation<'f> {
-    formula: &'f Formula,
-    samples: &'f IndexSlice<ElementId, [Sample]>,
+struct Evaluation<'a, 'f> {
+    array: &'a ArrayWeights<'f>,
+    reading: Reading,
+    setting: &'a Setting,
     values: IndexVec<NodeId, Option<Polynomial>>,
     variables: FxHashMap<Factor<'f>, Variable>,
-    fingerprints: OnceCell<Values>,
-    budget: &'f mut Budget,
+    result: Derivatives<'f>,
+    budget: &'a mut Budget,
 }
 
-impl Derivatives {
-    /// Differentiates a formula with respect to the elements that `is_wanted` selects.
+impl<'f> Derivatives<'f> {
+    /// Differentiates the formula of an array in one reading.
     ///
     /// # Errors
     ///
-    /// If such an element is inside an opaque operation or a sum in a denominator, the result is too large, or the
-    /// budget is exhausted.
+    /// If an element is inside an opaque operation or a sum in a denominator that multiplies no difference of the
+    /// array, if the result is too large, or if the budget is exhausted.
     pub(super) fn new(
-        formula: &Formula,
-        samples: &IndexSlice<ElementId, [Sample]>,
-        is_wanted: impl Fn(ElementId) -> bool,
+        array: &ArrayWeights<'f>,
+        reading: Reading,
+        setting: &Setting,
         budget: &mut Budget,
     ) -> Result<Self, Obstacle> {
-        budget.spend(formula.nodes.len()).map_err(|_| Obstacle::TooLarge)?;
-        let mut depends: IndexVec<NodeId, bool> = IndexVec::with_capacity(formula.nodes.len());
-        for node in &formula.nodes {
-            let is_element = matches!(node.operation, Operation::Element(element) if is_wanted(element));
-            depends.push(is_element || node.operation.operands().into_iter().any(|operand| depends[operand]));
+        let count = array.formula.nodes.len();
+        budget.spend(count).map_err(|_| Obstacle::TooLarge)?;
+        let result = Derivatives { by_element: FxHashMap::default(), factors: Vec::new(), rounding: 0.0 };
+        let (values, variables) = (index_vec![None; count], FxHashMap::default());
+        let mut evaluation = Evaluation { array, reading, setting, values, variables, result, budget };
+        let mut derivatives: IndexVec<NodeId, Option<Polynomial>> = index_vec![None; count];
+        derivatives.last_mut().into_iter().for_each(|result| *result = Some(Polynomial::constant(Rational::ONE)));
+        for (id, node) in array.formula.nodes.iter_enumerated().rev() {
+            let Some(outer) = derivatives[id].take().filter(|_| array.structure.roles[id].varies) else { continue };
+            let outer = outer.scaled(node.coefficient).ok_or(Obstacle::TooLarge)?;
+            evaluation.propagate(id, outer, &mut |operand, derivative| {
+                derivatives[operand] = Some(match derivatives[operand].take() {
+                    Some(total) => total.plus(&derivative).ok_or(Obstacle::TooLarge)?,
+                    None => derivative,
+                });
+                Ok(())
+            })?;
         }
-        let has_sum = check_linearity(formula, &depends)?;
-        let (values, variables, fingerprints) =
-            (index_vec![None; formula.nodes.len()], FxHashMap::default(), OnceCell::new());
-        let mut evaluation = Evaluation { formula, samples, values, variables, fingerprints, budget };
-        let by_element = evaluation.differentiate(&depends).ok_or(Obstacle::TooLarge)?;
-        let constants = evaluation.constants_in(by_element.values()).ok_or(Obstacle::TooLarge)?;
-        let (mut fields, mut slopes, mut names): (FxHashMap<_, _>, FxHashMap<_, _>, FxHashMap<_, _>) =
-            Default::default();
-        for (factor, variable) in evaluation.variables {
-            match factor {
-                Factor::Field(field) => drop(fields.insert(variable, field)),
-                Factor::Symbol(name, _) | Factor::Constant(name, _) => drop(names.insert(variable, name.to_owned())),
-                Factor::Slope(field, _) => drop(slopes.insert(variable, field)),
-                Factor::Opaque(_) | Factor::Sum(_) => {}
+        let mut result = evaluation.result;
+        if setting.uses_all_literals {
+            result.insert_literals().ok_or(Obstacle::TooLarge)?;
+        }
+        Ok(result)
+    }
+
+    /// Replaces the rounded literals by their values. Returns `None` if a number gets too large.
+    fn insert_literals(&mut self) -> Option<()> {
+        let mut errors: FxHashMap<(ElementId, Monomial), f64> = FxHashMap::default();
+        let is_common = |variable: Variable| {
+            let mut powers = self.by_element.values().flatten().map(|(monomial, _)| monomial.exponent(variable));
+            powers.next().is_some_and(|first| powers.all(|power| power == first))
+        };
+        let literal = |(variable, factor): (Variable, &Factor<'_>)| {
+            let Factor::Rounded(text, bits) = *factor else { return None };
+            (text.is_none() || !is_common(variable)).then(|| f64::from_bits(bits))
+        };
+        let literals = Vec::from_iter((0..).zip(&self.factors).map(literal));
+        for (&element, terms) in &mut self.by_element {
+            for (monomial, weight) in terms {
+                let mut relative_error = 0.0;
+                for (variable, literal) in monomial.variables().filter_map(|own| Some((own, literals[own as usize]?))) {
+                    let exponent = monomial.exponent(variable);
+                    *weight = weight.times(literal_value(literal)?.power(exponent)?)?;
+                    relative_error += f64::from(exponent.abs()) * last_place(literal) / literal;
+                }
+                let infinitesimal = monomial.infinitesimal;
+                *monomial = monomial.without(|variable, _| literals[variable as usize].is_some());
+                monomial.infinitesimal = infinitesimal;
+                let magnitude = (*weight.numer() as f64 / *weight.denom() as f64).abs();
+                *errors.entry((element, monomial.clone())).or_default() += relative_error * magnitude;
             }
         }
-        Ok(Derivatives { by_element, constants, fields, slopes, names, has_sum })
+        self.rounding = errors.into_values().fold(0.0, f64::max);
+        Some(())
     }
 }
 
-/// Checks that the result depends on the marked nodes only through sums, products and powers, and returns whether a sum
-/// has two marked terms.
-fn check_linearity(formula: &Formula, depends: &IndexSlice<NodeId, [bool]>) -> Result<bool, Obstacle> {
-    let mut is_denominator = index_vec![false; formula.nodes.len()];
-    let mut has_sum = false;
-    for (id, node) in Vec::from_iter(formula.used_nodes().filter(|&(id, _)| depends[id])).into_iter().rev() {
-        match &node.operation {
-            Operation::Opaque(name, _) => {
-                let text = match &**name {
-                    POWER => "a root or a power".to_owned(),
-                    TRUNCATION => "a conversion to an integer".to_owned(),
-                    name if name.contains(' ') => name.to_owned(),
-                    name => format!("'{name}'"),
-                };
-                return Err(Obstacle::Inside(text, node.span));
+impl<'f> Evaluation<'_, 'f> {
+    /// Passes the derivative of the result with respect to a node's operation on to its operands.
+    fn propagate(
+        &mut self,
+        id: NodeId,
+        outer: Polynomial,
+        add: &mut dyn FnMut(NodeId, Polynomial) -> Result<(), Obstacle>,
+    ) -> Result<(), Obstacle> {
+        let (array, roles) = (self.array, &self.array.structure.roles);
+        let Node { operation, span, .. } = &array.formula.nodes[id];
+        let inside = |text: String| Obstacle::Inside(text, *span);
+        match operation {
+            Operation::Element(element) if array.is_listed(*element) => {
+                drop(self.result.by_element.insert(*element, outer.terms().to_vec()))
             }
-            Operation::Sum(terms) if terms.len() > 1 && is_denominator[id] => {
-                return Err(Obstacle::Inside("a sum in a denominator".to_owned(), node.span));
-            }
+            Operation::Element(_) => self.freeze(&outer, || Obstacle::InnerLoop(*span))?,
             Operation::Sum(terms) => {
-                has_sum |= terms.iter().filter(|&&term| depends[term]).count() > 1;
-                is_denominator[terms[0]] |= is_denominator[id];
+                terms.iter().filter(|&&term| roles[term].varies).try_for_each(|&term| add(term, outer.clone()))?;
             }
             Operation::Product(factors) => {
-                factors
-                    .iter()
-                    .for_each(|&(factor, exponent)| is_denominator[factor] |= is_denominator[id] || exponent < 0);
-            }
-            Operation::Number | Operation::Symbol(_) | Operation::Element(_) | Operation::Constant(..) => {}
-        }
-    }
-    Ok(has_sum)
-}
-
-impl<'f> Evaluation<'f> {
-    fn differentiate(&mut self, depends: &IndexSlice<NodeId, [bool]>) -> Option<FxHashMap<ElementId, Polynomial>> {
-        let mut derivatives: IndexVec<NodeId, Polynomial> = index_vec![Polynomial::default(); depends.len()];
-        *derivatives.last_mut()? = Polynomial::constant(Rational::ONE);
-        let mut by_element = FxHashMap::default();
-        for (id, node) in self.formula.nodes.iter_enumerated().rev().filter(|&(id, _)| depends[id]) {
-            let outer = std::mem::take(&mut derivatives[id]).scaled(node.coefficient)?;
-            let mut add = |operand: NodeId, derivative: &Polynomial| {
-                derivatives[operand] = std::mem::take(&mut derivatives[operand]).plus(derivative)?;
-                Some(())
-            };
-            match &node.operation {
-                Operation::Element(element) => drop(by_element.insert(*element, outer)),
-                Operation::Sum(terms) => {
-                    terms.iter().filter(|&&term| depends[term]).try_for_each(|&term| add(term, &outer))?
-                }
-                Operation::Product(factors) => {
-                    for (index, &(factor, exponent)) in
-                        factors.iter().enumerate().filter(|(_, (factor, _))| depends[*factor])
-                    {
-                        let mut derivative = outer.clone().scaled(i128::from(exponent).into())?;
-                        for (other_index, &(other, exponent)) in factors.iter().enumerate() {
-                            derivative =
-                                self.times_power(derivative, other, exponent - i32::from(other_index == index))?;
-                        }
-                        add(factor, &derivative)?;
+                for (index, &(factor, exponent)) in factors.iter().enumerate().filter(|(_, (id, _))| roles[*id].varies)
+                {
+                    let mut others = factors[..index].iter().chain(&factors[index + 1..]);
+                    let cofactor = others.try_fold(outer.clone(), |product, &(other, exponent)| {
+                        self.times_power(product, other, exponent)
+                    });
+                    let cofactor = cofactor.ok_or(Obstacle::TooLarge)?;
+                    if exponent < 0 && roles[factor].has_varying_sum {
+                        let span = array.formula.nodes[factor].span;
+                        self.freeze(&cofactor, || Obstacle::Inside("a sum in a denominator".to_owned(), span))?;
+                        continue;
                     }
+                    let derivative = self.times_power(cofactor, factor, exponent - 1);
+                    add(
+                        factor,
+                        derivative
+                            .and_then(|power| power.scaled(i128::from(exponent).into()))
+                            .ok_or(Obstacle::TooLarge)?,
+                    )?;
                 }
-                Operation::Number | Operation::Symbol(_) | Operation::Opaque(..) | Operation::Constant(..) => {}
             }
+            Operation::Named(name, _) if roles[id].is_stated => {
+                self.freeze(&outer, || inside(format!("the factor '{name}'")))?
+            }
+            Operation::Named(..) if self.is_whole(id) => {}
+            Operation::Named(_, definition) => add(*definition, outer)?,
+            Operation::Opaque(name, arguments) => {
+                // A function of a difference, such as its magnitude, is a gradient and not a coefficient.
+                let is_gradient =
+                    |&argument: &NodeId| roles[argument].varies && array.uniform_values()[argument].is_zero();
+                if arguments.iter().any(is_gradient) {
+                    return Err(inside(opaque_text(name)));
+                }
+                self.freeze(&outer, || inside(opaque_text(name)))?;
+            }
+            Operation::Number | Operation::Symbol(_) => {}
         }
-        Some(by_element)
+        Ok(())
+    }
+
+    /// Checks that a value that depends on the array is only the coefficient of a difference of that array, as the
+    /// first factor in `abs(u(i))*(u(i+1) - u(i))` is. Its own change then adds nothing to the weights on a uniform
+    /// field. `cofactor` is everything that multiplies the value.
+    fn freeze(&self, cofactor: &Polynomial, obstacle: impl FnOnce() -> Obstacle) -> Result<(), Obstacle> {
+        let is_own_slope = |variable: Variable| matches!(self.result.factors[variable as usize], Factor::Slope(field, _) if self.array.is_own_field(field));
+        let vanishes = |(monomial, _): &(Monomial, Rational)| {
+            let mut multipliers = monomial.variables().filter(|&variable| monomial.exponent(variable) > 0);
+            multipliers.any(is_own_slope) || monomial.infinitesimal.is_some_and(is_own_slope)
+        };
+        if cofactor.terms().iter().all(vanishes) { Ok(()) } else { Err(obstacle()) }
+    }
+
+    fn is_whole(&self, id: NodeId) -> bool {
+        let role = self.array.structure.roles[id];
+        role.is_stated || role.part & !self.reading != 0
     }
 
     fn variable(&mut self, factor: Factor<'f>) -> Variable {
-        let next = self.variables.len() as Variable;
-        *self.variables.entry(factor).or_insert(next)
+        *self.variables.entry(factor).or_insert_with_key(|factor| {
+            self.result.factors.push(factor.clone());
+            self.result.factors.len() as Variable - 1
+        })
+    }
+
+    fn symbol(&mut self, factor: Factor<'f>) -> Polynomial {
+        Polynomial::variable(self.variable(factor))
     }
 
     /// Returns the value of a node. The depth of a formula is limited, and so is this recursion.
@@ -180,25 +235,29 @@ impl<'f> Evaluation<'f> {
         if let Some(value) = &self.values[id] {
             return Some(value.clone());
         }
-        let (formula, samples) = (self.formula, self.samples);
-        let value = match &formula.nodes[id].operation {
+        let (array, node) = (self.array, &self.array.formula.nodes[id]);
+        let is_rounded = self.setting.uses_all_literals && last_place(node.literal) > 0.0;
+        let value = match &node.operation {
+            Operation::Number if is_rounded => self
+                .symbol(Factor::Rounded(None, node.literal.to_bits()))
+                .scaled(literal_value(node.literal)?.recip())?,
             Operation::Number => Polynomial::constant(Rational::ONE),
-            Operation::Symbol(text) => {
-                Polynomial::variable(self.variable(Factor::Symbol(text, formula.nodes[id].identity)))
+            Operation::Symbol(text) if node.is_argument => self.symbol(Factor::Argument(text, node.identity)),
+            Operation::Symbol(text) if node.literal == 0.0 => self.symbol(Factor::Symbol(text, node.identity)),
+            Operation::Symbol(text) if is_rounded && literal_value(node.literal).is_some() => {
+                self.symbol(Factor::Rounded(Some(text), node.literal.to_bits()))
             }
-            Operation::Constant(name, definition) => {
-                Polynomial::variable(self.variable(Factor::Constant(name, *definition)))
-            }
-            Operation::Element(element) => {
-                let Sample { field, ref offsets } = samples[*element];
-                let variable = self.variable(Factor::Field(field));
-                let offsets = offsets.iter().enumerate().filter(|(_, offset)| **offset != 0);
-                let slope =
-                    |(dimension, &offset)| (self.variable(Factor::Slope(field, dimension)), i128::from(offset).into());
-                Polynomial::perturbed(variable, offsets.map(slope))?
+            Operation::Symbol(text) => self.symbol(Factor::Literal(text)),
+            Operation::Named(name, definition) if self.is_whole(id) => self.symbol(Factor::Named(name, *definition)),
+            Operation::Named(_, definition) => self.value(*definition)?,
+            Operation::Element(element) => self.element(*element)?,
+            Operation::Sum(_) if self.is_whole(id) => {
+                let part = array.structure.roles[id].part;
+                self.symbol(Factor::WholeSum(part, (part.leading_zeros() == 0).then_some(id)))
             }
             Operation::Sum(terms) => {
-                terms.iter().try_fold(Polynomial::default(), |sum, &term| sum.plus(&self.value(term)?))?
+                let sum = terms.iter().try_fold(Polynomial::default(), |sum, &term| sum.plus(&self.value(term)?))?;
+                if sum.finite_count() == 0 { sum.leading_part()? } else { sum }
             }
             Operation::Product(factors) => {
                 let one = Polynomial::constant(Rational::ONE);
@@ -207,14 +266,23 @@ impl<'f> Evaluation<'f> {
                     .try_fold(one, |product, &(factor, exponent)| self.times_power(product, factor, exponent))?
             }
             Operation::Opaque(name, arguments) => {
-                let uniform = |element: ElementId| samples[element].field as u64;
-                let values = self.fingerprints.get_or_init(|| formula.values(&uniform, false));
-                let identity =
-                    Factor::Opaque(opaque_value(name, formula.nodes[id].identity, arguments, values).fingerprint());
-                Polynomial::variable(self.variable(identity))
+                let value = opaque_value(name, node.identity, arguments, array.uniform_values());
+                self.symbol(Factor::Opaque(name, value.fingerprint()))
             }
         };
-        Some(self.values[id].insert(value.scaled(formula.nodes[id].coefficient)?).clone())
+        Some(self.values[id].insert(value.scaled(node.coefficient)?).clone())
+    }
+
+    fn element(&mut self, element: ElementId) -> Option<Polynomial> {
+        if let Some(&value) = self.setting.elements.get(&element) {
+            return Some(Polynomial::constant(value));
+        }
+        let sample = &self.array.samples[element];
+        let variable = self.variable(Factor::Field(sample.field, &sample.array));
+        let offsets = sample.offsets.iter().enumerate().filter(|(_, offset)| **offset != 0);
+        let slope =
+            |(dimension, &offset)| (self.variable(Factor::Slope(sample.field, dimension)), i128::from(offset).into());
+        Polynomial::perturbed(variable, offsets.map(slope))
     }
 
     fn times_power(&mut self, product: Polynomial, id: NodeId, exponent: i32) -> Option<Polynomial> {
@@ -239,7 +307,7 @@ impl<'f> Evaluation<'f> {
             magnitudes().find(|size| *size == Rational::ONE).or(constant.filter(|size| *size > Rational::ONE));
         let Some(size) = preferred.or(magnitudes().max()) else {
             // A difference of a higher order vanishes on smooth fields.
-            return Some(Polynomial::variable(self.variable(Factor::Opaque(id.raw().into()))));
+            return Some(self.symbol(Factor::WholeSum(0, Some(id))));
         };
         if sum.terms().len() == 1 {
             return Some(sum);
@@ -247,33 +315,21 @@ impl<'f> Evaluation<'f> {
         let is_negative = sum.terms().iter().all(|(_, coefficient)| *coefficient < Rational::ZERO)
             || self.variables.contains_key(&Factor::Sum(sum.clone().scaled(-size.recip())?));
         let scale = if is_negative { -size } else { size };
-        Polynomial::variable(self.variable(Factor::Sum(sum.scaled(scale.recip())?))).scaled(scale)
+        self.symbol(Factor::Sum(sum.scaled(scale.recip())?)).scaled(scale)
     }
+}
 
-    /// Returns the constants in some polynomials and in the definitions of these constants, each before the constants
-    /// that it uses.
-    fn constants_in<'p>(
-        &mut self,
-        polynomials: impl Iterator<Item = &'p Polynomial>,
-    ) -> Option<Vec<(Variable, Polynomial)>> {
-        let variables_in = |polynomial: &Polynomial| {
-            Vec::from_iter(polynomial.terms().iter().flat_map(|(monomial, _)| monomial.variables()))
-        };
-        let mut used: FxHashSet<Variable> = polynomials.flat_map(variables_in).collect();
-        let mut constants = Vec::new();
-        let definition = |node: &'f Node| {
-            if let Operation::Constant(name, id) = &node.operation { Some((*id, &**name)) } else { None }
-        };
-        let definitions: BTreeSet<(NodeId, &str)> = self.formula.nodes.iter().filter_map(definition).collect();
-        for (id, name) in definitions.into_iter().rev() {
-            if let Some(&variable) =
-                self.variables.get(&Factor::Constant(name, id)).filter(|variable| used.contains(variable))
-            {
-                let value = self.value(id)?;
-                used.extend(variables_in(&value));
-                constants.push((variable, value));
-            }
-        }
-        Some(constants)
+/// Returns the fraction that a literal stands for, unless it is very small or very large.
+fn literal_value(literal: f64) -> Option<Rational> {
+    simple_rational(literal).or_else(|| rounded_fraction(literal))
+}
+
+/// Returns the words for an opaque operation in a message.
+pub(super) fn opaque_text(name: &str) -> String {
+    match name {
+        POWER => "a root or a power".to_owned(),
+        TRUNCATION => "a conversion to an integer".to_owned(),
+        name if name.contains(' ') => name.to_owned(),
+        name => format!("'{name}'"),
     }
 }

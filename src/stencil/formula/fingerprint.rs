@@ -63,6 +63,10 @@ impl Value {
         self.0[0]
     }
 
+    pub(super) fn is_zero(self) -> bool {
+        self.0 == [0; 2]
+    }
+
     fn power(self, exponent: i32) -> Self {
         Value(self.0.map(|base| power(base, exponent)), self.1.powi(exponent))
     }
@@ -144,7 +148,7 @@ impl Formula {
                     let expanded = is_comparing.then(|| self.expanded(name, arguments, &values)).flatten();
                     expanded.unwrap_or_else(|| opaque_value(name, identity, arguments, &values))
                 }
-                Operation::Constant(_, definition) => values[*definition],
+                Operation::Named(_, definition) => values[*definition],
             };
             values.push(Value::number(node.coefficient) * value);
         }

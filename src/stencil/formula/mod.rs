@@ -4,7 +4,8 @@
 //! - *formula*: the right side of an assignment with its scalars, statement functions and small functions inlined. It
 //!   is a list of operations that needs no data flow, so it can be evaluated again with one token changed;
 //! - *element*: one array reference in a formula. The caller knows its offsets;
-//! - *constant*: a name for a number or a sum, which may be read as a symbolic factor or as its definition;
+//! - *part*: a scalar with a known definition, or a sum. It may stay whole as a symbolic factor, or be replaced;
+//! - *reading*: a choice of the parts that are replaced;
 //! - *field*: an array, or one of its components, as a smooth function on the grid;
 //! - *weight* of an element: the derivative of the formula with respect to it, with each field frozen at one value;
 //! - *group*: the parts of an array's weights that have the same symbolic factor.
@@ -18,12 +19,19 @@
 mod changes;
 mod derivatives;
 mod fingerprint;
+mod naming;
+mod structure;
+mod verdict;
 mod weights;
 
 pub use changes::{CoefficientChange, TokenEdit};
-pub use derivatives::Sample;
 pub use fingerprint::text_hash;
-pub use weights::{ArrayWeights, GridRead, MAX_WEIGHT_STEPS, Occurrence, Reading, WrittenGroup};
+pub use naming::NamedWeights;
+pub use structure::{Reading, StatedNames};
+pub use verdict::{Comparison, Disagreement};
+pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Occurrence, Sample, WrittenGroup};
+
+use std::borrow::Cow;
 
 use camfort_math::operator::{Rational, simple_rational};
 use camfort_source::Span;
@@ -52,6 +60,8 @@ pub struct Formula {
 pub struct Node {
     /// The value of a literal, or else 1. A minus sign before the node is included.
     pub coefficient: Rational,
+    /// The magnitude of a literal as it is written, or else 0.
+    pub literal: f64,
     pub operation: Operation,
     /// The source text of the operation, without its sign.
     pub span: Span,
@@ -60,6 +70,8 @@ pub struct Node {
     pub is_integer: bool,
     /// Whether the operation is written in another file. Its span is then that of the function reference.
     pub is_foreign: bool,
+    /// Whether the node is a dummy argument of a set-up routine, and so may stand for any other name.
+    pub is_argument: bool,
     /// A number that distinguishes symbols, or opaque operations, that have the same text but may have different
     /// values: in another scope, after an assignment, or in another iteration. It means nothing outside one formula.
     pub identity: u64,
@@ -67,8 +79,18 @@ pub struct Node {
 
 impl Node {
     pub fn new(operation: Operation, span: Span, is_integer: bool) -> Self {
-        let coefficient = Rational::ONE;
-        Node { coefficient, operation, span, is_term: false, is_integer, is_foreign: false, identity: 0 }
+        let (literal, is_term, is_foreign, is_argument, identity) = Default::default();
+        Node {
+            coefficient: Rational::ONE,
+            literal,
+            operation,
+            span,
+            is_term,
+            is_integer,
+            is_foreign,
+            is_argument,
+            identity,
+        }
     }
 
     /// Creates a number. Unless it is a simple fraction, it is a symbol that stands for its value.
@@ -77,7 +99,7 @@ impl Node {
             Some(fraction) => (fraction, Operation::Number),
             None => (Rational::from(value.signum() as i128), Operation::Symbol(format!("{:?}", value.abs()).into())),
         };
-        Node { coefficient, ..Node::new(operation, span, is_integer) }
+        Node { coefficient, literal: value.abs(), ..Node::new(operation, span, is_integer) }
     }
 
     /// Returns a copy of the node for another formula, given the node that each operand has there.
@@ -89,7 +111,7 @@ impl Node {
             Operation::Sum(terms) => terms.iter_mut().for_each(replace),
             Operation::Product(factors) => factors.iter_mut().map(|(factor, _)| factor).for_each(replace),
             Operation::Opaque(_, arguments) => arguments.iter_mut().for_each(replace),
-            Operation::Constant(_, definition) => replace(definition),
+            Operation::Named(_, definition) => replace(definition),
         }
         node
     }
@@ -108,8 +130,9 @@ pub enum Operation {
     Product(SmallVec<[(NodeId, i32); 2]>),
     /// Any other function of the operands, identified by its lower-case name.
     Opaque(Box<str>, Vec<NodeId>),
-    /// A use of a constant, with its name and its definition. All uses of one constant share that node.
-    Constant(Box<str>, NodeId),
+    /// A use of a scalar or of an element of a table, with its lower-case text and its definition. All uses of one
+    /// value share the node of that definition.
+    Named(Box<str>, NodeId),
 }
 
 /// The name of the opaque operation that takes the value of one of its operands.
@@ -120,6 +143,10 @@ pub(crate) const CONDITIONAL: &str = "a conditional expression";
 pub(crate) const POWER: &str = "**";
 /// The name of the opaque operation that converts its operand to an integer.
 pub(crate) const TRUNCATION: &str = "int";
+/// The text of the symbol that is the variable of any loop.
+pub(crate) const LOOP_VARIABLE: &str = "a loop variable";
+/// The name of the value with which a total starts. An operator inside the loop may or may not include it.
+pub(crate) const START: &str = "the value before the loop";
 /// The maximum number of nodes in a formula.
 pub(crate) const MAX_NODES: usize = 2048;
 
@@ -130,9 +157,22 @@ impl Operation {
             Operation::Sum(terms) => terms.clone(),
             Operation::Product(factors) => factors.iter().map(|&(factor, _)| factor).collect(),
             Operation::Opaque(_, arguments) => SmallVec::from_slice(arguments),
-            Operation::Constant(_, definition) => SmallVec::from_slice(&[*definition]),
+            Operation::Named(_, definition) => SmallVec::from_slice(&[*definition]),
         }
     }
+}
+
+/// Returns the text of a symbol without its subscripts: `grid%dx` for `grid%dx(1)`.
+pub(crate) fn base_name(text: &str) -> Cow<'_, str> {
+    if !text.contains('(') {
+        return text.into();
+    }
+    let mut depth = 0;
+    let is_outside = |&character: &char| {
+        depth += i32::from(character == '(') - i32::from(character == ')');
+        depth == 0 && character != ')'
+    };
+    text.chars().filter(is_outside).collect()
 }
 
 impl Formula {
@@ -146,6 +186,11 @@ impl Formula {
             }
         }
         self.nodes.iter_enumerated().filter(move |(id, _)| is_used[id.index()])
+    }
+
+    /// Prepares the formula for use in another file, where its spans mean nothing.
+    pub(crate) fn mark_as_foreign(&mut self) {
+        self.nodes.iter_mut().for_each(|node| (node.is_foreign, node.span) = (true, Span::default()));
     }
 
     /// Returns the formula with another coefficient in one node.
@@ -169,14 +214,20 @@ pub enum Obstacle {
     IndirectRead(Span),
     #[error("the array is read inside {0}, and so has no weights")]
     Inside(String, Span),
+    #[error("the array is multiplied by a difference of its own elements, and so has no weights")]
+    OwnGradient,
+    #[error(
+        "the array is read in a loop that cannot be unrolled: it needs constant bounds, at most 64 iterations and no branch"
+    )]
+    InnerLoop(Span),
 }
 
 impl Obstacle {
     /// Returns the source text that hides the weights, if there is one.
     pub fn span(&self) -> Option<Span> {
         match *self {
-            Obstacle::IndirectRead(span) | Obstacle::Inside(_, span) => Some(span),
-            Obstacle::NoFormula | Obstacle::TooLarge | Obstacle::DependsOnBuild => None,
+            Obstacle::IndirectRead(span) | Obstacle::Inside(_, span) | Obstacle::InnerLoop(span) => Some(span),
+            Obstacle::NoFormula | Obstacle::TooLarge | Obstacle::DependsOnBuild | Obstacle::OwnGradient => None,
         }
     }
 }

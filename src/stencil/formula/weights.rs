@@ -1,30 +1,39 @@
-//! Groups the weights of one array by their symbolic factors, and compares them with operators.
-//!
-//! A *reading* chooses the constants that stand for their definitions. The others are symbolic factors. A specification
-//! holds if it holds in some reading, because each reading is a true description of the code.
+//! Groups the weights of one array by their symbolic factors.
 
+use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::BitOr;
 
 use camfort_math::Budget;
-use camfort_math::operator::{
-    Mismatch, Monomial, OperatorSum, PartialSums, Point, Polynomial, Rational, Term, WeightGroup, Weights,
-};
-use camfort_source::limits;
-use oxc_index::IndexSlice;
+use camfort_math::operator::{Monomial, NamedFactors, Point, Rational, Variable, WeightGroup, Weights};
+use oxc_index::{IndexSlice, IndexVec, index_vec};
+use smallvec::SmallVec;
 
-use super::derivatives::Derivatives;
-use super::{ElementId, Formula, Obstacle, Sample};
+use super::derivatives::{Derivatives, Factor, Setting};
+use super::fingerprint::Values;
+use super::structure::{StatedNames, Structure};
+use super::{ElementId, Formula, Obstacle, Reading, base_name};
 
-/// The maximum number of constants for which every reading is tried.
-const MAX_CONSTANTS: usize = 8;
-/// The same for constants that stand for sums, which multiply the number of terms.
-const MAX_SUMS: usize = 3;
 /// The maximum number of steps for deriving the weights of one array in all readings, and comparing them.
 pub const MAX_WEIGHT_STEPS: u64 = 10_000_000;
 
-/// A reading: the set of constants that stand for their definitions, as bits of their indices.
-pub type Reading = u64;
+/// The same maximum for an array that has no operator yet. Most have none, so their cost matters more.
+pub const MAX_SEARCH_STEPS: u64 = 100_000;
+
+/// The position of an element in a field.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct Sample {
+    /// The name of the array, as it is spelt in the first reference to the field.
+    pub array: Box<str>,
+    /// A number that identifies the field within one formula.
+    pub field: usize,
+    /// The offsets from any fixed origin of the field. The list is empty if they are unknown.
+    pub offsets: Point,
+    /// For each offset, a number that identifies its origin. Two arrays with the same origin run along each other.
+    pub origins: SmallVec<[u64; 4]>,
+    /// Whether the reference is in an inner loop. It may then be missing from the reads of its array.
+    pub is_in_inner_loop: bool,
+}
 
 /// One read of the array whose weights are wanted.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -48,213 +57,206 @@ pub struct Occurrence {
 #[derive(Clone, Debug)]
 pub struct WrittenGroup {
     pub occurrences: Vec<Occurrence>,
+    pub merged: WeightGroup,
     /// The fields in the symbolic factor.
     pub fields: Vec<usize>,
-    pub merged: WeightGroup,
+    /// Whether the gradient of another array multiplies the weights.
+    pub(super) has_gradient: bool,
+    pub(super) monomial: Monomial,
 }
 
-/// The weights of one array in one formula.
-pub struct ArrayWeights {
-    reads: Vec<GridRead>,
-    derivatives: Derivatives,
+/// The weights of an array in one reading.
+pub(super) struct Groups<'f> {
+    pub groups: Vec<WrittenGroup>,
+    /// The meaning of the variables in the symbolic factors.
+    pub factors: Vec<Factor<'f>>,
+    /// Whether every reference has a weight or is part of a coefficient.
+    pub uses_all_reads: bool,
 }
 
-impl ArrayWeights {
-    /// Computes the weights of an array, given its reads. There is at least one.
+/// One array in one formula, from which its weights in each reading can be derived.
+pub struct ArrayWeights<'f> {
+    pub(super) formula: &'f Formula,
+    pub(super) samples: &'f IndexSlice<ElementId, [Sample]>,
+    pub(super) reads: Vec<GridRead>,
+    pub(super) names: StatedNames<'f>,
+    pub(super) structure: Structure,
+    is_listed: IndexVec<ElementId, bool>,
+    uniform_values: OnceCell<Values>,
+}
+
+impl<'f> ArrayWeights<'f> {
+    /// Prepares the weights of an array, given its reads, of which there is at least one, and the names that an
+    /// operator states.
+    pub fn new(
+        formula: &'f Formula,
+        samples: &'f IndexSlice<ElementId, [Sample]>,
+        reads: Vec<GridRead>,
+        names: StatedNames<'f>,
+    ) -> Self {
+        let mut is_listed = index_vec![false; samples.len()];
+        reads.iter().for_each(|read| is_listed[read.element] = true);
+        let array = &samples[reads[0].element].array;
+        let is_own = |element: ElementId| {
+            is_listed[element]
+                || samples[element].is_in_inner_loop && samples[element].array.eq_ignore_ascii_case(array)
+        };
+        let structure = Structure::new(formula, samples, is_own, &names);
+        ArrayWeights { formula, samples, reads, names, structure, is_listed, uniform_values: OnceCell::new() }
+    }
+
+    /// Returns the array in a formula that differs only in its numbers. The readings keep their meaning.
+    pub fn in_formula<'g>(&self, formula: &'g Formula) -> ArrayWeights<'g>
+    where
+        'f: 'g,
+    {
+        let (reads, names, structure) = (self.reads.clone(), self.names.clone(), self.structure.clone());
+        let (is_listed, uniform_values) = (self.is_listed.clone(), OnceCell::new());
+        ArrayWeights { formula, samples: self.samples, reads, names, structure, is_listed, uniform_values }
+    }
+
+    /// Returns the readings that are tried, with the fewest replaced parts first.
+    pub fn readings(&self) -> Vec<Reading> {
+        self.structure.readings()
+    }
+
+    /// Returns a few readings that differ most, for an analysis that has no operator to look for.
+    pub fn extreme_readings(&self) -> Vec<Reading> {
+        self.structure.extreme_readings()
+    }
+
+    /// Returns the groups in a reading, unless the array has no weights or the budget is exhausted.
+    pub fn groups(&self, reading: Reading, budget: &mut Budget) -> Option<Vec<WrittenGroup>> {
+        Some(self.groups_in(reading, &Setting::default(), budget).ok()?.groups)
+    }
+
+    pub(super) fn is_listed(&self, element: ElementId) -> bool {
+        self.is_listed[element]
+    }
+
+    pub(super) fn is_own_field(&self, field: usize) -> bool {
+        self.reads.iter().any(|read| self.samples[read.element].field == field)
+    }
+
+    /// Returns the value of each node if all fields are uniform.
+    pub(super) fn uniform_values(&self) -> &Values {
+        self.uniform_values.get_or_init(|| self.formula.values(&|element| self.samples[element].field as u64, false))
+    }
+
+    /// Returns the groups in a reading and a setting.
     ///
     /// # Errors
     ///
     /// The reason why the array has no weights.
-    pub fn new(
-        formula: &Formula,
-        samples: &IndexSlice<ElementId, [Sample]>,
-        reads: Vec<GridRead>,
+    pub(super) fn groups_in(
+        &self,
+        reading: Reading,
+        setting: &Setting,
         budget: &mut Budget,
-    ) -> Result<Self, Obstacle> {
-        let is_read = |element| reads.iter().any(|read| read.element == element);
-        let derivatives = Derivatives::new(formula, samples, is_read, budget)?;
-        Ok(ArrayWeights { reads, derivatives })
-    }
-
-    /// Returns the readings that are tried, with the fewest definitions first.
-    pub fn readings(&self) -> Vec<Reading> {
-        let constants = self.derivatives.constants.iter().enumerate();
-        let (sums, numbers): (Vec<_>, Vec<_>) = constants.partition(|(_, (_, value))| value.terms().len() > 1);
-        let mut switches: Vec<u64> = Vec::new();
-        for (constants, limit) in [(&sums, MAX_SUMS), (&numbers, MAX_CONSTANTS - sums.len().min(MAX_SUMS))] {
-            let bits = constants.iter().map(|&(index, _)| 1 << index.min(63));
-            if limits::exceeds!(constants.len(), limit) {
-                switches.push(bits.fold(0, u64::bitor))
-            } else {
-                switches.extend(bits)
-            }
-        }
-        let mut sets = vec![0];
-        for switch in switches {
-            sets.extend(Vec::from_iter(sets.iter().map(|set| set | switch)));
-        }
-        sets.sort_by_key(reading_order);
-        sets
-    }
-
-    /// Returns the groups in a reading, or `None` if they are too large or the budget is exhausted.
-    pub fn groups(&self, reading: Reading, budget: &mut Budget) -> Option<Vec<WrittenGroup>> {
-        let is_defined = |index: usize| reading & (1 << index.min(63)) != 0;
-        let mut by_factor: BTreeMap<(&Point, Monomial), Vec<Occurrence>> = BTreeMap::new();
+    ) -> Result<Groups<'f>, Obstacle> {
+        let Derivatives { by_element, factors, rounding } = Derivatives::new(self, reading, setting, budget)?;
+        let mut by_factor: BTreeMap<(&Point, &Monomial), Vec<Occurrence>> = BTreeMap::new();
         for GridRead { element, offsets, fixed_indices } in &self.reads {
-            let constants = self.derivatives.constants.iter().enumerate().filter(|&(index, _)| is_defined(index));
-            let mut derivative: Polynomial = self.derivatives.by_element.get(element)?.clone();
-            for (_, (variable, value)) in constants {
-                if derivative.terms().iter().any(|(monomial, _)| monomial.exponent(*variable) != 0) {
-                    derivative = derivative.substituted(*variable, value, budget)?;
-                }
-            }
-            budget.spend(derivative.terms().len()).ok()?;
-            for (monomial, weight) in derivative.terms() {
+            for (monomial, weight) in by_element.get(element).into_iter().flatten() {
                 let occurrence = Occurrence { element: *element, offsets: offsets.clone(), weight: *weight };
-                by_factor.entry((fixed_indices, monomial.clone())).or_default().push(occurrence);
+                by_factor.entry((fixed_indices, monomial)).or_default().push(occurrence);
             }
         }
-        budget.spend(by_factor.len().pow(2)).ok()?;
-        // Finite factors come first, so that it is known whether the finite part of a factor with a slope has weights.
-        let mut groups: Vec<((&Point, Monomial), Vec<Occurrence>, Weights)> = Vec::new();
+        budget.spend(self.reads.len() + by_factor.len().pow(2)).map_err(|_| Obstacle::TooLarge)?;
+        let mut sums: BTreeMap<(&Point, &Monomial), (Vec<Occurrence>, Weights)> = BTreeMap::new();
         for (factor, occurrences) in by_factor {
-            let is_finite_part = |((indices, monomial), ..): &((&Point, Monomial), _, _)| {
-                *indices == factor.0 && *monomial == factor.1.finite_part()
+            let weights =
+                Weights::sum(occurrences.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)));
+            let weights = weights.ok_or(Obstacle::TooLarge)?;
+            sums.extend((!weights.is_empty()).then_some((factor, (occurrences, weights))));
+        }
+        // A group with a slope only corrects the group without it, if there is one.
+        let is_slope = |variable: Variable| matches!(factors[variable as usize], Factor::Slope(..));
+        let is_correction = |&(indices, monomial): &(&Point, &Monomial)| {
+            let bases =
+                [monomial.without(|_, _| false), monomial.without(|variable, power| power > 0 && is_slope(variable))];
+            bases.iter().any(|base| base != monomial && sums.contains_key(&(indices, base)))
+        };
+        let leading: Vec<_> = sums.iter().filter(|(factor, _)| !is_correction(factor)).collect();
+        let mut groups: Vec<WrittenGroup> = Vec::with_capacity(leading.len());
+        for ((_, monomial), (occurrences, weights)) in &leading {
+            let merged = WeightGroup {
+                weights: weights.clone(),
+                factor: named_factors(monomial, &factors),
+                is_optional: false,
+                rounding,
             };
-            if factor.1.infinitesimal.is_none() || !groups.iter().any(is_finite_part) {
-                let weights =
-                    Weights::sum(occurrences.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)))?;
-                groups.extend((!weights.is_empty()).then_some((factor, occurrences, weights)));
+            groups.push(self.written_group(monomial, &factors, occurrences.clone(), merged)?);
+        }
+        for (index, ((indices, _), _)) in leading.iter().enumerate() {
+            let is_extended = |(other, base): (usize, &WrittenGroup)| {
+                // In `(y - x(i))/(x(i+1) - x(i))`, the grid's origin would decide which term is the base.
+                !base.monomial.variables().any(is_slope)
+                    && other != index
+                    && leading[other].0.0 == *indices
+                    && self.extends(&groups[index], base)
+            };
+            groups[index].merged.is_optional = groups.iter().enumerate().any(is_extended);
+        }
+        let weighted = sums.values().flat_map(|(occurrences, _)| occurrences).map(|occurrence| occurrence.element);
+        let uses_all_reads = BTreeSet::from_iter(weighted).len() == by_element.len();
+        Ok(Groups { groups, factors, uses_all_reads })
+    }
+
+    fn written_group(
+        &self,
+        monomial: &Monomial,
+        factors: &[Factor<'_>],
+        occurrences: Vec<Occurrence>,
+        merged: WeightGroup,
+    ) -> Result<WrittenGroup, Obstacle> {
+        let (mut fields, mut has_gradient) = (Vec::new(), false);
+        for variable in monomial.variables().chain(monomial.infinitesimal) {
+            match factors[variable as usize] {
+                Factor::Slope(field, _) if self.is_own_field(field) => return Err(Obstacle::OwnGradient),
+                Factor::Slope(..) => has_gradient |= monomial.exponent(variable) >= 0,
+                Factor::Field(field, _) => fields.push(field),
+                Factor::Symbol(..)
+                | Factor::Argument(..)
+                | Factor::Literal(_)
+                | Factor::Rounded(..)
+                | Factor::Opaque(..)
+                | Factor::Named(..)
+                | Factor::WholeSum(..)
+                | Factor::Sum(_) => {}
             }
         }
-        let written_group = |(factor, occurrences, weights): &((&Point, Monomial), Vec<Occurrence>, Weights)| {
-            let is_optional = groups.iter().any(|(other, _, other_weights)| {
-                other != factor
-                    && other.0 == factor.0
-                    && self.extends(&factor.1, &other.1)
-                    && weights.ratio_to(other_weights).is_some()
-            });
-            let fields =
-                factor.1.variables().filter_map(|variable| self.derivatives.fields.get(&variable).copied()).collect();
-            let names =
-                factor.1.variables().filter_map(|variable| self.derivatives.names.get(&variable).cloned()).collect();
-            let merged = WeightGroup { weights: weights.clone(), names, is_optional };
-            WrittenGroup { occurrences: occurrences.clone(), fields, merged }
-        };
-        Some(groups.iter().map(written_group).collect())
+        Ok(WrittenGroup { occurrences, merged, fields, has_gradient, monomial: monomial.clone() })
     }
 
-    /// Returns whether a symbolic factor only extends `base`, as `θ` extends 1 in `1 - θ`. In the fraction
-    /// `(x - z(k))/(z(k+1) - z(k))`, the term in `x` is the base, although `z` cancels in the other one.
-    fn extends(&self, factor: &Monomial, base: &Monomial) -> bool {
-        let Derivatives { fields, slopes, .. } = &self.derivatives;
-        let has_cancelled = |short: &Monomial, long: &Monomial| {
-            let divisors = long.variables().filter(|&variable| long.exponent(variable) < short.exponent(variable));
-            let mut divisors = divisors.filter_map(|variable| fields.get(&variable));
-            divisors.any(|field| {
-                short.variables().any(|slope| slopes.get(&slope) == Some(field) && short.exponent(slope) < 0)
-            })
-        };
-        base.divides(factor) && !has_cancelled(base, factor) || factor.divides(base) && has_cancelled(factor, base)
+    /// Returns whether a group only extends the symbolic factor of `base`, as `θ*L` extends `L` in `L - θ*L`.
+    fn extends(&self, group: &WrittenGroup, base: &WrittenGroup) -> bool {
+        base.monomial.divides(&group.monomial)
+            && self.names.factors.iter().all(|name| group.merged.factor.power(name) == base.merged.factor.power(name))
+            && group.merged.weights.ratio_to(&base.merged.weights).is_some()
     }
+}
 
-    /// Returns the operator that describes the weights, if each group has a name and each reference has a weight, so
-    /// that a slip in any subscript changes the operator. A reading in which all factors are 1 or -1 is preferred,
-    /// unless the constants multiply different derivatives, as a Courant number does. Otherwise the one with the fewest
-    /// terms is.
-    pub fn operator(&self) -> Option<OperatorSum> {
-        // The other half is left for the comparison that verifies the operator.
-        let (mut sums, mut budget) = (Vec::new(), Budget::new(MAX_WEIGHT_STEPS / 2));
-        let readings = self.readings().into_iter().take_while(|_| self.derivatives.has_sum);
-        for (index, groups) in readings.filter_map(|reading| self.groups(reading, &mut budget)).enumerate() {
-            let weighted: BTreeSet<ElementId> =
-                groups.iter().flat_map(|group| &group.occurrences).map(|occurrence| occurrence.element).collect();
-            let group_count = groups.len();
-            let Some(sum) = OperatorSum::from_groups(&merged(groups)).filter(|_| weighted.len() == self.reads.len())
-            else {
-                continue;
-            };
-            let derivative = |term: &Term| term.operators.iter().map(|operator| operator.derivative).sum::<u32>();
-            let has_parameter = sum.terms.len() == group_count
-                && sum.terms.iter().any(|term| derivative(term) != derivative(&sum.terms[0]));
-            let has_unit_factors =
-                sum.terms.iter().all(|term| term.factor == Rational::ONE || term.factor == -Rational::ONE);
-            if has_unit_factors || has_parameter && index == 0 {
-                return Some(sum);
+impl<'f> Factor<'f> {
+    /// Returns the name of the factor, or a text for messages that is not a name. A slope has neither.
+    pub(super) fn text(&self) -> Option<Cow<'f, str>> {
+        match *self {
+            Factor::Symbol(text, _) | Factor::Argument(text, _) | Factor::Named(text, _) => Some(base_name(text)),
+            Factor::Literal(text) | Factor::Field(_, text) => Some(text.into()),
+            Factor::Opaque(name, _)
+                if name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_%".contains(&byte)) =>
+            {
+                Some(name.into())
             }
-            sums.push(sum);
+            Factor::Opaque(..) | Factor::WholeSum(..) | Factor::Sum(_) => Some("(…)".into()),
+            Factor::Rounded(text, _) => text.map(Cow::from),
+            Factor::Slope(..) => None,
         }
-        sums.into_iter().min_by_key(|sum| sum.terms.len())
-    }
-
-    /// Prepares an operator for comparisons with these weights.
-    ///
-    /// # Errors
-    ///
-    /// If the operator is too large, or the budget is exhausted.
-    pub fn partial_sums<'o>(&self, sum: &'o OperatorSum, budget: &mut Budget) -> Result<PartialSums<'o>, Obstacle> {
-        sum.partial_sums(self.reads[0].offsets.len(), budget).map_err(|_| Obstacle::TooLarge)
-    }
-
-    /// Compares the weights with an operator. Returns `None` if they agree in one of the given readings, and otherwise
-    /// the difference in the reading that comes closest.
-    ///
-    /// # Errors
-    ///
-    /// If a number gets too large, or the budget is exhausted.
-    pub fn mismatch(
-        &self,
-        operator: &PartialSums<'_>,
-        readings: &[Reading],
-        budget: &mut Budget,
-    ) -> Result<Option<Mismatch>, Obstacle> {
-        let mut mismatches = Vec::new();
-        for &reading in readings {
-            let Some(groups) = self.groups(reading, budget) else { continue };
-            let Some(mismatch) = self.compare(operator, groups, budget)? else { return Ok(None) };
-            mismatches.push(mismatch);
-        }
-        // The weights may agree in a reading that was not reached.
-        let closest = mismatches.into_iter().rev().min_by_key(distance).filter(|_| !budget.is_exhausted());
-        closest.map(Some).ok_or(Obstacle::TooLarge)
-    }
-
-    /// Returns at most `count` readings in which the weights come closest to an operator, in the usual order.
-    pub fn closest_readings(&self, operator: &PartialSums<'_>, count: usize, budget: &mut Budget) -> Vec<Reading> {
-        let mut readings = self.readings();
-        readings.reverse();
-        readings.sort_by_cached_key(|&reading| match self.mismatch(operator, &[reading], budget) {
-            Ok(mismatch) => mismatch.as_ref().map_or((0, 0), distance),
-            Err(_) => (usize::MAX, usize::MAX),
-        });
-        readings.truncate(count);
-        readings.sort_by_key(reading_order);
-        readings
-    }
-
-    fn compare(
-        &self,
-        operator: &PartialSums<'_>,
-        groups: Vec<WrittenGroup>,
-        budget: &mut Budget,
-    ) -> Result<Option<Mismatch>, Obstacle> {
-        let is_read = |point: &Point| self.reads.iter().any(|read| read.offsets == *point);
-        operator.mismatch(&merged(groups), is_read, budget).map_err(|_| Obstacle::TooLarge)
     }
 }
 
-/// Returns the key that sorts the readings with the fewest definitions first.
-fn reading_order(reading: &Reading) -> (u32, Reading) {
-    (reading.count_ones(), *reading)
-}
-
-/// Returns the size of a mismatch: the number of unmatched groups, and then the number of wrong weights.
-fn distance(mismatch: &Mismatch) -> (usize, usize) {
-    let difference = mismatch.actual.minus(&mismatch.specified);
-    (mismatch.groups.len(), difference.map_or(usize::MAX, |difference| difference.len()))
-}
-
-fn merged(groups: Vec<WrittenGroup>) -> Vec<WeightGroup> {
-    groups.into_iter().map(|group| group.merged).collect()
+fn named_factors(monomial: &Monomial, factors: &[Factor<'_>]) -> NamedFactors {
+    let text = |variable: Variable| Some((factors[variable as usize].text()?, monomial.exponent(variable)));
+    let texts: SmallVec<[_; 6]> = monomial.variables().filter_map(text).collect();
+    texts.iter().map(|(text, power)| (&**text, *power)).collect()
 }

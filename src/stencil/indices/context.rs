@@ -94,6 +94,13 @@ impl<'t> ValueContext<'t> {
         own_loop == root_loop || loops.self_and_ancestors(root_loop).any(|id| Some(id) == own_loop)
     }
 
+    /// Returns whether a statement is in a loop inside the innermost loop of a root, or in any loop if the root is in
+    /// none.
+    pub fn is_in_inner_loop_of(&self, root: FlowPosition, position: FlowPosition) -> bool {
+        let root_loop = self.flow.loops.innermost(root);
+        self.flow.loops.innermost(position) != root_loop && self.common_loop(root, position) == root_loop
+    }
+
     /// Returns the innermost loop around both positions.
     pub fn common_loop(&self, left: FlowPosition, right: FlowPosition) -> Option<LoopId> {
         self.flow.loops.common_ancestor(self.flow.loops.innermost(left), self.flow.loops.innermost(right))

@@ -76,8 +76,17 @@ impl<'a, 't> Evaluator<'a, 't> {
         sum
     }
 
-    fn integer_constant(&self, expression: &Expression) -> Option<i64> {
-        if self.values.is_comparing { integer_literal(expression) } else { self.context.integer_constant(expression) }
+    /// Returns the value of an integer expression that is constant, given the bindings.
+    pub fn integer_constant(&self, expression: &Expression) -> Option<i64> {
+        let ExpressionContext { tree, resolved, statement } = self.context;
+        match self.bindings {
+            _ if self.values.is_comparing => integer_literal(expression),
+            None => self.context.integer_constant(expression),
+            Some(bindings) => resolved.integer_value(tree, statement, expression, &|name| {
+                let [value] = &bindings.get(&resolved.symbol_at(statement, name)?)?[..] else { return None };
+                value.form.as_constant()
+            }),
+        }
     }
 
     /// Returns the value of a constant expression, or of a scalar that has the same value on all paths.

@@ -65,7 +65,7 @@ impl ValueContext<'_> {
     }
 
     /// Returns the expressions for the first value and the limit of a loop's variable.
-    fn loop_control(&self, id: LoopId, symbol: SymbolId) -> Option<(&Expression, &Expression)> {
+    pub fn loop_control(&self, id: LoopId, symbol: SymbolId) -> Option<(&Expression, &Expression)> {
         let flow_loop = &self.flow.loops.loops[id];
         let controls = self.tree.statements[flow_loop.header].kind.loop_controls();
         let index = flow_loop.variables.iter().position(|variable| variable.symbol == symbol)?;

@@ -15,9 +15,9 @@ use rustc_hash::FxHashMap;
 
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
 use super::outcome::InferOutcome;
-use super::{CommentStyle, Inference, InferenceFilter, branches};
+use super::{Annotation, CommentStyle, Inference, InferenceFilter, branches};
 use crate::builds::Combinations;
-use crate::check::{CheckedFile, Require, SlipSearch, Verdict};
+use crate::check::{CheckedFile, SlipSearch, Verdict};
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
 
@@ -27,12 +27,10 @@ pub struct InferOptions {
     pub stencils: StencilOptions,
     /// The filter that restricts inference to a procedure, a range of lines or an array.
     pub filter: InferenceFilter,
-    /// Whether to annotate only the statements that read a neighbour, as the command does without `--all`.
-    pub neighbours_only: bool,
     /// Whether the arrays of evidently pointwise statements may be missing from the result, unless they are annotated.
     /// This saves time if the result is not listed.
     pub omits_pointwise: bool,
-    /// The arrays to annotate in spite of `neighbours_only`.
+    /// The arrays to annotate whatever the level is.
     pub requested_arrays: RequestedArrays,
 }
 
@@ -69,7 +67,8 @@ impl Analysis for Infer {
     type Outcome = InferOutcome;
 
     fn new(mut options: InferOptions) -> Self {
-        options.omits_pointwise &= options.neighbours_only && options.requested_arrays.is_empty();
+        options.omits_pointwise &=
+            options.stencils.annotation != Annotation::All && options.requested_arrays.is_empty();
         let (inclusions, early_results, annotated_units) = Default::default();
         Infer { stencils: Stencils::new(options.stencils.clone()), options, inclusions, early_results, annotated_units }
     }
@@ -122,18 +121,14 @@ impl Infer {
         let is_wanted = |unit: &str| wanted_units.as_ref().is_none_or(|units| units.contains(unit));
         let analyse = |depth| {
             let file = self.stencils.analyse_units(view, context, depth, &is_wanted);
-            (self.stencils.check(&file, context, Require::Nothing, SlipSearch::Unspecified, None), file)
+            (self.stencils.check(&file, context, None, SlipSearch::Unspecified, None), file)
         };
         // The explanation of a failure draws on all computations.
         let quick_result = self.options.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
-        let inference = if self.options.neighbours_only {
-            self.selected(view, file.inference, &checked_file)
-        } else {
-            file.inference.roots()
-        };
+        let inference = self.selected(view, file.inference, &checked_file);
         if view.configuration().is_primary() {
             self.annotated_units.get_or_compute(view.path(), |_| Some(annotated_units(&inference)));
         }
@@ -151,7 +146,7 @@ impl Infer {
         Some(units)
     }
 
-    /// Returns the specifications of the statements that read a neighbour, and of the requested arrays.
+    /// Returns the specifications that the level selects, and those of the requested arrays.
     fn selected(&self, view: &FileView<'_>, inference: Inference, checked_file: &CheckedFile) -> Inference {
         let (tree, texts, requested_arrays) = (view.tree(), view.texts(), &self.options.requested_arrays);
         let requests = |path: &Path| requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
@@ -162,7 +157,7 @@ impl Infer {
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
             arrays.is_some_and(|arrays| arrays.contains(&(texts.locate(span).1.line, name.to_owned())))
         };
-        inference.selected_with(&checked_file.covered, is_requested)
+        inference.selected(self.options.stencils.annotation, &checked_file.covered, is_requested)
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor

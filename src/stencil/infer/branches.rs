@@ -147,7 +147,14 @@ fn withdraw_disputed(
                     .windows(2)
                     .any(|pair| pair[0].zip(pair[1]).map_or(pair[0] != pair[1], |(left, right)| part(left, right)))
             };
-            computation.use_regions(|name| differ_in(name, |left, right| left.operators != right.operators));
+            let weights_differ = |left: &ArrayProposal, right: &ArrayProposal| {
+                left.operators
+                    .iter()
+                    .map(OperatorSum::without_names)
+                    .ne(right.operators.iter().map(OperatorSum::without_names))
+            };
+            computation.use_regions(|name| differ_in(name, weights_differ));
+            computation.omit_factors(|name| differ_in(name, |left, right| left.operators != right.operators));
             let regions_differ = |left: &ArrayProposal, right: &ArrayProposal| left.regions != right.regions;
             computation
                 .withdraw(Reason::ConfigurationsDiffer, |name| is_all_disputed || differ_in(name, regions_differ));

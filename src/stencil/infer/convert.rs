@@ -22,6 +22,7 @@ use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray, specifiable_offsets,
     to_paper_model,
 };
+use crate::formula::NamedWeights;
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Specification, union_to_region, union_to_short_region};
 
@@ -160,12 +161,23 @@ fn array_lines(
     if let [line] = &mut lines[..]
         && line.approximation == Approximation::Exact
         && !(language.paper || language.fixed && line.has_fixed_index())
-        && let Some(sum) = operator_of(computation, index, access)
+        && let Some(name) = operator_of(computation, index, access)
     {
-        let (text, regions) = (format!("{} {sum} :: {}", line.kind, access.spelling), vec![line.clone()]);
-        (line.text, line.operator) = (text, Some(InferredOperator { sum, regions }));
+        *line = with_operator(line.clone(), name);
     }
     lines
+}
+
+/// Returns the specification that states an operator in place of the region of one array.
+pub(super) fn with_operator(region: InferredSpecification, name: NamedWeights) -> InferredSpecification {
+    let NamedWeights { sum, may_mislead } = name;
+    let misleading_for = if may_mislead { region.variables.clone() } else { Vec::new() };
+    let text = format!("{} {sum} :: {}", region.kind, region.variables[0]);
+    InferredSpecification {
+        text,
+        operator: Some(InferredOperator { sum, regions: vec![region.clone()], misleading_for }),
+        ..region
+    }
 }
 
 /// Merges the specifications that differ only in their arrays, and sorts the result.
@@ -175,6 +187,7 @@ pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<Inferre
         let is_same = next.head() == first.head();
         if let (true, Some(operator), Some(next_operator)) = (is_same, &mut first.operator, &mut next.operator) {
             operator.regions.append(&mut next_operator.regions);
+            operator.misleading_for.append(&mut next_operator.misleading_for);
         }
         for name in next.variables.extract_if(.., |_| is_same) {
             let region = next.other_regions.get(&name).unwrap_or(&next.region);
@@ -214,6 +227,8 @@ fn infer_computation(
         kind: computation.left.kind,
         reads_neighbour: computation.reads_neighbour,
         is_skipped: false,
+        has_no_scheme: false,
+        without_region: BTreeSet::new(),
         is_pointwise: computation.is_pointwise,
         specifications: Vec::new(),
         unspecified: Vec::new(),
@@ -253,7 +268,6 @@ fn infer_computation(
             lines.extend(array_lines(computation, index, access, &drafts, language));
         }
     }
-    lines.retain(|line| !(options.nontrivial && line.is_trivial()));
     inferred.specifications = merged_lines(lines);
     inferred
 }

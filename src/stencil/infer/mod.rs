@@ -27,14 +27,16 @@ pub use operator::operator_of;
 pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_included_or_expanded};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
+pub use selection::Annotation;
 
 pub use super::computations::Reason;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
 use super::spec::is_plain_pointed;
 pub use super::spec::{Approximation, ComputationKind};
+use crate::formula::NamedWeights;
 use camfort_math::operator::{OperatorSum, Weights};
 use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
 use camfort_source::Span;
@@ -70,6 +72,8 @@ pub struct InferredComputation {
     /// Whether the specifications were omitted because the computation reads no neighbour, apart from those that
     /// are specified at its parts.
     pub is_skipped: bool,
+    /// Whether the computation reads a neighbour, but its specifications were omitted because none is a scheme.
+    pub has_no_scheme: bool,
     /// Whether the computation is left alone because it evidently reads no neighbour, whatever `--all` would infer.
     pub is_pointwise: bool,
     /// The specifications, in the order of insertion.
@@ -85,6 +89,8 @@ pub struct InferredComputation {
     pub reads: Vec<ListedRead>,
     /// The statements that read each array.
     sources: Vec<ArraySource>,
+    /// The lower-case names of the arrays whose operator is worth a comment, but whose region is not.
+    without_region: BTreeSet<String>,
 }
 
 impl InferredComputation {
@@ -94,18 +100,37 @@ impl InferredComputation {
 
     /// Replaces the operators of some arrays with their regions.
     fn use_regions(&mut self, is_selected: impl Fn(&str) -> bool) {
-        let mut lines = std::mem::take(&mut self.specifications);
-        let mut regions = Vec::new();
+        let without_region = self.without_region.clone();
+        self.replace_operators(is_selected, |region, _| {
+            Some(region).filter(|region| !without_region.contains(&region.variables[0].to_ascii_lowercase()))
+        });
+    }
+
+    /// Removes the named factors from the operators of some arrays.
+    fn omit_factors(&mut self, is_selected: impl Fn(&str) -> bool) {
+        self.replace_operators(is_selected, |region, sum| {
+            Some(convert::with_operator(region, NamedWeights { sum: sum.without_names(), may_mislead: false }))
+        });
+    }
+
+    /// Replaces the operator of each selected array with the line that `replace` makes of its region and operator.
+    fn replace_operators(
+        &mut self,
+        is_selected: impl Fn(&str) -> bool,
+        replace: impl Fn(InferredSpecification, &OperatorSum) -> Option<InferredSpecification>,
+    ) {
+        let (mut lines, mut replacements) = (std::mem::take(&mut self.specifications), Vec::new());
         for line in &mut lines {
-            let Some(operator) = &mut line.operator else { continue };
-            regions.extend(operator.regions.extract_if(.., |region| {
+            let Some(InferredOperator { sum, regions, .. }) = &mut line.operator else { continue };
+            let selected = regions.extract_if(.., |region| {
                 line.variables.contains(&region.variables[0]) && is_selected(&region.variables[0])
-            }));
+            });
+            replacements.extend(selected.filter_map(|region| replace(region, sum)));
             line.variables.retain(|name| !is_selected(name));
             line.other_regions.retain(|name, _| !is_selected(name));
         }
         lines.retain(|line| !line.variables.is_empty());
-        lines.append(&mut regions);
+        lines.append(&mut replacements);
         self.specifications = convert::merged_lines(lines);
     }
 
@@ -180,6 +205,8 @@ pub struct InferredOperator {
     /// The specification with a region for each array. It is written if the preprocessor configurations agree only on
     /// that region.
     regions: Vec<InferredSpecification>,
+    /// The arrays for which a number in the operator [may mislead](NamedWeights::may_mislead).
+    misleading_for: Vec<String>,
 }
 
 impl InferredSpecification {

@@ -5,19 +5,19 @@
 use std::borrow::Cow;
 
 use camfort_math::Budget;
-use camfort_math::operator::OperatorSum;
+use camfort_math::operator::Term;
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 
 use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead};
-use crate::formula::MAX_WEIGHT_STEPS;
+use crate::formula::{NamedWeights, StatedNames};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
-/// The length up to which an operator is written, even if the region is shorter.
+/// The length, without named factors, up to which an operator is written, even if the region is shorter.
 const MAX_LENGTH: usize = 100;
 
 /// Returns the operator of the array at a position in a computation, if it has one. `access` is the description from
 /// which its region is inferred.
-pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess) -> Option<OperatorSum> {
+pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess) -> Option<NamedWeights> {
     let formula = computation.formula_for(index).ok()?;
     let rank = access.default_dimensions.len();
     if access.reads.iter().all(|read| read.offsets == access.reads[0].offsets)
@@ -26,7 +26,15 @@ pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess
         return None;
     }
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
-    let mut sum = formula.weights(measured, &mut Budget::new(MAX_WEIGHT_STEPS)).ok()?.operator()?;
+    let NamedWeights { mut sum, may_mislead } = formula.weights(measured, StatedNames::default()).ok()?.operator()?;
+    // In `a(i) = a(i) + a(i-1)`, the neighbour is a running total and not a value of the same field.
+    let is_total = |term: &Term| term.derivative() == 0 && !term.operators.is_empty() && term.factor.numer().abs() > 1;
+    if computation.left.array.as_ref() == Some(&access.array) && sum.terms.iter().any(is_total) {
+        return None;
+    }
+    for term in &mut sum.terms {
+        term.names = term.names.powers().map(|(name, power)| (formula.spelling_of(name), power)).collect();
+    }
     for operator in sum.terms.iter_mut().flat_map(|term| &mut term.operators) {
         let codes = |access: &ArrayAccess| {
             Offsets::from_iter(access.reads.iter().map(|read| read.offsets[operator.dimension - 1]))
@@ -40,7 +48,9 @@ pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess
     let environment = RegionEnvironment { default_dimensions, pointed, ..RegionEnvironment::EMPTY };
     let points = denote(&region, rank, &environment, &mut Budget::new(MAX_EXPANSION_STEPS)).ok()?.union;
     let is_allowed = |offsets: &Offsets| points.contains(&Vec::from_iter(offsets.iter().flatten().copied()));
-    (measured.reads.iter().all(|read| is_allowed(&read.offsets)) && sum.to_string().len() <= MAX_LENGTH).then_some(sum)
+    let is_short = sum.without_names().to_string().len() <= MAX_LENGTH;
+    (is_short && measured.reads.iter().all(|read| is_allowed(&read.offsets)))
+        .then_some(NamedWeights { sum, may_mislead })
 }
 
 /// Returns the meaning of `pointed` without arguments for each dimension of the array at a position in a computation,

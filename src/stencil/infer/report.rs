@@ -49,7 +49,9 @@ impl ListedComputation<'_> {
     /// Explains why a statement without comments gets none, if `--all` would annotate it.
     fn omission_reason(&self) -> Option<&'static str> {
         let text = "left alone: no read is known to have an offset (--all annotates the statement)";
-        (self.computation.is_skipped && self.covered.is_none()).then_some(text)
+        let no_scheme = "left alone: no array forms a scheme (--annotate neighbours annotates the statement)";
+        let InferredComputation { is_skipped, has_no_scheme, .. } = *self.computation;
+        is_skipped.then_some(text).or(has_no_scheme.then_some(no_scheme)).filter(|_| self.covered.is_none())
     }
 
     fn is_covered(&self, variable: &str) -> bool {
@@ -278,8 +280,10 @@ struct SpecificationRecord<'i> {
 #[derive(Serialize, Debug)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "TermRecord"))]
 struct TermRecord {
-    /// The term with its factor, such as `-1/2*diff(dim=1)`.
+    /// The term with its factor, such as `-1/2*diff(dim=1)/dx`.
     text: String,
+    /// The power of each named factor, such as -1 for `dx`. The weights do not include these factors.
+    factors: BTreeMap<String, i32>,
     /// The offsets that have a weight, with one number for each dimension.
     offsets: Vec<Vec<i64>>,
     /// The weight of each of these offsets as an exact fraction, such as `-2/3`.
@@ -290,7 +294,8 @@ impl TermRecord {
     fn new(term: &Term, rank: usize) -> Self {
         let weights = term.weights(rank).unwrap_or_default();
         let (offsets, weights) = weights.entries().map(|(point, weight)| (point.to_vec(), weight.to_string())).unzip();
-        TermRecord { text: OperatorSum { terms: vec![term.clone()] }.to_string(), offsets, weights }
+        let factors = term.names.powers().map(|(name, power)| (name.to_owned(), power)).collect();
+        TermRecord { text: OperatorSum { terms: vec![term.clone()] }.to_string(), factors, offsets, weights }
     }
 }
 

@@ -1,7 +1,7 @@
-//! Selects the specifications that `infer` writes without `--all`.
+//! Selects the specifications that `infer` writes at each [`Annotation`] level.
 //!
-//! A statement is annotated if it reads a neighbour. Its comment must be understandable from the code next to it, so it
-//! omits a *distant* array, which reaches the statement only through scalars that are assigned far away:
+//! A comment must be understandable from the code next to it. So below the level `All`, it omits a *distant* array,
+//! which reaches the statement only through scalars that are assigned far away:
 //!
 //! - If the distant array is read at no neighbour, it gets no specification.
 //! - Otherwise the assignments to those scalars, the *parts*, are annotated instead. The array stays in the comment
@@ -12,7 +12,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_syntax::StatementId;
 
 use super::{CoveredArrays, Inference, InferredComputation, InferredSpecification};
-use crate::computations::ArrayAccess;
+use crate::computations::{ArrayAccess, specifiable_offsets};
+
+/// The fewest elements of an array that are a scheme although their weights have no name.
+const MIN_SCHEME_ELEMENTS: usize = 3;
+
+/// The arrays that get a specification.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Annotation {
+    /// An array of which an assignment combines two elements with an operator, or three or more in any way.
+    Schemes,
+    /// Every array of a statement that reads a neighbour.
+    Neighbours,
+    /// Every array of an array computation.
+    All,
+}
 
 /// The statements in which a computation reads one array.
 #[derive(Clone, Debug)]
@@ -22,6 +36,8 @@ pub(super) struct ArraySource {
     statements: BTreeSet<StatementId>,
     is_distant: bool,
     reads_neighbour: bool,
+    /// Whether the array is read at enough offsets for its region to be a scheme.
+    has_many_offsets: bool,
 }
 
 impl ArraySource {
@@ -31,31 +47,37 @@ impl ArraySource {
             statements: access.reads.iter().map(|read| read.statement).collect(),
             is_distant: access.is_distant_from(statement),
             reads_neighbour: access.reads_neighbour(),
+            has_many_offsets: access.reads.len() >= MIN_SCHEME_ELEMENTS
+                && BTreeSet::from_iter(specifiable_offsets(&access.reads, |_| false)).len() >= MIN_SCHEME_ELEMENTS,
         }
     }
 }
 
 impl Inference {
-    /// Returns the computations that `infer --all` annotates. It leaves none alone for being pointwise.
-    pub(crate) fn roots(mut self) -> Self {
-        self.computations.retain(|computation| computation.is_root);
-        self.computations.iter_mut().for_each(|computation| computation.is_pointwise = false);
-        self
-    }
-
-    /// Returns the computations with the specifications that `infer` writes by default. An array that already has a
-    /// specification at its root needs none at the parts.
-    pub(crate) fn selected(self, covered_arrays: &CoveredArrays) -> Self {
-        self.selected_with(covered_arrays, |_, _| false)
-    }
-
-    /// Like [`Inference::selected`], but keeps the specifications for which `is_requested` accepts the statement below
-    /// them and the lower-case name of the array.
-    pub(super) fn selected_with(
+    /// Returns the computations with the specifications that `infer` writes at a level. It also keeps those for which
+    /// `is_requested` accepts the statement below them and the lower-case name of the array.
+    pub(crate) fn selected(
         mut self,
+        level: Annotation,
         covered_arrays: &CoveredArrays,
         is_requested: impl Fn(StatementId, &str) -> bool,
     ) -> Self {
+        if level == Annotation::All {
+            self.computations.retain(|computation| computation.is_root);
+            self.computations.iter_mut().for_each(|computation| computation.is_pointwise = false);
+            return self;
+        }
+        self.retain_neighbours(covered_arrays, &is_requested);
+        for computation in self.computations.iter_mut().filter(|_| level == Annotation::Schemes) {
+            let statement = computation.insertion_statement;
+            computation.retain_schemes(|name| is_requested(statement, name));
+        }
+        self
+    }
+
+    /// Keeps the specifications of the statements that read a neighbour. An array that already has a specification at
+    /// its root needs none at the parts.
+    fn retain_neighbours(&mut self, covered_arrays: &CoveredArrays, is_requested: impl Fn(StatementId, &str) -> bool) {
         let mut parts = BTreeMap::new();
         for part in self.computations.iter_mut().filter(|computation| !computation.is_root) {
             let statement = part.statement;
@@ -68,7 +90,7 @@ impl Inference {
             let (statement, with_operator) =
                 (root.insertion_statement, root.names_with(|line| line.operator.is_some()));
             let is_requested = |name: &str| is_requested(statement, &name.to_ascii_lowercase());
-            root.retain_arrays(|ArraySource { name, statements, is_distant, reads_neighbour }| {
+            root.retain_arrays(|ArraySource { name, statements, is_distant, reads_neighbour, .. }| {
                 let key = name.to_ascii_lowercase();
                 if !is_distant || is_requested(name) || covered_names.is_some_and(|names| names.contains(&key)) {
                     return true;
@@ -96,11 +118,32 @@ impl Inference {
             }
             computation.is_root || names.is_some()
         });
-        self
     }
 }
 
 impl InferredComputation {
+    /// Keeps the specifications of the arrays that form a scheme, and of the requested ones.
+    fn retain_schemes(&mut self, is_requested: impl Fn(&str) -> bool) {
+        let operators = self.specifications.iter().flat_map(|line| &line.operator);
+        let misleading = BTreeSet::from_iter(operators.flat_map(|operator| operator.misleading_for.clone()));
+        self.use_regions(|name| misleading.contains(name) && !is_requested(&name.to_ascii_lowercase()));
+        let (with_operator, had_specifications) =
+            (self.names_with(|line| line.operator.is_some()), !self.specifications.is_empty());
+        let mut removed = self.names_with(|_| true);
+        for ArraySource { name, has_many_offsets, .. } in &self.sources {
+            let name = name.to_ascii_lowercase();
+            if is_requested(&name) || self.is_assignment && *has_many_offsets {
+                removed.remove(&name);
+            } else if with_operator.contains(&name) && removed.remove(&name) {
+                self.without_region.insert(name);
+            }
+        }
+        let is_removed = |name: &str| removed.contains(&name.to_ascii_lowercase());
+        self.remove_specifications(is_removed);
+        self.boundary_subscripts.retain(|subscript| !is_removed(&subscript.variable));
+        self.has_no_scheme = had_specifications && self.specifications.is_empty();
+    }
+
     /// Returns the lower-case names of the arrays in the specifications that `is_wanted` accepts.
     fn names_with(&self, is_wanted: fn(&&InferredSpecification) -> bool) -> BTreeSet<String> {
         self.specifications

@@ -260,9 +260,10 @@ pub static NOT_CHECKED: Rule = Rule {
     explanation: "\
 **What it does.** Reports a specification that depends on something unknown: a module or include file that was not
 found, a name without a declaration, a macro that the build chooses, a `!$` line, a scalar that carries an element from
-an unknown earlier iteration, or a section whose length seems to differ from that of the left side.
+an unknown earlier iteration, or a section whose length seems to differ from that of the left side. It also reports
+an operator whose weights are unknown, for example because they are arguments.
 
-**Why it matters.** The specification is neither verified nor refuted.
+**Why it matters.** The specification is neither verified nor refuted. `infer --update` leaves such an operator alone.
 
 **Options.** Add the missing module's file to the command line, or run inside its project. Modules are searched for
 below the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.",
@@ -314,8 +315,8 @@ writes the missing specifications.
 
 **Why it matters.** Without a specification, a later mistake in the subscripts goes unnoticed.
 
-**Options.** This rule is off by default. `--require all` reports every such array as an error. `--require
-nontrivial` reports only arrays whose specification would say more than `pointed`.",
+**Options.** This rule is off by default. `--require LEVEL` reports the arrays that `infer --annotate LEVEL` would
+annotate, as errors. The levels are `schemes`, which is the default, `neighbours` and `all`.",
     bad_example: Example::File(PLAIN_LOOP),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Insert the inferred specification"),

@@ -36,8 +36,9 @@ pub static WEIGHTS_DIFFER: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports an array whose weights differ from those of the operator in its specification, such as
-`diff(dim=1, order=4)`. The finding shows both sets of weights and what the code computes instead. If one sign, number
-or subscript would repair the code, it is marked. `camfort-rs explain diff` describes the operators.
+`diff(dim=1, order=4)/dx`, or lack its named factors. The finding shows both sets of weights and what the code computes
+instead. If one sign, number, name or subscript would repair the code, it is marked. `camfort-rs explain diff` describes
+the operators.
 
 **Why it matters.** A wrong sign or coefficient compiles, runs and gives plausible results. Either the code or the
 specification is wrong, and you must decide which.",

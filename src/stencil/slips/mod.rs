@@ -20,7 +20,7 @@ use camfort_syntax::{ConstructKind, Name, Reference, StatementId, Tree};
 use crate::computations::{
     ArrayAccess, BasedIndex, ClassifiedRead, Computation, GridFormula, Request, Selection, computations,
 };
-use crate::formula::{ElementId, MAX_WEIGHT_STEPS, WrittenGroup};
+use crate::formula::{ElementId, MAX_SEARCH_STEPS, StatedNames, WrittenGroup};
 use crate::rules;
 use crate::spec::ComputationKind;
 
@@ -63,13 +63,14 @@ pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
 pub fn slip_finding(tree: &Tree, computation: &Computation, index: usize) -> Option<Finding> {
     let access = computation.arrays[index].as_ref().ok().filter(|access| access.reads.len() >= 3)?;
     let stencil = Stencil { tree, computation, formula: computation.formula_for(index).ok()?, access };
-    let budget = &mut Budget::new(MAX_WEIGHT_STEPS);
-    let weights = stencil.formula.weights(access, budget).ok()?;
+    let budget = &mut Budget::new(MAX_SEARCH_STEPS);
+    let weights = stencil.formula.weights(access, StatedNames::default()).ok()?;
     // Without their values, the constants of a high-order stencil separate its terms. With them, they may join terms
     // that do not belong together.
     let has_other_group = |groups: &Vec<WrittenGroup>| !groups.iter().all(near_operator::is_operator);
     let suspect_groups = |reading| weights.groups(reading, budget).filter(has_other_group);
-    let readings: Vec<Vec<WrittenGroup>> = weights.readings().into_iter().map(suspect_groups).collect::<Option<_>>()?;
+    let readings: Vec<Vec<WrittenGroup>> =
+        weights.extreme_readings().into_iter().map(suspect_groups).collect::<Option<_>>()?;
     // The weights of a product of masks say little about its terms.
     let is_linear =
         |group: &WrittenGroup| !group.fields.contains(&stencil.formula.samples[group.occurrences[0].element].field);

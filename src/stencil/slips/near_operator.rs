@@ -12,7 +12,7 @@ use camfort_source::limits;
 
 use super::Stencil;
 use crate::check::weight_table;
-use crate::formula::{ArrayWeights, Formula, MAX_WEIGHT_STEPS, Occurrence, WrittenGroup};
+use crate::formula::{Formula, MAX_WEIGHT_STEPS, Occurrence, StatedNames, WrittenGroup};
 use crate::rules;
 
 /// The number of moment conditions that a change must gain beyond its free numbers.
@@ -120,10 +120,10 @@ impl Stencil<'_> {
         let elements =
             |group: &WrittenGroup| Vec::from_iter(group.occurrences.iter().map(|occurrence| occurrence.element));
         let budget = &mut Budget::new(MAX_WEIGHT_STEPS);
+        let original = self.formula.weights(self.access, StatedNames::default()).ok()?;
         let error = |formula: &Formula| {
-            let reads = self.formula.reads(self.access).ok()?;
-            let weights = ArrayWeights::new(formula, &self.formula.samples, reads, budget).ok()?;
-            let groups = weights.readings().into_iter().filter_map(|reading| weights.groups(reading, budget));
+            let weights = original.in_formula(formula);
+            let groups = weights.extreme_readings().into_iter().filter_map(|reading| weights.groups(reading, budget));
             let counterparts = groups.flatten().filter(|other| elements(other) == elements(group));
             counterparts.filter_map(|other| other.merged.weights.minus(repaired)).min_by_key(Weights::len)
         };

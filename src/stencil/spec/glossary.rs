@@ -31,9 +31,9 @@ use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, Region
 
 /// All words of the language.
 #[rustfmt::skip]
-pub const WORDS: [Word; 25] = [
+pub const WORDS: [Word; 27] = [
     word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns."),
-    word(Keyword, "access", "access", "Like `stencil`, for a condition, a CALL, or an assignment whose left side does not move with a loop."),
+    word(Keyword, "access", "access", "Like `stencil`, for a condition, a CALL, or an assignment whose left side does not move with a loop. An operator may use `stencil` there too."),
     word(Keyword, "region", "region :: name =", "Gives a region a name, for the rest of the program unit and for the users of a module."),
     word(Modifier, "readOnce", "readOnce,", "No element is read twice. Without this word, a region states that some element is."),
     word(Modifier, "atMost", "atMost,", "The code reads no element outside the region, but may omit some."),
@@ -54,27 +54,30 @@ pub const WORDS: [Word; 25] = [
     word(Attribute, "along", "along=", "The dimension of the left side whose subscript this dimension follows, if it is not the next one in order: `along=3` for `rho(k)` under `b(i,j,k)`."),
     word(Attribute, "free", "free", "The subscript follows a variable that is not on the left side."),
     word(OperatorAttribute, "at", "at=", "The position of an operator's result as an offset, such as `1/2`; the default is 0. In `fixed`, the index."),
-    word(OperatorAttribute, "order", "order=", "The order of accuracy of an operator; the default is 2."),
+    word(OperatorAttribute, "order", "order=", "The order of accuracy of an operator; the default is 2. If `points=` allows a higher one, any weights of this order hold."),
     word(OperatorAttribute, "points", "points=", "The offsets that an operator uses, such as `0..2`. The default is the fewest that are symmetric about `at` and reach the order."),
     word(OperatorAttribute, "cells", "cells", "The elements are averages over cells, and not values at points."),
+    word(OperatorAttribute, "grid", "grid=", "The array that holds the positions of the elements. The weights must be right on every stretched grid, with the division by lengths."),
+    word(OperatorAttribute, "widths", "widths=", "Like `grid=`, for an array that holds the widths of cells. The elements are at their centres, and half-integer offsets at their faces."),
 ];
 
 const OPERATOR_TEXT: &str = "\
-An operator states the weights of an array, on a grid of unit spacing. They are the weights of the highest order on its \
-points. `*` joins operators in different dimensions, and `+` and `-` join terms. A numeric factor and its sign are part \
-of a term, but a symbolic factor such as `1/dx` is not stated. Every dimension that a term does not name is `pointed`.
+An operator states the weights of an array, as its formula does. They are the weights of the highest order on its \
+points. `*` joins operators in different dimensions, `+` and `-` join terms, and brackets are multiplied out. The number \
+and the sign of a term must be exact. A variable such as `dx` may be left out, but one that is named must have the stated \
+power in every term. Every dimension that a term does not name is `pointed`.
 
 ```fortran
-!= stencil diff(dim=1, order=4) :: q
+!= stencil diff(dim=1, order=4)/dx :: q
 d(i) = (8*(q(i+1) - q(i-1)) - (q(i+2) - q(i-2)))/(12*dx)
-!= stencil value + diff2(dim=1) :: u
+!= stencil value + r*diff2(dim=1) :: u
 v(i) = r*u(i-1) + (1 - 2*r)*u(i) + r*u(i+1)
-!= stencil -diff(dim=1, order=2, points=0..2) :: f
-g(1) = (3*f(1) - 4*f(2) + f(3))/(2*dx)
+!= stencil diff(dim=1, at=1/2, grid=x) :: f
+g(i) = (f(i+1) - f(i))/(x(i+1) - x(i))
 ```
 
-`check` takes all other arrays as uniform when it computes the weights. So it does not verify symbolic factors, terms \
-without the array, or which coefficient multiplies which neighbour.";
+`check` takes all other arrays as uniform when it computes the weights. So it does not verify variables that are left \
+out, terms without the array, or which coefficient multiplies which neighbour.";
 
 const REGION_TEXT: &str = "\
 A region states which elements of an array are read, as offsets from the assigned element. `*` combines dimensions, `+` \

@@ -28,7 +28,9 @@ pub use denote::{
 };
 pub use glossary::{WORDS, Word, WordKind, word_page};
 pub use layout::{CommentLayout, is_plain_pointed, merged_specifications, with_variables};
+pub(crate) use operator::is_factor_name;
 pub use paper::to_paper_model;
+pub(crate) use parse::parse_without_operators;
 pub use parse::{MAX_NESTING, OldSpelling, ParsedSpecification, SyntaxError, parse};
 pub use tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,

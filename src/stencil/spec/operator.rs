@@ -1,7 +1,9 @@
-//! The parser of operators, such as `value - 1/2*diff(dim=1, order=4)`. It checks only the syntax: whether an operator
-//! exists is decided by [`OperatorSum::validate`].
+//! The parser of operators, such as `value - 1/2*diff(dim=1, order=4)/dx`. It multiplies parentheses out, and checks
+//! only the syntax: whether an operator exists is decided by [`OperatorSum::validate`].
 
-use camfort_math::operator::{CheckedArithmetic, Operator, OperatorSum, Rational, Term};
+use camfort_math::operator::{
+    CheckedArithmetic, Grid, GridKind, MAX_TERMS, NamedFactors, Operator, OperatorSum, Rational, Term,
+};
 use camfort_math::region::{Direction, MAX_DIMENSION};
 use nom::Parser;
 use nom::branch::alt;
@@ -10,10 +12,18 @@ use nom::combinator::{opt, peek};
 use nom::sequence::preceded;
 
 use super::comment::is_word_byte;
-use super::parse::{Parse, Remaining, blanks, expect, fail, integer, join_items, number, sign, word};
+use super::parse::{
+    Parse, Remaining, blanks, designator, expect, fail, integer, is_reserved, join_items, number, sign, word,
+};
 
 /// The attributes of an operator, as they are written.
-const ATTRIBUTES: [&str; 7] = ["dim=", "at=", "order=", "points=", "cells", "along=", "free"];
+const ATTRIBUTES: [&str; 9] = ["dim=", "at=", "order=", "points=", "cells", "grid=", "widths=", "along=", "free"];
+/// The pairs of attributes that exclude each other.
+const ALTERNATIVES: [[&str; 2]; 2] = [["grid=", "widths="], ["along=", "free"]];
+/// The maximum nesting of parentheses.
+const MAX_DEPTH: usize = 16;
+/// The largest magnitude of a power.
+const MAX_POWER: i64 = 64;
 
 /// Returns the order of the derivative that a keyword such as `interp`, `diff` or `diff2` denotes.
 fn derivative_of(keyword: &[u8]) -> Option<u32> {
@@ -34,48 +44,145 @@ pub(super) fn is_operator(input: Remaining<'_>) -> bool {
     let is_call = |before: &[u8]| {
         before.trim_ascii_end().rsplit(|&byte| !is_word_byte(byte)).next().and_then(derivative_of).is_some()
     };
-    let is_value = |word: &[u8]| word.is_empty() || word.eq_ignore_ascii_case(b"value") || word[0].is_ascii_digit();
+    let words = || text.split(|&byte| !is_word_byte(byte));
     memchr::memchr_iter(b'(', text).any(|opening| is_call(&text[..opening]))
-        || text.iter().any(u8::is_ascii_alphabetic) && text.split(|&byte| !is_word_byte(byte)).all(is_value)
+        || words().any(|word| word.eq_ignore_ascii_case(b"value")) && !words().any(is_reserved)
 }
 
-/// operator-sum = [ SIGN ] term { SIGN term }
-///
-/// Also returns the remaining input at the number of the highest dimension.
-pub(super) fn operator_sum(mut input: Remaining<'_>, in_access: bool) -> Parse<'_, (OperatorSum, Remaining<'_>)> {
-    let (mut terms, mut highest) = (Vec::new(), (0, input));
-    loop {
-        let (rest, factor) = opt(alt((sign("+").map(|()| 1), sign("-").map(|()| -1)))).parse(input)?;
-        if factor.is_none() && !terms.is_empty() {
-            return Ok((input, (OperatorSum { terms }, highest.1)));
+/// Returns whether a text can be the name of a factor.
+pub(crate) fn is_factor_name(text: &str) -> bool {
+    designator(text.as_bytes()).is_ok_and(|(rest, _)| rest.is_empty())
+        && !text.eq_ignore_ascii_case("value")
+        && !is_reserved(text.as_bytes())
+}
+
+/// A term that may still lack its operator, as `2/dx` does.
+#[derive(Clone)]
+struct Product {
+    term: Term,
+    /// Whether the product has an operator or `value`.
+    has_array: bool,
+}
+
+impl Product {
+    fn scalar(factor: Rational, names: NamedFactors) -> Self {
+        Product { term: Term { factor, names, operators: Vec::new() }, has_array: false }
+    }
+
+    fn times(&self, other: &Product) -> Option<Product> {
+        let (left, right) = (&self.term, &other.term);
+        let names = left.names.powers().chain(right.names.powers()).collect();
+        let operators = [&left.operators[..], &right.operators].concat();
+        let term = Term { factor: left.factor.times(right.factor)?, names, operators };
+        Some(Product { term, has_array: self.has_array || other.has_array })
+    }
+}
+
+/// Returns a power of a sum, if that sum is one product of names and of numbers other than 0.
+fn scalar_power(sum: &[Product], exponent: i32) -> Option<Vec<Product>> {
+    let [Product { term, has_array: false }] = sum else { return None };
+    let names = term.names.powers().map(|(name, power)| (name, power.saturating_mul(exponent))).collect();
+    Some(vec![Product::scalar(term.factor.power(exponent)?, names)])
+}
+
+/// Parses an operator sum. Also returns the remaining input at the number of the highest dimension.
+pub(super) fn operator_sum(input: Remaining<'_>, in_access: bool) -> Parse<'_, (OperatorSum, Remaining<'_>)> {
+    let mut parser = SumParser { in_access, highest: (0, input) };
+    let (rest, products) = parser.sum(input, 0)?;
+    let terms = products.into_iter().map(|product| product.term).collect();
+    Ok((rest, (OperatorSum { terms }, parser.highest.1)))
+}
+
+/// The state of parsing one operator sum. A `depth` is the number of open parentheses.
+struct SumParser<'a> {
+    in_access: bool,
+    /// The highest dimension so far, and the remaining input at its number.
+    highest: (usize, Remaining<'a>),
+}
+
+impl<'a> SumParser<'a> {
+    /// operator-sum = [ SIGN ] term { SIGN term }
+    fn sum(&mut self, mut input: Remaining<'a>, depth: usize) -> Parse<'a, Vec<Product>> {
+        let mut sum: Vec<Product> = Vec::new();
+        loop {
+            let (rest, is_negative) = opt(alt((sign("+").map(|()| false), sign("-").map(|()| true)))).parse(input)?;
+            if is_negative.is_none() && !sum.is_empty() {
+                return Ok((input, sum));
+            }
+            let (rest, mut products) = self.term(rest, depth)?;
+            if depth == 0 && products.iter().any(|product| !product.has_array) {
+                return fail(blanks(rest)?.0, "'*' and 'value', 'interp' or 'diff' (each term needs one)");
+            }
+            for product in products.iter_mut().filter(|_| is_negative == Some(true)) {
+                product.term.factor = -product.term.factor;
+            }
+            sum.append(&mut products);
+            input = rest;
         }
-        let (rest, Term { factor: magnitude, operators }) = term(rest, in_access, &mut highest)?;
-        terms.push(Term { factor: magnitude * Rational::from(factor.unwrap_or(1)), operators });
-        input = rest;
     }
-}
 
-/// term = [ RATIONAL "*" ] ( "value" | operator { "*" operator } )
-fn term<'a>(input: Remaining<'a>, in_access: bool, highest: &mut (usize, Remaining<'a>)) -> Parse<'a, Term> {
-    let (mut input, mut term) = (blanks(input)?.0, Term { factor: Rational::ONE, operators: Vec::new() });
-    if input.first().is_some_and(u8::is_ascii_digit) {
-        (input, term.factor) = rational(input)?;
-        (input, ()) = expect(sign("*"), "'*'", input)?;
+    /// term = power { ( "*" | "/" ) power }
+    fn term(&mut self, input: Remaining<'a>, depth: usize) -> Parse<'a, Vec<Product>> {
+        let (mut input, mut sum) = self.power(input, depth)?;
+        loop {
+            let (rest, is_divisor) = opt(alt((sign("*").map(|()| false), sign("/").map(|()| true)))).parse(input)?;
+            let Some(is_divisor) = is_divisor else { return Ok((input, sum)) };
+            let (start, ()) = blanks(rest)?;
+            let (rest, factors) = self.power(start, depth)?;
+            let Some(factors) = (if is_divisor { scalar_power(&factors, -1) } else { Some(factors) }) else {
+                return fail(start, "a divisor that is a name, a number other than 0, or a product of these");
+            };
+            if factors.len() > 1 && sum.len() * factors.len() > MAX_TERMS {
+                return fail(start, &format!("a product that has at most {MAX_TERMS} terms when it is multiplied out"));
+            }
+            let products = sum.iter().flat_map(|left| factors.iter().map(|right| left.times(right)));
+            let Some(products) = products.collect() else { return fail(start, "a smaller number") };
+            (input, sum) = (rest, products);
+        }
     }
-    loop {
+
+    /// power = primary [ "**" INTEGER ]
+    fn power(&mut self, input: Remaining<'a>, depth: usize) -> Parse<'a, Vec<Product>> {
         let (start, ()) = blanks(input)?;
-        let expected = if term.operators.is_empty() { "'value', 'interp' or 'diff'" } else { "'interp' or 'diff'" };
-        let (rest, keyword) = expect(word, expected, start)?;
-        if keyword.eq_ignore_ascii_case(b"value") && term.operators.is_empty() {
-            return Ok((rest, term));
+        let (rest, base) = self.primary(start, depth)?;
+        let (rest, Some(())) = opt(sign("**")).parse(rest)? else { return Ok((rest, base)) };
+        let (digits, ()) = blanks(rest)?;
+        let (rest, exponent) = integer(digits, "an integer power")?;
+        if !(-MAX_POWER..=MAX_POWER).contains(&exponent) {
+            return fail(digits, &format!("a power of at most {MAX_POWER}"));
         }
-        let Some(derivative) = derivative_of(keyword) else {
-            return fail(start, &format!("{expected} (an operator has no modifiers, regions or symbolic factors)"));
-        };
-        let (rest, operator) = attributes(rest, Operator::new(derivative, 0, Rational::ZERO), in_access, highest)?;
-        term.operators.push(operator);
-        let (rest, Some(())) = opt(sign("*")).parse(rest)? else { return Ok((rest, term)) };
-        input = rest;
+        match scalar_power(&base, exponent as i32) {
+            Some(power) => Ok((rest, power)),
+            None => fail(start, "a name or a small number before '**'"),
+        }
+    }
+
+    /// primary = DECIMAL | variable | "value" | operator | "(" operator-sum ")"
+    fn primary(&mut self, input: Remaining<'a>, depth: usize) -> Parse<'a, Vec<Product>> {
+        const EXPECTED: &str = "'value', 'interp', 'diff', a name or a number";
+        if input.first().is_some_and(u8::is_ascii_digit) {
+            let (rest, factor) = decimal(input)?;
+            return Ok((rest, vec![Product::scalar(factor, NamedFactors::default())]));
+        } else if let Some(rest) = input.strip_prefix(b"(").filter(|_| depth < MAX_DEPTH) {
+            let (rest, sum) = self.sum(rest, depth + 1)?;
+            return Ok((expect(sign(")"), "'+', '-', '*', '/' or ')'", rest)?.0, sum));
+        }
+        let (rest, name) = expect(designator, EXPECTED, input)?;
+        let of_array = |operators| vec![Product { term: Term::new(Rational::ONE, operators), has_array: true }];
+        let has_list = sign("(").parse(rest).is_ok();
+        match derivative_of(name.as_bytes()).filter(|_| has_list) {
+            Some(derivative) => {
+                let operator = Operator::new(derivative, 0, Rational::ZERO);
+                let (rest, operator) = attributes(rest, operator, self.in_access, &mut self.highest)?;
+                Ok((rest, of_array(vec![operator])))
+            }
+            None if name.eq_ignore_ascii_case("value") => Ok((rest, of_array(Vec::new()))),
+            None if is_reserved(name.as_bytes()) => {
+                fail(input, &format!("{EXPECTED} (an operator has no modifiers or regions)"))
+            }
+            None if has_list => fail(input, "'interp', 'diff', or a name without subscripts"),
+            None => Ok((rest, vec![Product::scalar(Rational::ONE, [(&*name, 1)].into_iter().collect())])),
+        }
     }
 }
 
@@ -94,8 +201,8 @@ fn attributes<'a>(
         let (rest, name) = expect(word, &expected, start)?;
         let is_named = |attribute: &&str| name.eq_ignore_ascii_case(attribute.trim_end_matches('=').as_bytes());
         let Some(attribute) = allowed.iter().copied().find(is_named) else { return fail(start, &expected) };
-        let is_direction = |attribute| matches!(attribute, "along=" | "free");
-        allowed.retain(|&other| other != attribute && !(is_direction(other) && is_direction(attribute)));
+        let excludes = |other| ALTERNATIVES.iter().any(|pair| pair.contains(&attribute) && pair.contains(&other));
+        allowed.retain(|&other| other != attribute && !excludes(other));
         let value = if attribute.ends_with('=') { blanks(expect(sign("="), "'='", rest)?.0)?.0 } else { rest };
         (input, ()) = set_attribute(&mut operator, attribute, value)?;
         if operator.dimension > highest.0 {
@@ -149,6 +256,11 @@ fn set_attribute<'a>(operator: &mut Operator, attribute: &str, input: Remaining<
             let (after_last, last) = integer(blanks(rest)?.0, "an integer")?;
             (rest, operator.points) = (after_last, Some((value, last)));
         }
+        "grid=" | "widths=" => {
+            let (after_name, array) = expect(designator, "the name of an array, without subscripts", input)?;
+            let kind = if attribute == "grid=" { GridKind::Positions } else { GridKind::Widths };
+            (rest, operator.grid) = (after_name, Some(Grid { array: array.into(), kind }));
+        }
         "cells" => (rest, operator.has_cells) = (input, true),
         _ => (rest, operator.direction) = (input, Direction::Free),
     }
@@ -156,21 +268,23 @@ fn set_attribute<'a>(operator: &mut Operator, attribute: &str, input: Remaining<
 }
 
 /// Parses a number without a sign: an integer, a fraction or a decimal.
-fn rational(start: Remaining<'_>) -> Parse<'_, Rational> {
+fn rational(input: Remaining<'_>) -> Parse<'_, Rational> {
+    let (rest, value) = decimal(input)?;
+    match rest.strip_prefix(b"/").filter(|_| !input[..input.len() - rest.len()].contains(&b'.')) {
+        Some(rest) => number(rest, i64::MAX).map(|(rest, denominator)| (rest, value / i128::from(denominator))),
+        None => Ok((rest, value)),
+    }
+}
+
+/// Parses an integer or a decimal without a sign.
+fn decimal(start: Remaining<'_>) -> Parse<'_, Rational> {
     let digits = || take_while1(|byte: u8| byte.is_ascii_digit());
     let (rest, whole) = expect(digits(), "a number such as 2, 1/2 or 0.5", start)?;
     let (rest, places) = opt(preceded(tag("."), digits())).parse(rest)?;
     let places = places.unwrap_or_default();
-    let (rest, denominator) = match rest.strip_prefix(b"/").filter(|_| places.is_empty()) {
-        Some(rest) => number(rest, i64::MAX)?,
-        None => (rest, 1),
-    };
     let numerator = String::from_utf8_lossy(&[whole, places].concat()).parse::<i64>().ok();
     let scale = i32::try_from(places.len()).ok().and_then(|count| Rational::from(10).power(count));
-    match numerator
-        .zip(scale)
-        .and_then(|(numerator, scale)| Rational::new(numerator.into(), denominator.into()).over(scale))
-    {
+    match numerator.zip(scale).and_then(|(numerator, scale)| Rational::from(i128::from(numerator)).over(scale)) {
         Some(value) => Ok((rest, value)),
         None => fail(start, "a number of at most 18 digits"),
     }

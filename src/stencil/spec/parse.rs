@@ -60,7 +60,16 @@ pub struct ParsedSpecification {
 
 /// Parses a specification, which starts with `stencil`, `access` or `region`.
 pub fn parse(text: &[u8]) -> Result<ParsedSpecification, SyntaxError> {
-    let parser = SpecificationParser { length: text.len(), old_spellings: RefCell::new(Vec::new()) };
+    parse_with(text, true)
+}
+
+/// Like [`parse`], but takes `value` for the name of a region variable.
+pub(crate) fn parse_without_operators(text: &[u8]) -> Result<ParsedSpecification, SyntaxError> {
+    parse_with(text, false)
+}
+
+fn parse_with(text: &[u8], has_operators: bool) -> Result<ParsedSpecification, SyntaxError> {
+    let parser = SpecificationParser { length: text.len(), has_operators, old_spellings: RefCell::new(Vec::new()) };
     match parser.line(text) {
         Ok((_, line)) => Ok(ParsedSpecification { line, old_spellings: parser.old_spellings.into_inner() }),
         Err(nom::Err::Error(failure) | nom::Err::Failure(failure)) => Err(syntax_error(text, failure)),
@@ -134,6 +143,17 @@ pub(super) fn word(input: Remaining<'_>) -> Parse<'_, Remaining<'_>> {
     preceded(blanks, recognize(starts_word)).parse(input)
 }
 
+/// variable = NAME { "%" NAME }
+pub(super) fn designator(input: Remaining<'_>) -> Parse<'_, String> {
+    let (mut input, first) = word(input)?;
+    let mut name = String::from_utf8_lossy(first).into_owned();
+    while let (rest, Some(())) = opt(sign("%")).parse(input)? {
+        let (rest, component) = expect(word, "the name of a component", rest)?;
+        (input, name) = (rest, format!("{name}%{}", String::from_utf8_lossy(component)));
+    }
+    Ok((input, name))
+}
+
 /// The modifiers that precede a region. A region variable cannot have one of these names.
 const MODIFIERS: [&str; 3] = ["readonce", "atmost", "atleast"];
 
@@ -150,6 +170,7 @@ struct RegionContext {
 
 struct SpecificationParser {
     length: usize,
+    has_operators: bool,
     old_spellings: RefCell<Vec<OldSpelling>>,
 }
 
@@ -189,7 +210,7 @@ impl SpecificationParser {
     /// specification-declaration = kind ( { modifier [","] } region | operator-sum ) "::" variable { [","] variable }
     fn specification<'a>(&self, kind: ComputationKind, input: Remaining<'a>) -> Parse<'a, SpecificationLine> {
         let in_access = kind == ComputationKind::Access;
-        let (input, (read_once, approximation), region) = if is_operator(input) {
+        let (input, (read_once, approximation), region) = if self.has_operators && is_operator(input) {
             let (input, (sum, highest_dimension)) = operator_sum(input, in_access)?;
             let operator = Region::Operator { sum, dimension_offset: self.offset(highest_dimension) };
             (expect(sign("::"), "'+', '-' or '::'", input)?.0, (false, Approximation::AtMost), operator)
@@ -216,15 +237,8 @@ impl SpecificationParser {
 
     fn variable<'a>(&self, input: Remaining<'a>) -> Parse<'a, SpelledName> {
         let (start, ()) = blanks(input)?;
-        let (mut input, first) = expect(word, "a variable", start)?;
-        let mut name = self.name(start, first);
-        while let (rest, Some(())) = opt(sign("%")).parse(input)? {
-            let (rest, component) = expect(word, "the name of a component", rest)?;
-            name.text.push('%');
-            name.text.push_str(&String::from_utf8_lossy(component));
-            input = rest;
-        }
-        Ok((input, name))
+        let (input, text) = expect(designator, "a variable", start)?;
+        Ok((input, SpelledName { text, offset: self.offset(start) }))
     }
 
     fn name(&self, input: Remaining<'_>, word: Remaining<'_>) -> SpelledName {
@@ -416,7 +430,7 @@ pub(super) fn expect<'a, T>(
     }
 }
 
-fn is_reserved(word: &[u8]) -> bool {
+pub(super) fn is_reserved(word: &[u8]) -> bool {
     let keywords = MODIFIERS.into_iter().chain(CONSTANT_FORMS.iter().map(|form| form.keyword));
     keywords.chain(["reflexive"]).any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes()))
 }

@@ -16,6 +16,11 @@ pub struct TypeSpec {
 }
 
 impl TypeSpec {
+    /// Returns whether this is INTEGER, of any kind.
+    pub fn is_integer(&self) -> bool {
+        matches!(self.kind, TypeSpecKind::Intrinsic { base: IntrinsicType::Integer, .. })
+    }
+
     /// Returns whether this is the type in a `record /name/` statement (a DEC extension).
     pub fn is_record(&self) -> bool {
         matches!(self.kind, TypeSpecKind::Record(_))

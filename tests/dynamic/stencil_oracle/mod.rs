@@ -114,7 +114,8 @@ fn try_inference(seeds: Range<u64>, figures: &mut Figures) -> Vec<Original> {
     let new_case = |seed| Case::new(seed, format!("kernel_{seed}"), random_kernel(&mut generator(seed)), &[]);
     let cases: Vec<Case> = seeds.map(new_case).collect();
     let (folder, observations) = write_and_observe(&cases);
-    let (inferred, checked) = (report(&folder, &["infer"], &cases), report(&folder, &["check"], &cases));
+    let (inferred, checked) =
+        (report(&folder, &["infer", "--annotate", "neighbours"], &cases), report(&folder, &["check"], &cases));
     let mut originals = Vec::new();
     for (case, observation) in cases.into_iter().zip(observations) {
         let text = folder.text(&case.file());

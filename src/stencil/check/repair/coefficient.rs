@@ -1,13 +1,15 @@
-//! Finds the sign or the number whose change gives a statement the weights of its operators.
+//! Finds the sign, the number or the name whose change gives a statement the weights of its operators.
+
+use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_math::Budget;
-use camfort_math::operator::{PartialSums, Weights};
+use camfort_math::operator::{OperatorSum, Weights};
 
 use super::{CheckedStatement, MAX_HINTS, MAX_REPAIR_STEPS};
 use crate::check::input::CheckInput;
 use crate::computations::GridFormula;
-use crate::formula::{ArrayWeights, Formula, GridRead, Reading, TokenEdit};
+use crate::formula::{ArrayWeights, Comparison, Disagreement, Formula, Reading, TokenEdit};
 
 /// The maximum number of readings in which a changed formula is compared with an operator. One sign or number changes
 /// few weights, so the repaired code agrees in a reading that was already close.
@@ -15,15 +17,16 @@ const MAX_READINGS: usize = 8;
 
 /// An operator that the weights of one array must have.
 struct Requirement<'s> {
-    reads: Vec<GridRead>,
-    operator: PartialSums<'s>,
+    weights: ArrayWeights<'s>,
+    operator: &'s OperatorSum,
+    comparison: Comparison<'s>,
     readings: Vec<Reading>,
 }
 
 /// Returns the operators of a statement. Returns `None` if other weights cannot remove all its findings.
 fn requirements<'s>(
     statement: &CheckedStatement<'s>,
-    formula: &GridFormula,
+    formula: &'s GridFormula,
     budget: &mut Budget,
 ) -> Option<Vec<Requirement<'s>>> {
     let mut requirements = Vec::new();
@@ -34,10 +37,10 @@ fn requirements<'s>(
         }
         for operator in operators {
             let access = statement.computation.arrays[group.array?].as_ref().ok()?;
-            let weights = formula.weights(access, budget).ok()?;
-            let operator = weights.partial_sums(operator, budget).ok()?;
-            let readings = weights.closest_readings(&operator, MAX_READINGS, budget);
-            requirements.push(Requirement { reads: formula.reads(access).ok()?, operator, readings });
+            let weights = formula.weights(access, operator.into()).ok()?;
+            let comparison = weights.comparison(operator, budget).ok()?;
+            let readings = weights.closest_readings(&comparison, MAX_READINGS, budget);
+            requirements.push(Requirement { weights, operator, comparison, readings });
         }
     }
     Some(requirements)
@@ -48,18 +51,32 @@ pub(super) fn repairs(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -
     let Ok(grid_formula) = &statement.computation.formula else { return Vec::new() };
     let budget = &mut Budget::new(MAX_REPAIR_STEPS);
     let Some(requirements) = requirements(statement, grid_formula, budget) else { return Vec::new() };
+    let (formula, source) = (&grid_formula.formula, &input.scopes.tree.source);
     let first_error = |formula: &Formula| {
-        for Requirement { reads, operator, readings } in &requirements {
-            let weights = ArrayWeights::new(formula, &grid_formula.samples, reads.clone(), budget).ok()?;
-            if let Some(mismatch) = weights.mismatch(operator, readings, budget).ok()? {
+        for Requirement { weights, comparison, readings, .. } in &requirements {
+            if let Some(Disagreement { mismatch, .. }) =
+                weights.in_formula(formula).disagreement(comparison, readings, budget).ok()?
+            {
                 return mismatch.actual.minus(&mismatch.specified).filter(|difference| !difference.is_empty());
             }
         }
         Some(Weights::default())
     };
-    let changes = grid_formula.formula.repairs(first_error).into_iter().filter(|_| !budget.is_exhausted());
     let mut edits: Vec<TokenEdit> =
-        changes.filter_map(|change| grid_formula.formula.edit(change, &input.scopes.tree.source)).collect();
+        formula.repairs(first_error).into_iter().filter_map(|change| formula.edit(change, source)).collect();
+    if edits.is_empty() {
+        let terms = requirements.iter().flat_map(|requirement| &requirement.operator.terms);
+        let powers = BTreeSet::from_iter(terms.flat_map(|term| term.names.powers()));
+        let is_repaired = |formula: &Formula| {
+            requirements
+                .iter()
+                .all(|Requirement { weights, operator, .. }| weights.in_formula(formula).agrees_with(operator, budget))
+        };
+        edits = formula.name_repairs(&powers, source, is_repaired);
+    }
+    if budget.is_exhausted() {
+        return Vec::new();
+    }
     // A written sign or number is a likelier slip than a whole term that lacks its sign.
     let is_token = |edit: &TokenEdit| !edit.clause.ends_with("negated");
     if edits.iter().any(is_token) {

@@ -9,7 +9,7 @@ use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
 use camfort_syntax::{Argument, ArgumentList, Expression};
 use smallvec::{SmallVec, smallvec};
 
-use super::Lowering;
+use super::{Lowering, Position};
 use crate::computations::Reason;
 use crate::formula::{Node, NodeId, Operation, POWER};
 
@@ -18,6 +18,8 @@ use crate::formula::{Node, NodeId, Operation, POWER};
 pub(super) enum Alignment {
     /// The dimension corresponds to section number `axis` of the left side, displaced by `shift` elements as by CSHIFT.
     Aligned { axis: usize, shift: Result<i64, Reason> },
+    /// One element of the dimension is wanted.
+    Element(Position),
     /// The whole dimension is read for each element of the result.
     Reduced,
     /// The alignment is unknown.
@@ -79,6 +81,9 @@ impl Lowering<'_, '_> {
         alignments: &Alignments,
     ) -> NodeId {
         let span = whole.span;
+        if let Some(node) = self.lower_by_elements(whole, function, argument_list, alignments) {
+            return node;
+        }
         let mut operands = self.operands_of(|lowering| lowering.collect_intrinsic(function, argument_list, alignments));
         let is_complex = |argument| self.has_category(argument, TypeCategory::Complex);
         match (function.name, &operands[..]) {
@@ -203,7 +208,9 @@ fn shift_source(alignments: &Alignments, dimension: Option<i64>, amount: Option<
         return alignments.rearranged();
     };
     let mut dimensions = dimensions.clone();
-    if let Some(Alignment::Aligned { shift, .. }) = dimensions.get_mut(axis) {
+    if let Some(Alignment::Element(_)) = dimensions.get(axis) {
+        return Alignments::unknown();
+    } else if let Some(Alignment::Aligned { shift, .. }) = dimensions.get_mut(axis) {
         *shift = match (&*shift, amount) {
             (Ok(old_shift), Some(amount)) => old_shift.checked_add(amount).ok_or(Reason::NonNeighbourIndex),
             (Err(reason), _) => Err(*reason),

@@ -30,7 +30,7 @@ pub(super) struct Designator<'e> {
 }
 
 /// Returns whether a reference is a variable or a part of one.
-pub(super) fn is_variable(context: ExpressionContext<'_>, reference: &Reference) -> bool {
+pub(crate) fn is_variable(context: ExpressionContext<'_>, reference: &Reference) -> bool {
     let classes = context.resolved.classify(context.tree, context.statement, reference);
     classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar))
 }

@@ -17,6 +17,11 @@ use crate::indices::{Evaluator, Index, OpaqueKey};
 impl Lowering<'_, '_> {
     /// Lowers an expression. `alignments` relates the expression's dimensions to the sections of the left side.
     pub(super) fn lower_expression(&mut self, whole: &Expression, alignments: &Alignments) -> NodeId {
+        let value = self.lower_by_kind(whole, alignments);
+        self.as_selected_element(value, whole, alignments)
+    }
+
+    fn lower_by_kind(&mut self, whole: &Expression, alignments: &Alignments) -> NodeId {
         let (names, scalar) = (&self.context().tree.names, &Alignments::scalar());
         match &whole.kind {
             ExpressionKind::Literal(literal) => self.lower_literal(literal, whole.span),
@@ -42,8 +47,12 @@ impl Lowering<'_, '_> {
                 }
                 lowering.collect_expression(last, alignments);
             }),
-            ExpressionKind::ArrayConstructor { values, .. } => {
-                self.opaque("an array constructor", whole, |lowering| lowering.collect_constructor(values, alignments))
+            ExpressionKind::ArrayConstructor { type_spec, values } => {
+                self.lower_constructor_element(type_spec.as_deref(), values, alignments).unwrap_or_else(|| {
+                    self.opaque("an array constructor", whole, |lowering| {
+                        lowering.collect_constructor(values, alignments)
+                    })
+                })
             }
             ExpressionKind::ImpliedDo(implied_do) => {
                 self.opaque("an implied DO", whole, |lowering| lowering.collect_implied_do(implied_do, alignments))
@@ -153,7 +162,7 @@ impl Lowering<'_, '_> {
     }
 
     /// Adds an operation that is an integer if all its operands are.
-    fn combine(&mut self, operation: Operation, span: Span) -> NodeId {
+    pub(super) fn combine(&mut self, operation: Operation, span: Span) -> NodeId {
         let is_integer = operation.operands().iter().all(|&operand| self.arithmetic.nodes[operand].is_integer);
         self.push(operation, span, is_integer)
     }
@@ -207,14 +216,15 @@ impl Lowering<'_, '_> {
             return self.lower_scalar(reference, (canonical_symbol(resolved, symbol), Vec::new()), span);
         }
         let is_constant = symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_)));
-        if is_constant && let Some(value) = resolved.real_constant(tree, statement, whole) {
-            // An element of a constant array is a read too, although the formula has its value.
-            if reference.as_name().is_none() {
-                self.reads_only(|lowering| lowering.lower_array(reference, span, alignments));
-            }
-            let name = if reference.as_name().is_some() { self.name_of(reference) } else { context.text(span) };
+        // A comparison does not evaluate the named constants in subscripts, so it could not find the element later.
+        if is_constant
+            && self.values().is_comparing
+            && reference.as_name().is_none()
+            && let Some(value) = resolved.real_constant(tree, statement, whole)
+        {
+            self.reads_only(|lowering| lowering.lower_array(reference, span, alignments));
             let number = self.push_node(Node::number(value, span, self.is_integer(reference)));
-            return self.combine(Operation::Constant(name.into(), number), span);
+            return self.combine(Operation::Named(context.text(span).into(), number), span);
         }
         match context.intrinsic(reference) {
             Some((function, list)) if function.is_inquiry() => {
@@ -240,7 +250,7 @@ impl Lowering<'_, '_> {
         let Some(symbol) = symbol.filter(|_| reference.parts.iter().all(|part| part.lists.is_empty())) else {
             return self.lower_unsummarised(whole, reference, alignments);
         };
-        // This is a component, a name from a missing module, or a constant whose value is unknown.
+        // This is a component, a name from a missing module, or a named constant.
         self.lower_scalar(
             reference,
             (canonical_symbol(resolved, symbol), resolved.component_path(&reference.parts)),
@@ -305,7 +315,8 @@ impl Lowering<'_, '_> {
         let (statement, selector) = selector_of(context.tree, context.resolved, symbol).filter(|_| lists.is_empty())?;
         let value =
             self.inline_selector(statement, span, |lowering| lowering.lower_expression(selector, alignments))?;
-        Some(self.copy(value, span))
+        // An operator may state the associate name as a factor.
+        Some(self.combine(Operation::Named(context.tree.names.text(name.name).into(), value), span))
     }
 
     /// Runs `lower` on the selector in `statement`, and attributes its reads to the associate name at `span`. Returns

@@ -3,8 +3,8 @@
 //! This is the only walk that finds the reads of a statement, and so the only place that knows sections, ASSOCIATE,
 //! pointers, intrinsic functions and calls. Regions, weights, `guard` and `survey` all use its result. A new way to
 //! read a neighbour therefore goes here: `expression` dispatches on the syntax, `array` records a read, `designator`
-//! and `pointer` find the array that an alias denotes, `alignment` has the intrinsic functions, and `function_call` and
-//! `subroutine_call` have the calls.
+//! and `pointer` find the array that an alias denotes, `alignment` has the intrinsic functions, `function_call` and
+//! `subroutine_call` have the calls, and `unrolled` lowers short array expressions element by element.
 //!
 //! - *section*: a subscript with bounds, or a dimension of a whole array;
 //! - *axis* of an array assignment: a dimension of its left side that is a section. The sections of the right side are
@@ -33,13 +33,16 @@ mod passed;
 mod pointer;
 mod section;
 mod subroutine_call;
+mod unrolled;
 
 pub(super) use array::is_array_valued;
 pub use array::may_be_array;
+pub(super) use designator::is_variable;
 pub use dimension::SectionRange;
 pub use operands::has_specifiable_operands;
 pub(super) use operands::{is_in_association, lower_operands, operands};
 pub(super) use subroutine_call::{SubroutineCall, defined_by_functions, passed_reads};
+pub(super) use unrolled::{MAX_UNROLLED, Position, lower_element, lower_unrolled};
 
 use std::collections::BTreeMap;
 use std::mem::take;
@@ -49,7 +52,7 @@ use camfort_semantics::flow::{FlowPosition, VariableId};
 use camfort_semantics::names::{ExpressionContext, SymbolId, TypeCategory};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use camfort_syntax::{Expression, StatementId};
+use camfort_syntax::{Expression, Reference, StatementId};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
@@ -92,9 +95,7 @@ pub(super) struct ScalarUse {
 pub(super) fn lower_assignment(unit: &UnitContext<'_>, position: FlowPosition) -> Option<LoweredStatement> {
     let (target, value) = unit.values.assignment(position)?;
     let mut lowering = Lowering { records_inputs: false, ..Lowering::new(unit, position) };
-    let written = lowering.collect_target(target);
-    let value = lowering.lower_term(value, &Alignments::aligned(lowering.axes.len()), false);
-    lowering.convert(value, lowering.is_integer(target));
+    let written = lowering.lower_sides(target, value);
     Some(lowering.finish(written))
 }
 
@@ -113,6 +114,8 @@ struct Lowering<'a, 't> {
     inlining_depth: usize,
     /// Whether the scalars that are found now are [inputs](LoweredStatement::inputs).
     records_inputs: bool,
+    /// Whether a short SUM or DOT_PRODUCT is written out.
+    unrolls: bool,
     reads: Vec<ArrayReference>,
     arithmetic: Arithmetic,
 }
@@ -134,7 +137,26 @@ impl<'a, 't> Lowering<'a, 't> {
     fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
         let evaluator = Evaluator::new(&unit.values, position);
         let (axes, limits, arguments, inlining_depth, reads, arithmetic) = Default::default();
-        Lowering { unit, evaluator, axes, limits, arguments, inlining_depth, records_inputs: true, reads, arithmetic }
+        Lowering {
+            unit,
+            evaluator,
+            axes,
+            limits,
+            arguments,
+            inlining_depth,
+            records_inputs: true,
+            unrolls: false,
+            reads,
+            arithmetic,
+        }
+    }
+
+    /// Lowers an assignment, and returns the references on its left side.
+    fn lower_sides(&mut self, target: &Reference, value: &Expression) -> Vec<ArrayReference> {
+        let written = self.collect_target(target);
+        let value = self.lower_term(value, &Alignments::aligned(self.axes.len()), false);
+        self.convert(value, self.is_integer(target));
+        written
     }
 
     /// Returns the statement, given the references on its left side.

@@ -16,7 +16,7 @@ use crate::computations::Reason;
 use crate::computations::subscript::{Subscript, SubscriptKind, spelling};
 use crate::indices::{
     Bindings, Evaluator, Index, IndexAtom, IndexSum, LowerBound, OpaqueDependencies, OpaqueKey, TrackedArray,
-    TrackedArrayKey,
+    TrackedArrayKey, computed,
 };
 
 /// The maximum length of an array section that is expanded into individual reads.
@@ -198,6 +198,10 @@ impl Lowering<'_, '_> {
                     ..Subscript::new(kind, span)
                 };
             }
+            Alignment::Element(position) => match range.element(&Index::constant(position.index + 1)) {
+                Some(index) => SubscriptKind::Index(computed(vec![index])),
+                None => SubscriptKind::Other(Reason::StridedSection),
+            },
             Alignment::Reduced | Alignment::Unknown(_) if range.stride.is_some() => {
                 SubscriptKind::Other(Reason::StridedSection)
             }

@@ -4,6 +4,7 @@
 //! unknown elements of each of its arguments.
 
 use std::borrow::Cow;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use camfort_semantics::flow::{FlowPosition, VariableId, scalar_variable};
@@ -154,8 +155,14 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         })
     }
 
-    /// Returns the reads that flow into a variable that the call may define, or `None` if they are unknown.
-    pub(crate) fn reads_flowing_into(&self, variable: VariableId) -> Option<LoweredStatement> {
+    /// Returns the reads that flow into a variable that the call may define, or `None` if they are unknown. If the
+    /// callee gives the variable a value, the last node is that value.
+    pub(crate) fn reads_flowing_into(&self, variable: VariableId) -> Option<Rc<LoweredStatement>> {
+        let lower = || self.lower_result(variable).map(Rc::new);
+        self.unit.memo.call_results.get_or_compute((self.position, variable), lower)
+    }
+
+    fn lower_result(&self, variable: VariableId) -> Option<LoweredStatement> {
         let summary = self.summary.as_deref()?;
         let mut lowering = Lowering::new(self.unit, self.position);
         let mut is_argument = false;
@@ -188,7 +195,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     /// Records in `lowering` the reads on which one result of the callee depends. Those of an element or section that
     /// is passed to a dummy array are unknown.
     fn read_result(&self, lowering: &mut Lowering<'_, '_>, summary: &FunctionReads) {
-        lowering.lower_summarised(summary, self.name, &self.list, self.span, &Alignments::scalar());
+        let result = lowering.lower_summarised(summary, self.name, &self.list, self.span, &Alignments::scalar());
+        lowering.push(result, self.span, false);
         let arrays = self.list.items.iter().enumerate().filter_map(|(position, actual)| {
             let dummy = summary.dummies.get(dummy_index(&summary.dummies, position, actual, self.unit.values.tree)?)?;
             let reference = actual.reference()?;

@@ -427,7 +427,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 let Some(statement) = call.as_ref().and_then(|call| call.reads_flowing_into(variable)) else {
                     return self.unknown_call_reads(node, position, call.as_ref());
                 };
-                StatementReads { statement: Rc::new(statement), ..StatementReads::default() }
+                StatementReads { statement, ..StatementReads::default() }
             }
             FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => StatementReads::default(),
         };
@@ -485,7 +485,12 @@ fn contribution_key(contribution: &Contribution) -> impl Ord {
 
 /// Returns whether a read that flows to a root counts as part of the root's computation. The read must be in the root's
 /// loop, or vary with a loop around both the read and the root.
-fn belongs_to_root(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
+pub(super) fn belongs_to_root(
+    unit: &UnitContext<'_>,
+    root: FlowPosition,
+    position: FlowPosition,
+    read: &ArrayReference,
+) -> bool {
     let loops = &unit.values.flow.loops;
     let is_near = unit.values.follows_all_loops() || loops.innermost(root) == loops.innermost(position);
     let is_set_in_loop = |value: &Index| {

@@ -180,8 +180,12 @@ fn sentences_of_the_grammar_are_read_and_broken_ones_refused_inside_the_line() {
         let mut tokens = Vec::new();
         generator.derive(&start, 0, &mut tokens);
         let text = generator.spell(&tokens);
-        parse(text.as_bytes()).unwrap_or_else(|error| panic!("{text}\n{error} at {}", error.offset));
-        read += 1;
+        match parse(text.as_bytes()) {
+            Ok(_) => read += 1,
+            // The grammar does not limit the size of a product.
+            Err(error) if ["multiplied out", "small"].iter().any(|limit| error.expected.contains(limit)) => {}
+            Err(error) => panic!("{text}\n{error} at {}", error.offset),
+        }
         let position = generator.random_below(tokens.len());
         match generator.random_below(3) {
             0 => drop(tokens.remove(position)),

@@ -1,0 +1,213 @@
+//! Lowers short array expressions element by element: a SUM or DOT_PRODUCT over the points of a stencil, and the
+//! definition of one element of a table.
+
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{ExpressionContext, TypeCategory};
+use camfort_source::limits;
+use camfort_syntax::intrinsics::Intrinsic;
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Reference, StatementId, TypeSpec};
+use smallvec::smallvec;
+
+use super::alignment::{Alignment, Alignments};
+use super::designator::is_variable;
+use super::dimension::DimensionKind;
+use super::{LoweredStatement, Lowering};
+use crate::computations::unit::UnitContext;
+use crate::formula::{NodeId, Operation, POWER, TRUNCATION};
+use crate::indices::{Bindings, Index};
+
+/// The maximum number of terms of a sum or a loop that is written out.
+pub(crate) const MAX_UNROLLED: i64 = 64;
+
+/// The place of an element in one dimension of an array expression.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Position {
+    /// The number of elements before it.
+    pub index: i64,
+    pub extent: i64,
+}
+
+impl Position {
+    /// Returns the number of elements before an element, in array element order.
+    pub(crate) fn linear_index(positions: &[Position]) -> i64 {
+        let add =
+            |later: i64, position: &Position| later.saturating_mul(position.extent).saturating_add(position.index);
+        positions.iter().rev().fold(0, add)
+    }
+}
+
+/// Lowers the assignment at a position with its short sums written out, and with the given values of variables.
+pub(crate) fn lower_unrolled(
+    unit: &UnitContext<'_>,
+    position: FlowPosition,
+    bindings: &Bindings,
+) -> Option<LoweredStatement> {
+    let (target, value) = unit.values.assignment(position)?;
+    let mut lowering = Lowering { unrolls: true, ..Lowering::new(unit, position) };
+    let written = lowering.with_bindings(bindings, |lowering| lowering.lower_sides(target, value));
+    if !bindings.is_empty() {
+        lowering.number_reads(0);
+    }
+    Some(lowering.finish(written))
+}
+
+/// Lowers one element of an expression of `statement`, which is a declaration or else is at `position`.
+pub(crate) fn lower_element(
+    unit: &UnitContext<'_>,
+    (statement, position): (StatementId, FlowPosition),
+    value: &Expression,
+    element: &[Position],
+    is_integer: bool,
+) -> LoweredStatement {
+    let mut lowering = Lowering::new(unit, position);
+    lowering.evaluator.context.statement = statement;
+    let value = lowering.lower_term(value, &at_element(element), false);
+    lowering.convert(value, is_integer);
+    lowering.finish(Vec::new())
+}
+
+fn at_element(positions: &[Position]) -> Alignments {
+    Alignments::PerDimension(positions.iter().copied().map(Alignment::Element).collect())
+}
+
+/// Returns the element that some alignments select, if they select one.
+fn selected_element(alignments: &Alignments) -> Option<Vec<Position>> {
+    let Alignments::PerDimension(dimensions) = alignments else { return None };
+    let position =
+        |alignment: &Alignment| if let Alignment::Element(position) = alignment { Some(*position) } else { None };
+    dimensions.iter().map(position).collect::<Option<Vec<_>>>().filter(|positions| !positions.is_empty())
+}
+
+impl Lowering<'_, '_> {
+    /// Returns the element of a value that `alignments` selects. An unknown array has another value in each element.
+    pub(super) fn as_selected_element(&mut self, value: NodeId, whole: &Expression, alignments: &Alignments) -> NodeId {
+        let Some(element) = selected_element(alignments) else { return value };
+        let (Operation::Symbol(name) | Operation::Opaque(name, _)) = &self.arithmetic.nodes[value].operation else {
+            return value;
+        };
+        if [POWER, TRUNCATION].contains(&&**name) || self.context().is_scalar(whole) {
+            return value;
+        }
+        let id = self.combine(Operation::Opaque(name.clone(), vec![value]), whole.span);
+        self.arithmetic.nodes[id].identity = Position::linear_index(&element).cast_unsigned() + 1;
+        id
+    }
+
+    /// Lowers a short SUM or DOT_PRODUCT as its terms, or one element of a RESHAPE. Returns `None` for anything else.
+    pub(super) fn lower_by_elements(
+        &mut self,
+        whole: &Expression,
+        function: &Intrinsic,
+        list: &ArgumentList,
+        alignments: &Alignments,
+    ) -> Option<NodeId> {
+        let arguments =
+            || list.items.iter().filter(|argument| argument.keyword.is_none()).filter_map(Argument::expression);
+        match (function.name, list.items.len()) {
+            ("reshape", 2) => {
+                let index = Position::linear_index(&selected_element(alignments)?);
+                let source = function.argument("source", list, &self.context().tree.names)?;
+                let value = self.lower_expression(source, &at_element(&[Position { index, extent: i64::MAX }]));
+                Some(self.copy(value, whole.span))
+            }
+            ("sum", count @ 1) | ("dot_product", count @ 2) if self.unrolls && arguments().count() == count => {
+                // DOT_PRODUCT takes the conjugate of its first argument.
+                let is_conjugated = count == 2 && self.has_category(arguments().next()?, TypeCategory::Complex);
+                let mut shapes = arguments().flat_map(|argument| self.constant_shapes(argument));
+                let shape = shapes.next().filter(|shape| !is_conjugated && shapes.all(|other| other == *shape))?;
+                drop(shapes);
+                self.lower_terms(whole, &Vec::from_iter(arguments()), &shape)
+            }
+            _ => None,
+        }
+    }
+
+    /// Lowers the sum over all elements of a product of arrays with the given extents.
+    fn lower_terms(&mut self, whole: &Expression, factors: &[&Expression], shape: &[i64]) -> Option<NodeId> {
+        let count = shape.iter().try_fold(1_i64, |count, &extent| count.checked_mul(extent.max(0)))?;
+        if count == 0 || limits::exceeds!(count, MAX_UNROLLED) || !self.unit.try_count_inlining() {
+            return None;
+        }
+        let (first_read, mut terms) = (self.reads.len(), smallvec![]);
+        // A sum inside a sum would multiply the number of terms.
+        self.unrolls = false;
+        for mut rest in 0..count {
+            let position = |&extent: &i64| {
+                let index = rest % extent;
+                rest /= extent;
+                Position { index, extent }
+            };
+            let alignments = at_element(&Vec::from_iter(shape.iter().map(position)));
+            let factors = factors.iter().map(|factor| (self.lower_expression(factor, &alignments), 1)).collect();
+            terms.push(self.combine(Operation::Product(factors), whole.span));
+        }
+        self.unrolls = true;
+        self.number_reads(first_read);
+        Some(self.combine(Operation::Sum(terms), whole.span))
+    }
+
+    /// Numbers the reads from `first_read` on, which marks them as not written directly in the source.
+    fn number_reads(&mut self, first_read: usize) {
+        self.reads[first_read..].iter_mut().zip(1..).for_each(|(read, ordinal)| read.ordinal = ordinal);
+    }
+
+    /// Returns the extents of each operand of an array expression for which they are constant.
+    fn constant_shapes(&self, expression: &Expression) -> Vec<Vec<i64>> {
+        #[expect(clippy::wildcard_enum_match_arm, reason = "another operand may still give the shape")]
+        match &expression.kind {
+            ExpressionKind::Reference(reference) => Vec::from_iter(self.constant_shape(reference)),
+            ExpressionKind::Parenthesised(operand) | ExpressionKind::Unary(_, operand) => self.constant_shapes(operand),
+            ExpressionKind::Binary(chain) => {
+                chain.operands().flat_map(|operand| self.constant_shapes(operand)).collect()
+            }
+            ExpressionKind::ArrayConstructor { values, .. } if self.are_scalars(values) => {
+                vec![vec![values.len() as i64]]
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn constant_shape(&self, reference: &Reference) -> Option<Vec<i64>> {
+        let context @ ExpressionContext { tree, resolved, statement } = self.context();
+        let classes =
+            Some(resolved.classify(tree, statement, reference)).filter(|_| is_variable(context, reference))?;
+        let declared =
+            resolved.part_shapes(tree, statement, reference).into_iter().flatten().flat_map(|shape| &shape.bounds);
+        let mut declared_limits = declared.map(|bounds| bounds.upper.map(Index::constant));
+        let mut shape = Vec::new();
+        for dimension in self.dimensions(reference, &classes) {
+            let declared_limit = declared_limits.next().flatten();
+            match dimension.kind {
+                DimensionKind::Section(range, _) => {
+                    let step = range.step().filter(|step| *step != 0)?;
+                    let limit = range.upper.or(declared_limit.filter(|_| step > 0))?;
+                    shape.push(limit.form.distance_from(&range.lower?.form)?.checked_add(step)?.checked_div(step)?);
+                }
+                DimensionKind::Index(_) => {}
+                DimensionKind::Vector(_) | DimensionKind::Unknown => return None,
+            }
+        }
+        Some(shape).filter(|shape| !shape.is_empty())
+    }
+
+    fn are_scalars(&self, values: &[Expression]) -> bool {
+        values
+            .iter()
+            .all(|value| !matches!(value.kind, ExpressionKind::ImpliedDo(_)) && self.context().is_scalar(value))
+    }
+
+    /// Lowers the value of an array constructor that `alignments` selects, if it selects one and all are scalars.
+    pub(super) fn lower_constructor_element(
+        &mut self,
+        type_spec: Option<&TypeSpec>,
+        values: &[Expression],
+        alignments: &Alignments,
+    ) -> Option<NodeId> {
+        let [Position { index, .. }] = selected_element(alignments)?[..] else { return None };
+        let value = values.get(usize::try_from(index).ok()?).filter(|_| self.are_scalars(values))?;
+        let (node, span) = (self.lower_term(value, &Alignments::scalar(), false), value.span);
+        let is_integer = type_spec.map_or(self.arithmetic.nodes[node].is_integer, TypeSpec::is_integer);
+        let node = self.convert(node, is_integer);
+        Some(self.push(Operation::Sum(smallvec![node]), span, is_integer))
+    }
+}

@@ -1,0 +1,599 @@
+//! Builds the formula of a root, by replacing the scalars and named constants of its statement with their definitions.
+//!
+//! Each scalar keeps its name beside its definition, so that [`crate::formula`] can read it either way. `stored` finds
+//! the values that the flow of the unit does not show, and `loops` unrolls the loops over the points of a stencil.
+
+mod loops;
+mod stored;
+
+pub use stored::module_value;
+
+use std::collections::BTreeMap;
+use std::hash::BuildHasher;
+use std::rc::Rc;
+
+use camfort_math::operator::{CheckedArithmetic, Rational};
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, SsaValue, Use, VariableId};
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::{Span, limits};
+use camfort_syntax::StatementId;
+use oxc_index::{IndexVec, index_vec};
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use smallvec::{SmallVec, smallvec};
+
+use super::contribution::Contribution;
+use super::lower::{LoweredStatement, ScalarUse, SubroutineCall, lower_unrolled};
+use super::subscript::{ArrayReference, Subscript};
+use super::unit::UnitContext;
+use crate::formula::{
+    CHOICE, ElementId, Formula, LOOP_VARIABLE, MAX_NODES, Node, NodeId, Obstacle, Operation, POWER, TRUNCATION,
+};
+use crate::indices::{Bindings, Distance, ValueContext, add_distances};
+use loops::Iteration;
+
+/// The maximum number of definitions of one scalar that are examined.
+const MAX_DEFINITIONS: usize = 32;
+/// The maximum nesting of operations, and of the assignments that are inlined.
+const MAX_DEPTH: usize = 128;
+/// The largest exponent that is multiplied out.
+const MAX_EXPONENT: i128 = 8;
+
+/// The formula of a root, with the meaning of its elements and symbols.
+pub struct SplicedFormula {
+    pub formula: Formula,
+    /// The read that each element stands for.
+    pub elements: IndexVec<ElementId, Contribution>,
+    /// The symbol nodes that are scalars without a known definition.
+    pub(super) scalars: Vec<(NodeId, ScalarUse)>,
+}
+
+/// The effort that goes into a formula.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Detail {
+    /// The formula has the same reads as the regions, and needs no other procedure or file for its constants.
+    Plain,
+    /// Short loops and sums are unrolled, and the values of module variables are looked up.
+    Full,
+    /// Like `Full`, for the value that a set-up routine stores.
+    SetUp,
+}
+
+/// Returns the formula of a statement at a position, unless it is too large. A procedure that is being summarised has a
+/// formula only if each of its scalars has one definition, because a caller could not tell two of its choices apart.
+pub(super) fn splice(
+    unit: &UnitContext<'_>,
+    root: FlowPosition,
+    statement: &LoweredStatement,
+) -> Option<SplicedFormula> {
+    let mut splice = Splice::new(unit, root, Detail::Plain);
+    splice.statement(statement, root, &Distance::new())?;
+    Some(splice.finish())
+}
+
+/// Returns the formula of the assignment at a position with its short loops and sums unrolled, and with the values of
+/// module variables, together with the reads of the statements in it. Returns `None` if that adds nothing.
+///
+/// # Errors
+///
+/// If the assignment adds to a total in a loop that cannot be unrolled.
+pub(super) fn splice_in_detail(
+    unit: &UnitContext<'_>,
+    root: FlowPosition,
+    statement: &LoweredStatement,
+) -> Result<Option<(SplicedFormula, Vec<Contribution>)>, Obstacle> {
+    let mut splice = Splice::new(unit, root, Detail::Full);
+    let result = match splice.loop_around_root(statement) {
+        Some(id) => {
+            let header = unit.values.tree.statements[unit.values.flow.loops.loops[id].header].span;
+            Some(splice.total_of_loop(id, statement).ok_or(Obstacle::InnerLoop(header))?)
+        }
+        None => splice.assignment(root, Distance::new()),
+    };
+    if result.is_none() || !splice.has_detail {
+        return Ok(None);
+    }
+    let (mut reads, has_empty_entries) = (std::mem::take(&mut splice.reads), splice.has_empty_entries);
+    let spliced = splice.finish();
+    if has_empty_entries {
+        let mut is_dropped = index_vec![true; spliced.elements.len()];
+        for (_, node) in spliced.formula.used_nodes() {
+            if let Operation::Element(element) = node.operation {
+                is_dropped[element] = false;
+            }
+        }
+        let dropped = || spliced.elements.iter().zip(&is_dropped).filter(|(_, is_dropped)| **is_dropped);
+        reads.retain(|site| {
+            !dropped().any(|(own, _)| Rc::ptr_eq(&own.read, &site.read) && own.distance == site.distance)
+        });
+    }
+    Ok(Some((spliced, reads)))
+}
+
+/// Returns whether an assignment can be part of a root's formula: it is in the root's loop nest, or outside all loops.
+pub(super) fn may_be_spliced(values: &ValueContext<'_>, root: FlowPosition, source: FlowPosition) -> bool {
+    values.flow.loops.innermost(source).is_none() || values.is_in_nest_of(root, source)
+}
+
+/// An assignment or a call that may have defined a scalar, with its age at the use.
+struct Source {
+    position: FlowPosition,
+    is_assignment: bool,
+    /// Whether the source is a CALL that certainly defines the scalar.
+    is_result: bool,
+    distance: Distance,
+}
+
+/// The properties of a node that decide how it is inlined.
+#[derive(Clone, Copy)]
+struct NodeFacts {
+    /// Whether the value depends on an element.
+    is_varying: bool,
+    /// The value, if the node consists of literals and names for them.
+    value: Option<Rational>,
+    has_name: bool,
+    /// Whether an integer division or a conversion has removed a fraction from the value.
+    is_truncated: bool,
+    /// Whether the value is 0 because an entry of a table is.
+    is_empty_entry: bool,
+    /// A hash of the operation and its operands.
+    hash: u64,
+    depth: usize,
+}
+
+/// Builds a formula. Its methods return the new node, or `None` if the formula cannot be built. A `distance` is the
+/// number of iterations by which a statement precedes the root.
+struct Splice<'a, 't> {
+    unit: &'a UnitContext<'t>,
+    values: &'a ValueContext<'t>,
+    root: FlowPosition,
+    detail: Detail,
+    nodes: IndexVec<NodeId, Node>,
+    facts: IndexVec<NodeId, NodeFacts>,
+    elements: IndexVec<ElementId, Contribution>,
+    scalars: Vec<(NodeId, ScalarUse)>,
+    /// The value of each assignment that was inlined, by its position and its age.
+    assigned_values: FxHashMap<(FlowPosition, Distance), NodeId>,
+    /// The value that each CALL that was inlined gives to a variable, by its position and its age.
+    call_results: FxHashMap<(FlowPosition, VariableId, Distance), NodeId>,
+    /// The definition of each name in the formulas of other procedures, by the hash of that name and definition.
+    copied_definitions: FxHashMap<u64, NodeId>,
+    /// The value of each named constant, and of each stored variable at a position, by its indices.
+    stored_values: FxHashMap<(SymbolId, Vec<i64>, Option<FlowPosition>), Option<NodeId>>,
+    /// The value of each stored definition, by its statement, its expression and the number of its element.
+    defined_values: FxHashMap<(StatementId, Span, i64), NodeId>,
+    /// Whether a stored definition is being inlined. Its reads have no offsets from the root.
+    is_in_table: bool,
+    /// The loop that is being unrolled.
+    iteration: Option<Iteration>,
+    /// The values that each unrolled loop leaves in its scalars, by its age.
+    loop_results: FxHashMap<(LoopId, Distance), BTreeMap<VariableId, NodeId>>,
+    /// Unless the formula is plain, all reads of the statements that were inlined.
+    reads: Vec<Contribution>,
+    /// Whether the formula differs from the plain one.
+    has_detail: bool,
+    /// Whether some elements were dropped because their entry in a table is 0.
+    has_empty_entries: bool,
+    /// For each array, the last change of it that its first element sees.
+    array_versions: FxHashMap<ArrayKey, Option<FlowPosition>>,
+    /// The statements that are being inlined.
+    open_statements: Vec<FlowPosition>,
+}
+
+impl<'a, 't> Splice<'a, 't> {
+    fn new(unit: &'a UnitContext<'t>, root: FlowPosition, detail: Detail) -> Self {
+        let (nodes, facts, elements, scalars, assigned_values, copied_definitions, stored_values) = Default::default();
+        let (defined_values, is_in_table, iteration, loop_results, reads, has_detail) = Default::default();
+        let (has_empty_entries, call_results, array_versions, open_statements) = Default::default();
+        Splice {
+            unit,
+            values: &unit.values,
+            root,
+            detail,
+            nodes,
+            facts,
+            elements,
+            scalars,
+            assigned_values,
+            call_results,
+            copied_definitions,
+            stored_values,
+            defined_values,
+            is_in_table,
+            iteration,
+            loop_results,
+            reads,
+            has_detail,
+            has_empty_entries,
+            array_versions,
+            open_statements,
+        }
+    }
+
+    fn finish(self) -> SplicedFormula {
+        SplicedFormula { formula: Formula { nodes: self.nodes }, elements: self.elements, scalars: self.scalars }
+    }
+
+    /// Copies the nodes of a statement.
+    fn statement(
+        &mut self,
+        statement: &LoweredStatement,
+        position: FlowPosition,
+        distance: &Distance,
+    ) -> Option<NodeId> {
+        if limits::exceeds!(statement.nodes.len(), MAX_NODES) || limits::exceeds!(self.open_statements.len(), MAX_DEPTH)
+        {
+            return None;
+        }
+        self.open_statements.push(position);
+        let value = self.copy_nodes(statement, position, distance);
+        self.open_statements.pop();
+        value
+    }
+
+    fn copy_nodes(
+        &mut self,
+        statement: &LoweredStatement,
+        position: FlowPosition,
+        distance: &Distance,
+    ) -> Option<NodeId> {
+        let mut copies: IndexVec<NodeId, NodeId> = IndexVec::with_capacity(statement.nodes.len());
+        let mut scalars = statement.scalars.iter().peekable();
+        for (id, original) in statement.nodes.iter_enumerated() {
+            let node = original.with_operands(|operand| copies[operand]);
+            copies.push(match (&original.operation, scalars.next_if(|(scalar, _)| *scalar == id)) {
+                (Operation::Symbol(name), Some(&(_, scalar))) => self.scalar(node, name, scalar, distance),
+                (&Operation::Element(read), _) => {
+                    match self.element_in_loop(&node, statement, &statement.reads[read]) {
+                        Some(total) => self.use_of(node, total),
+                        None => self.element(node, &statement.reads[read], position, distance),
+                    }
+                }
+                _ => self.copied(node),
+            }?);
+        }
+        // The reads in a loop that is not unrolled have no offsets.
+        let has_offsets = self.iteration.is_some() || self.values.is_in_nest_of(self.root, position);
+        if self.detail == Detail::Full && has_offsets && !self.is_in_table {
+            self.reads.extend(statement.reads.iter().map(|read| contribution(read, position, distance)));
+        }
+        copies.last().copied()
+    }
+
+    /// Inlines the assignment at a position.
+    fn assignment(&mut self, position: FlowPosition, distance: Distance) -> Option<NodeId> {
+        let key = (position, distance);
+        if let Some(&value) = self.assigned_values.get(&key) {
+            return Some(value);
+        }
+        let mut statement = self.unit.assignment(position)?;
+        if self.detail != Detail::Plain {
+            let unrolled = lower_unrolled(self.unit, position, &Bindings::new())?;
+            self.has_detail |= unrolled.nodes.len() != statement.nodes.len();
+            statement = Rc::new(unrolled);
+        }
+        // The statement may also be used outside the stored definition or the iteration that leads to it.
+        let outer = (self.iteration.take(), std::mem::replace(&mut self.is_in_table, self.detail == Detail::SetUp));
+        let value = self.statement(&statement, position, &key.1);
+        (self.iteration, self.is_in_table) = outer;
+        self.assigned_values.insert(key, value?);
+        value
+    }
+
+    /// Inlines the value that the CALL at a position gives to a variable, if the callee has a summary.
+    fn call_result(&mut self, position: FlowPosition, variable: VariableId, distance: &Distance) -> Option<NodeId> {
+        let result = SubroutineCall::at_position(self.unit, position, variable)?.reads_flowing_into(variable)?;
+        // Without a formula, the callee is an unknown function that is named after it, as several results may be.
+        let has_formula = matches!(result.nodes.last()?.operation, Operation::Sum(_));
+        let key = (position, variable, distance.clone());
+        if has_formula && !self.call_results.contains_key(&key) {
+            let iteration = self.iteration.take();
+            let value = self.statement(&result, position, distance);
+            self.iteration = iteration;
+            self.call_results.insert(key.clone(), value?);
+        }
+        self.call_results.get(&key).copied()
+    }
+
+    fn element(
+        &mut self,
+        node: Node,
+        read: &Rc<ArrayReference>,
+        position: FlowPosition,
+        distance: &Distance,
+    ) -> Option<NodeId> {
+        let indices: Option<SmallVec<[i64; 2]>> = read.subscripts.iter().map(Subscript::as_constant).collect();
+        if let Some(indices) = indices.filter(|_| read.array.components.is_empty() && read.is_known_array)
+            && let Some(value) = self.stored_value(read.array.symbol, &indices, position, node.span)
+        {
+            let indices = Vec::from_iter(indices.iter().map(i64::to_string)).join(",");
+            return self.named_value(node, &format!("{}({indices})", read.spelling.to_ascii_lowercase()), value);
+        }
+        let version = self.values.version(position, read.array.symbol, None);
+        // A comparison must see through `first = c(1)` before a loop, but such a read has no offsets from the root.
+        if self.is_in_table || !self.values.is_comparing && !self.is_near_root(position) {
+            let indices = read.subscripts.iter().flat_map(Subscript::values).map(|index| &index.form);
+            let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
+            let text = self.values.expression_context(position).text(read.span);
+            return self.push(Node { operation: Operation::Symbol(text.into()), identity, ..node });
+        }
+        let mut operation = Operation::Element(self.elements.push(contribution(read, position, distance)));
+        let flow = self.values.flow;
+        let changes_in_loop =
+            self.iteration.as_ref().is_some_and(|iteration| flow.changes_in(iteration.id, read.array.symbol));
+        // In a comparison, any call that was added would seem to change the formula.
+        let is_compared =
+            !self.values.is_comparing && (self.iteration.is_some() || self.values.is_in_nest_of(self.root, position));
+        if changes_in_loop
+            || is_compared && *self.array_versions.entry(read.array.clone()).or_insert(version) != version
+        {
+            let element = self.push(Node::new(operation, node.span, node.is_integer))?;
+            operation = Operation::Opaque("a formula that spans a change of the array".into(), vec![element]);
+        }
+        self.push(Node { operation, ..node })
+    }
+
+    /// Returns whether the reads of a statement can be elements of the formula. Those in an inner loop are not among
+    /// the reads of a plain formula's root, but they must keep an operator from holding.
+    fn is_near_root(&self, position: FlowPosition) -> bool {
+        let (values, is_in_loop) = (self.values, self.values.flow.loops.innermost(self.root).is_some());
+        let follows_inner_loops = !values.follows_all_loops() && (is_in_loop || self.detail == Detail::Full);
+        values.is_in_nest_of(self.root, position)
+            || follows_inner_loops && values.is_in_inner_loop_of(self.root, position)
+    }
+
+    /// Adds a node that is not a scalar or an element of this unit. The uses of a name in several copies of a function
+    /// share their definition.
+    fn copied(&mut self, mut node: Node) -> Option<NodeId> {
+        if let Operation::Named(name, value) = &mut node.operation {
+            let hash = FxBuildHasher.hash_one((&name, self.facts[*value].hash));
+            *value = *self.copied_definitions.entry(hash).or_insert(*value);
+        }
+        self.folded(node)
+    }
+
+    /// Adds a use of a name that has a known definition.
+    fn named_value(&mut self, node: Node, name: &str, value: NodeId) -> Option<NodeId> {
+        // A factor may be tuned to 0, but `1/3` is 0 by mistake.
+        if self.facts[value].is_truncated && self.facts[value].value == Some(Rational::ZERO) {
+            return self.use_of(node, value);
+        }
+        self.push(Node { operation: Operation::Named(name.into(), value), identity: 0, ..node })
+    }
+
+    /// Adds a use of a value that needs no name.
+    fn use_of(&mut self, node: Node, value: NodeId) -> Option<NodeId> {
+        // The total of a long loop would otherwise be nested twice as deeply.
+        if self.facts[value].is_varying && node.coefficient == Rational::ONE {
+            return Some(value);
+        }
+        self.push(Node { operation: Operation::Sum(smallvec![value]), identity: 0, ..node })
+    }
+
+    /// Returns the value of a scalar, if a named constant, an unrolled loop or a single definition gives it one.
+    fn scalar_value(
+        &mut self,
+        name: &str,
+        scalar: ScalarUse,
+        sources: &[Source],
+        node: &Node,
+        distance: &Distance,
+    ) -> Option<Option<NodeId>> {
+        let (values, ScalarUse { symbol, variable, position }) = (self.values, scalar);
+        let use_index = variable.and_then(|variable| values.use_index(position, variable));
+        if let Some(source) = use_index.and_then(|index| self.only_source(index, symbol, sources)) {
+            let distance = add_distances(distance, &source.distance);
+            return match source.is_assignment {
+                true => self.assignment(source.position, distance).map(Some),
+                false => Some(variable.and_then(|variable| self.call_result(source.position, variable, &distance))),
+            };
+        }
+        let after_loop = (self.detail != Detail::Plain).then(|| self.value_after_loop(scalar, distance)).flatten();
+        let is_whole = !name.contains('%')
+            && matches!(values.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::Parameter(_));
+        Some(after_loop.or_else(|| is_whole.then(|| self.stored_value(symbol, &[], position, node.span)).flatten()))
+    }
+
+    /// Adds a use of a scalar variable or named constant.
+    fn scalar(&mut self, node: Node, name: &str, scalar: ScalarUse, distance: &Distance) -> Option<NodeId> {
+        let (values, ScalarUse { symbol, variable, position }) = (self.values, scalar);
+        if let Some(value) = self.scalar_in_loop(&node, scalar, distance) {
+            return self.use_of(node, value);
+        }
+        // Two uses have the same identity if they see the same value.
+        let identity = || {
+            let version = values.version(position, symbol, variable);
+            let varies = values.is_loop_counter(position, symbol)
+                || distance.iter().any(|&(id, _)| values.begins_in(id, version));
+            FxBuildHasher.hash_one((symbol, version, varies.then_some(distance)))
+        };
+        if values.is_loop_counter(position, symbol) {
+            // Formulas are compared regardless of the names and the order of their loops.
+            return self.push(Node {
+                operation: Operation::Symbol(LOOP_VARIABLE.into()),
+                identity: identity(),
+                ..node
+            });
+        }
+        let use_index = variable.and_then(|variable| values.use_index(position, variable));
+        let sources = use_index.and_then(|index| self.sources(index)).unwrap_or_default();
+        if let Some(value) = self.scalar_value(name, scalar, &sources, &node, distance)? {
+            return self.named_value(node, name, value);
+        } else if values.is_summarising && values.flow.effects.changes_anywhere(symbol) && !self.is_entry_value(scalar)
+        {
+            return None;
+        }
+        let mut inputs = Vec::new();
+        for source in &sources {
+            inputs.extend(self.inputs(source, add_distances(distance, &source.distance))?);
+        }
+        if inputs.is_empty() {
+            self.scalars.push((self.nodes.next_idx(), scalar));
+            return self.push(Node { operation: Operation::Symbol(name.into()), identity: identity(), ..node });
+        }
+        let is_assignment = |source: &Source| source.is_assignment && values.is_in_nest_of(self.root, source.position);
+        let is_choice = inputs.len() == sources.len() && sources.iter().all(is_assignment);
+        let operation = Operation::Opaque(if is_choice { CHOICE } else { name }.into(), inputs);
+        let value = self.push(Node { identity: identity(), ..Node::new(operation, node.span, node.is_integer) })?;
+        self.named_value(node, name, value)
+    }
+
+    /// Returns whether no definition in the unit reaches a use.
+    fn is_entry_value(&self, ScalarUse { variable, position, .. }: ScalarUse) -> bool {
+        let use_index = variable.and_then(|variable| self.values.use_index(position, variable));
+        use_index.is_some_and(|index| self.values.flow.values.value_by_use[index].is_none())
+    }
+
+    /// Returns the definitions whose values can reach a use, unless there are too many.
+    fn sources(&self, use_index: usize) -> Option<Vec<Source>> {
+        let (values, flow) = (self.values, self.values.flow);
+        let is_direct = matches!(flow.values.all[flow.values.value_by_use[use_index]?], SsaValue::Defined(_));
+        let source = |reaching: camfort_semantics::flow::ReachingDefinition| {
+            let definition = flow.effects.definitions[reaching.definition];
+            let position = definition.position;
+            let is_assignment = definition.kind == DefinitionKind::Assignment
+                && values.assigned_scalar(position) == Some(definition.variable);
+            let distance = if is_direct || !self.values.is_in_nest_of(self.root, position) {
+                Distance::new()
+            } else {
+                values
+                    .memo
+                    .ages
+                    .get_or_compute((use_index, reaching.definition), || values.age_of_reads(use_index, reaching))?
+            };
+            let is_result = definition.kind == DefinitionKind::CallArgument && definition.kills;
+            Some(Source { position, is_assignment, is_result, distance })
+        };
+        Some(flow.reaching_at_most(use_index, MAX_DEFINITIONS)?.into_iter().filter_map(source).collect())
+    }
+
+    /// Returns the assignment or call that defines a use. A value from an earlier iteration counts although the first
+    /// iteration gets another one, as a clamped index counts although it differs at the boundary.
+    fn only_source<'s>(&self, use_index: usize, symbol: SymbolId, sources: &'s [Source]) -> Option<&'s Source> {
+        let (values, position) = (self.values, self.values.flow.effects.uses[use_index].position);
+        let hidden_version = values.hidden_version(position, symbol);
+        let source = sources.iter().max_by_key(|source| source.position)?;
+        let is_only = match source.distance[..] {
+            [] => {
+                sources.len() == 1
+                    && hidden_version < Some(source.position)
+                    && !(values.has_value_on_entry(symbol) && values.flow.may_read_entry_value(use_index))
+            }
+            [(id, Some(_))] => {
+                let in_loop = sources.iter().filter(|source| values.begins_in(id, Some(source.position)));
+                in_loop.count() == 1 && !values.begins_in(id, hidden_version)
+            }
+            _ => false,
+        };
+        let is_visible = may_be_spliced(values, self.root, source.position);
+        let is_inlined = source.is_assignment || source.is_result;
+        (is_only && is_visible && is_inlined && !self.open_statements.contains(&source.position)).then_some(source)
+    }
+
+    /// Returns the values that flow through one of several definitions of a scalar.
+    fn inputs(&mut self, source: &Source, distance: Distance) -> Option<Vec<NodeId>> {
+        let (values, position) = (self.values, source.position);
+        if !self.is_near_root(position) || self.open_statements.contains(&position) {
+            return Some(Vec::new());
+        } else if source.is_assignment {
+            self.has_detail |= !values.is_in_nest_of(self.root, position);
+            return Some(vec![self.assignment(position, distance)?]);
+        }
+        // Any call may define its arguments, so following one call into another would visit them all.
+        let is_call = |position| SubroutineCall::is_at(self.unit, position);
+        if !is_call(position) || self.open_statements.iter().any(|&open| open != self.root && is_call(open)) {
+            return Some(Vec::new());
+        }
+        let (effects, mut inputs) = (&values.flow.effects, Vec::new());
+        let span = values.tree.statements[values.flow.statements[position]].span;
+        self.open_statements.push(position);
+        // Only a read that also reaches the result in another way matters here, and it must come through a scalar.
+        for Use { variable, .. } in values.flow.uses_at(position).map(|index| effects.uses[index]) {
+            let symbol = effects.variables.symbol(variable);
+            let name = values.tree.names.text(values.resolved.symbol(symbol).name);
+            let scalar = ScalarUse { symbol, variable: Some(variable), position };
+            let input = self.scalar(Node::new(Operation::Number, span, false), name, scalar, &distance)?;
+            inputs.extend(self.facts[input].is_varying.then_some(input));
+        }
+        self.open_statements.pop();
+        Some(inputs)
+    }
+
+    /// Adds an operation, which is simplified if it is a power or a conversion of a known number.
+    fn folded(&mut self, mut node: Node) -> Option<NodeId> {
+        let Operation::Opaque(name, operands) = &node.operation else { return self.push(node) };
+        let last = operands.last().map(|&last| self.facts[last]);
+        match (&**name, &operands[..], last.and_then(|last| last.value)) {
+            // The size in `n/2` must stay symbolic, or it would be part of a weight.
+            (TRUNCATION, [_], Some(value))
+                if last.is_some_and(|last| !last.has_name) || value.trunc() == Rational::ZERO =>
+            {
+                (node.coefficient, node.operation) = (node.coefficient * value.trunc(), Operation::Number);
+                let id = self.push(node)?;
+                self.facts[id].is_truncated = !value.is_integer();
+                return Some(id);
+            }
+            (POWER, &[base, _], Some(exponent)) if exponent.is_integer() && exponent.numer().abs() <= MAX_EXPONENT => {
+                node.operation = Operation::Product(smallvec![(base, *exponent.numer() as i32)]);
+                if node.is_integer && exponent < Rational::ZERO {
+                    let quotient = self.push(Node::new(node.operation, node.span, false))?;
+                    return self
+                        .folded(Node { operation: Operation::Opaque(TRUNCATION.into(), vec![quotient]), ..node });
+                }
+            }
+            _ => {}
+        }
+        self.push(node)
+    }
+
+    fn push(&mut self, mut node: Node) -> Option<NodeId> {
+        let is_empty_entry = match &node.operation {
+            Operation::Named(name, value) => name.ends_with(')') && self.facts[*value].value == Some(Rational::ZERO),
+            Operation::Sum(terms) => terms.iter().all(|&term| self.facts[term].is_empty_entry),
+            Operation::Product(factors) => {
+                factors.iter().any(|&(id, power)| power > 0 && self.facts[id].is_empty_entry)
+            }
+            Operation::Number | Operation::Symbol(_) | Operation::Element(_) | Operation::Opaque(..) => false,
+        };
+        // A table of weights may be larger than its stencil.
+        let is_varying = |operand: &NodeId| self.facts[*operand].is_varying;
+        if is_empty_entry && self.detail == Detail::Full && node.operation.operands().iter().any(is_varying) {
+            (node.operation, node.coefficient, self.has_detail) = (Operation::Number, Rational::ZERO, true);
+            self.has_empty_entries = true;
+        }
+        let operands = node.operation.operands();
+        let operand_facts = || operands.iter().map(|&operand| self.facts[operand]);
+        let (value, own_hash) = match &node.operation {
+            Operation::Number => (Some(Rational::ONE), 0),
+            Operation::Element(element) => (None, FxBuildHasher.hash_one(element)),
+            Operation::Sum(_) => (operand_facts().try_fold(Rational::ZERO, |sum, facts| sum.plus(facts.value?)), 1),
+            Operation::Product(factors) => {
+                let power = |&(factor, exponent): &(NodeId, i32)| self.facts[factor].value?.power(exponent);
+                let value = factors.iter().try_fold(Rational::ONE, |product, factor| product.times(power(factor)?));
+                (value, factors.iter().fold(2, |hash, (_, exponent)| FxBuildHasher.hash_one((hash, exponent))))
+            }
+            Operation::Symbol(name) | Operation::Opaque(name, _) => (None, FxBuildHasher.hash_one(name)),
+            Operation::Named(name, value) => (self.facts[*value].value, FxBuildHasher.hash_one(name)),
+        };
+        let own_hash =
+            FxBuildHasher.hash_one((own_hash, node.coefficient.numer(), node.coefficient.denom(), node.identity));
+        let facts = NodeFacts {
+            is_varying: matches!(node.operation, Operation::Element(_))
+                || operand_facts().any(|facts| facts.is_varying),
+            value: value.and_then(|value| value.times(node.coefficient)),
+            has_name: matches!(node.operation, Operation::Named(..)) || operand_facts().any(|facts| facts.has_name),
+            is_empty_entry,
+            is_truncated: operand_facts().any(|facts| facts.is_truncated),
+            hash: operand_facts().fold(own_hash, |hash, facts| FxBuildHasher.hash_one((hash, facts.hash))),
+            depth: operand_facts().map(|facts| facts.depth + 1).max().unwrap_or(0),
+        };
+        self.facts.push(facts);
+        let id = self.nodes.push(node);
+        (!limits::exceeds!(self.nodes.len(), MAX_NODES) && !limits::exceeds!(facts.depth, MAX_DEPTH)).then_some(id)
+    }
+}
+
+fn contribution(read: &Rc<ArrayReference>, position: FlowPosition, distance: &Distance) -> Contribution {
+    let is_passed_to_unknown = read.is_passed_to_unknown;
+    Contribution { read: Rc::clone(read), position, distance: distance[..].into(), is_passed_to_unknown }
+}

@@ -1,0 +1,196 @@
+//! Chooses the operator that `infer` writes for an array.
+
+use camfort_math::Budget;
+use camfort_math::operator::{OperatorSum, Rational, Term, WeightGroup, Weights};
+
+use super::derivatives::{Factor, Setting};
+use super::weights::Groups;
+use super::{ArrayWeights, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, NodeId, Operation, Reading, StatedNames, WrittenGroup};
+use crate::spec::is_factor_name;
+
+/// A multiple of the denominators in the factors of the usual schemes.
+const COMMON_DENOMINATOR: i128 = 96;
+
+/// The cost of searching for the name of a group, in steps for each weight.
+const NAMING_STEPS: usize = 20;
+
+/// The operator that describes the weights of an array.
+#[derive(Clone, Debug)]
+pub struct NamedWeights {
+    pub sum: OperatorSum,
+    /// Whether the number of an interpolation may mislead, because a factor that is not stated may cancel it or the
+    /// interpolation is squared. A weighted mean of two elements is `2*interp`, for example.
+    pub may_mislead: bool,
+}
+
+/// The operator of an array in one reading.
+struct Candidate<'f> {
+    sum: OperatorSum,
+    reading: Reading,
+    weights: Groups<'f>,
+}
+
+impl<'f> ArrayWeights<'f> {
+    /// Returns the operator that describes the weights, if there is one. It states the divisor of each derivative, and
+    /// the scalar that probably makes up for a numeric factor.
+    pub fn operator(&self) -> Option<NamedWeights> {
+        let plain = self.shortest_candidate(&mut Budget::new(MAX_SEARCH_STEPS))?;
+        // `check` tries other readings before this one, and must not run out of steps on them.
+        let budget = &mut Budget::new(MAX_WEIGHT_STEPS / 10);
+        let named = self.with_names(&plain, budget).filter(|sum| self.agrees_with(sum, budget));
+        let sum =
+            named.or_else(|| (plain.reading == 0 || self.agrees_with(&plain.sum, budget)).then_some(plain.sum))?;
+        let is_scaled_mean = |term: &Term| {
+            term.derivative() == 0
+                && !term.operators.is_empty()
+                && magnitude(term) > Rational::ONE
+                && term.names.is_empty()
+        };
+        let has_factor = plain.weights.groups.iter().any(|group| group.monomial.variables().next().is_some());
+        Some(NamedWeights { may_mislead: has_factor && sum.terms.iter().any(is_scaled_mean), sum })
+    }
+
+    /// Returns the operator of a candidate with its divisors and multipliers, if it has any. Without the other names,
+    /// the parts of the formula are different and groups may merge, so the result need not hold.
+    fn with_names(&self, plain: &Candidate<'f>, budget: &mut Budget) -> Option<OperatorSum> {
+        let mut names: Vec<&str> = self.structure.divisors.iter().filter_map(|&id| self.name_of(id)).collect();
+        names.sort_unstable();
+        names.dedup();
+        let multipliers = self.missing_numbers(plain);
+        if multipliers.is_empty() && (names.is_empty() || plain.sum.terms.iter().all(|term| term.derivative() == 0)) {
+            return None;
+        }
+        let by_direction = [multipliers.clone(), names.clone()];
+        names.extend(multipliers.iter().filter(|name| !names.contains(name)).collect::<Vec<_>>());
+        let names = StatedNames { factors: names, by_direction, grids: Vec::new() };
+        let named = ArrayWeights::new(self.formula, self.samples, self.reads.clone(), names);
+        let mut best: Option<(usize, OperatorSum)> = None;
+        for reading in named.structure.readings_like(&self.structure, plain.reading) {
+            let Ok(weights) = named.groups_in(reading, &Setting::default(), budget) else { break };
+            let Some(Candidate { sum, .. }) = named.candidate(reading, weights, budget) else { continue };
+            let count = sum.terms.iter().filter_map(divisor_of).count();
+            let is_as_simple = sum.terms.len() == plain.sum.terms.len()
+                && sum.terms.iter().zip(&plain.sum.terms).all(|(term, other)| magnitude(term) == magnitude(other));
+            if is_as_simple && best.as_ref().is_none_or(|(best_count, _)| count > *best_count) {
+                best = Some((count, sum));
+            }
+        }
+        let (_, mut sum) = best?;
+        let divisors: Vec<String> = sum.terms.iter().filter_map(divisor_of).map(str::to_owned).collect();
+        let mut stated: Vec<&str> = divisors.iter().map(String::as_str).chain(multipliers).collect();
+        stated.sort_unstable();
+        stated.dedup();
+        sum.terms.iter_mut().for_each(|term| term.names = term.names.restricted_to(&stated));
+        (!stated.is_empty()).then_some(sum)
+    }
+
+    /// Returns the best candidate with the fewest replaced sums, unless it gets shorter if the coefficients are frozen.
+    /// The two fluxes of a diffusion step then make one `diff2`.
+    fn shortest_candidate(&self, budget: &mut Budget) -> Option<Candidate<'f>> {
+        let mut best: Option<Candidate<'f>> = None;
+        let rank = |Candidate { sum, .. }: &Candidate<'f>| (sum.terms.len(), !has_unit_factors(sum));
+        for base in self.structure.has_sum.then(|| self.structure.bases())? {
+            let other = self.best_candidate(base, budget);
+            best = best.into_iter().chain(other).min_by_key(rank);
+            if best.as_ref().is_some_and(|best| rank(best) == (1, false)) {
+                break;
+            }
+        }
+        best
+    }
+
+    /// Returns the operator with the fewest replaced scalars in which all factors are 1 or -1, or else the one with the
+    /// fewest replaced scalars. `base` has the other parts that are replaced.
+    fn best_candidate(&self, base: Reading, budget: &mut Budget) -> Option<Candidate<'f>> {
+        let mut first = None;
+        for (index, reading) in self.structure.readings_from(base).into_iter().enumerate() {
+            // Replacing more scalars removes no obstacle.
+            let Ok(weights) = self.groups_in(reading, &Setting::default(), budget) else { break };
+            let Some(candidate) = self.candidate(reading, weights, budget) else { continue };
+            let terms = &candidate.sum.terms;
+            // A scalar that multiplies only some derivatives, as a Courant number does, is a parameter of the scheme.
+            let has_parameter = index == 0
+                && terms.len() == candidate.weights.groups.len()
+                && terms.iter().any(|term| term.derivative() != terms[0].derivative());
+            if has_parameter || has_unit_factors(&candidate.sum) {
+                return Some(candidate);
+            }
+            // Other fractions come from tuned constants, whose values a comment must not record.
+            let is_simple = reading == 0 || terms.iter().all(|term| COMMON_DENOMINATOR % term.factor.denom() == 0);
+            first = first.or(is_simple.then_some(candidate));
+        }
+        first
+    }
+
+    /// Returns the operator in one reading, if each group has a name and no reference cancels.
+    fn candidate(&self, reading: Reading, weights: Groups<'f>, budget: &mut Budget) -> Option<Candidate<'f>> {
+        let cost = weights.groups.iter().map(|group| NAMING_STEPS * group.merged.weights.len()).sum();
+        budget.spend(cost).ok().filter(|()| weights.uses_all_reads)?;
+        let groups: Vec<&WeightGroup> = weights.groups.iter().map(|group| &group.merged).collect();
+        let sum = OperatorSum::from_groups(&groups, &self.names.factors)?;
+        // Terms that add up to nothing describe nothing.
+        Weights::sum(groups.iter().flat_map(|group| group.weights.entries())).filter(|total| !total.is_empty())?;
+        // By the product rule, a coefficient between two differences is differentiated too. No author would say so.
+        let is_coefficient = |group: &WrittenGroup| {
+            let has_derivative = |own: OperatorSum| own.terms.iter().any(|term| term.derivative() > 0);
+            group.has_gradient && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_derivative)
+        };
+        // Any two weights are a multiple of an interpolation to some position.
+        let is_chance = |term: &Term| {
+            magnitude(term) != Rational::ONE && term.operators.iter().any(|operator| *operator.at.denom() > 2)
+        };
+        (!weights.groups.iter().any(is_coefficient) && !sum.terms.iter().any(is_chance)).then_some(Candidate {
+            sum,
+            reading,
+            weights,
+        })
+    }
+
+    /// Returns the scalars without a known value that probably stand for numbers, as `half` does in
+    /// `half*(a(i) + a(i+1))`. Each is the only one that multiplies weights which lack their numeric factor.
+    fn missing_numbers(&self, candidate: &Candidate<'f>) -> Vec<&'f str> {
+        let missing_number = |WrittenGroup { merged, monomial, fields, .. }: &WrittenGroup| {
+            // A power of the array brings its exponent into the weights.
+            if fields.iter().any(|&field| self.is_own_field(field)) {
+                return None;
+            }
+            let [term] = &OperatorSum::from_weights(&merged.weights)?.terms[..] else { return None };
+            let mut multipliers =
+                monomial.variables().filter(|&variable| monomial.exponent(variable) > 0).filter_map(|variable| {
+                    if let Factor::Symbol(name, _) = candidate.weights.factors[variable as usize] {
+                        Some(name)
+                    } else {
+                        None
+                    }
+                });
+            let name = multipliers.next().filter(|name| multipliers.next().is_none() && is_factor_name(name))?;
+            (magnitude(term) > Rational::ONE && merged.weights.are_coprime_integers()).then_some(name)
+        };
+        let has_number = candidate.sum.terms.iter().any(|term| magnitude(term) > Rational::ONE);
+        candidate.weights.groups.iter().filter(|_| has_number).filter_map(missing_number).collect()
+    }
+
+    /// Returns the name of a scalar or of the array of an element, if a specification can state it.
+    fn name_of(&self, id: NodeId) -> Option<&'f str> {
+        let name: &str = match &self.formula.nodes[id].operation {
+            Operation::Symbol(name) | Operation::Named(name, _) => name,
+            Operation::Element(element) => &self.samples[*element].array,
+            Operation::Number | Operation::Sum(_) | Operation::Product(_) | Operation::Opaque(..) => return None,
+        };
+        is_factor_name(name).then_some(name)
+    }
+}
+
+fn has_unit_factors(sum: &OperatorSum) -> bool {
+    sum.terms.iter().all(|term| magnitude(term) == Rational::ONE)
+}
+
+fn magnitude(term: &Term) -> Rational {
+    term.factor.max(-term.factor)
+}
+
+/// Returns the only name that divides a derivative of order N to the power N.
+fn divisor_of(term: &Term) -> Option<&str> {
+    let mut names = term.names.powers().filter(|(_, power)| i64::from(*power) == -i64::from(term.derivative()));
+    names.next().filter(|_| names.next().is_none()).map(|(name, _)| name)
+}

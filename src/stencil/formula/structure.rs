@@ -1,0 +1,365 @@
+//! The role of each node of a formula for the weights of one array, and the readings of the formula.
+//!
+//! The code cannot tell `half = 0.5` from `dt = 0.5`, and a name must not decide. So each *part* may stay whole, as a
+//! symbolic factor, or be replaced by its definition. Every such reading is a true description of the code.
+
+use std::hash::BuildHasher;
+
+use camfort_math::operator::{OperatorSum, Rational};
+use camfort_source::limits;
+use oxc_index::{IndexSlice, IndexVec, index_vec};
+use rustc_hash::{FxBuildHasher, FxHashMap};
+
+use super::fingerprint::Values;
+use super::{ElementId, Formula, Node, NodeId, Operation, START, Sample, base_name};
+
+/// The maximum number of parts for which every reading is tried.
+const MAX_FREE_PARTS: usize = 8;
+/// The maximum number of readings of more parts. They replace nearly no part, or nearly all.
+const MAX_READINGS: usize = 512;
+
+/// A reading: the set of parts that are replaced, as bits of their indices. Parts beyond the last bit share it.
+pub type Reading = u64;
+
+/// The names that an operator states.
+#[derive(Clone, Default, Debug)]
+pub struct StatedNames<'f> {
+    pub(super) factors: Vec<&'f str>,
+    /// The factors that multiply some term, and those that divide some term.
+    pub(super) by_direction: [Vec<&'f str>; 2],
+    pub(super) grids: Vec<&'f str>,
+}
+
+impl<'f> From<&'f OperatorSum> for StatedNames<'f> {
+    fn from(sum: &'f OperatorSum) -> Self {
+        let grids = sum.operators().filter_map(|operator| Some(&*operator.grid.as_ref()?.array));
+        let powers = || sum.terms.iter().flat_map(|term| term.names.powers());
+        let with_sign = |sign| powers().filter(|(_, power)| power.signum() == sign).map(|(name, _)| name).collect();
+        StatedNames { factors: sum.names(), by_direction: [1, -1].map(with_sign), grids: grids.collect() }
+    }
+}
+
+/// The properties of one node.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Role {
+    /// Whether the value depends on the array.
+    pub varies: bool,
+    /// Whether it does so other than through products and powers.
+    pub has_varying_sum: bool,
+    /// Whether the node is a scalar that the operator names. It is never replaced.
+    pub is_stated: bool,
+    /// The bit of the part that the node is, or 0.
+    pub part: Reading,
+    /// Whether a name that the operator states occurs in the value with a power of the stated sign, and whether one
+    /// does with the other sign.
+    stated_powers: [bool; 2],
+    /// Whether an array element occurs in the value.
+    has_element: bool,
+    /// Whether an element of a stated grid does. Its effect on the weights must not hide in a symbolic factor.
+    has_grid: bool,
+    /// Whether the value consists of literals, and whether it consists of literals and names for them.
+    is_literal: bool,
+    is_number: bool,
+    /// Whether the node is a product with a sign or a number other than 1 outside its scalars and sums.
+    has_number: bool,
+}
+
+/// A scalar or a sum that a reading may replace.
+#[derive(Clone, Copy)]
+struct Part {
+    /// The node that identifies the part.
+    node: NodeId,
+    /// The parts of which one must be replaced for this part to matter, unless it `is_outermost`.
+    parents: Reading,
+    is_outermost: bool,
+    /// Whether the part is a scalar or in the definition of one, and not a sum that the statement shows.
+    is_scalar: bool,
+    has_stated_name: bool,
+}
+
+/// The roles of all nodes of a formula for one array and the names of one operator.
+#[derive(Clone)]
+pub(super) struct Structure {
+    pub roles: IndexVec<NodeId, Role>,
+    /// The parts, each before those in its definition.
+    parts: Vec<Part>,
+    /// Whether some sum has two terms that depend on the array.
+    pub has_sum: bool,
+    /// The symbols, scalars and elements that divide a weight, directly or through the definition of a multiplier.
+    pub divisors: Vec<NodeId>,
+}
+
+/// The ways in which a weight uses the value of a node.
+#[derive(Clone, Copy, Default)]
+struct Usage {
+    /// Whether the weights are derived from the node, and not only multiplied by it.
+    is_differentiated: bool,
+    is_outermost: bool,
+    parents: Reading,
+    multiplies: bool,
+    divides: bool,
+    /// Whether the node is in the definition of a scalar coefficient.
+    is_in_scalar: bool,
+}
+
+impl Structure {
+    /// Analyses a formula. `is_own` selects the elements of the array.
+    pub(super) fn new(
+        formula: &Formula,
+        samples: &IndexSlice<ElementId, [Sample]>,
+        is_own: impl Fn(ElementId) -> bool,
+        names: &StatedNames<'_>,
+    ) -> Self {
+        let is_among =
+            |names: &[&str], text: &str| names.iter().any(|name| name.eq_ignore_ascii_case(&base_name(text)));
+        let stated_powers = |text: &str| names.by_direction.each_ref().map(|names| is_among(names, text));
+        let mut roles: IndexVec<NodeId, Role> = IndexVec::with_capacity(formula.nodes.len());
+        for node in &formula.nodes {
+            let operands = node.operation.operands();
+            let any = |property: fn(&Role) -> bool| operands.iter().any(|&operand| property(&roles[operand]));
+            let mut role = Role {
+                varies: any(|role| role.varies),
+                has_varying_sum: any(|role| role.has_varying_sum),
+                stated_powers: [any(|role| role.stated_powers[0]), any(|role| role.stated_powers[1])],
+                has_element: any(|role| role.has_element) || matches!(node.operation, Operation::Element(_)),
+                has_grid: any(|role| role.has_grid),
+                has_number: node.coefficient != Rational::ONE,
+                ..Role::default()
+            };
+            if let Operation::Product(factors) = &node.operation {
+                let has_power = |side: usize| {
+                    factors.iter().any(|&(id, exponent)| roles[id].stated_powers[side ^ usize::from(exponent < 0)])
+                };
+                role.stated_powers = [0, 1].map(has_power);
+            }
+            match &node.operation {
+                Operation::Number | Operation::Sum(_) | Operation::Product(_) => {
+                    (role.is_literal, role.is_number) = (!any(|role| !role.is_literal), !any(|role| !role.is_number));
+                    let is_sum = operands.len() > 1 && matches!(node.operation, Operation::Sum(_));
+                    role.has_varying_sum |= role.varies && is_sum;
+                    role.has_number |= if is_sum { role.is_literal } else { any(|role| role.has_number) };
+                }
+                Operation::Symbol(text) => {
+                    (role.stated_powers, role.is_number) = (stated_powers(text), node.literal != 0.0)
+                }
+                Operation::Element(element) => {
+                    (role.varies, role.stated_powers) = (is_own(*element), stated_powers(&samples[*element].array));
+                    role.has_grid = is_among(&names.grids, &samples[*element].array);
+                }
+                Operation::Opaque(..) => role.stated_powers = [false; 2],
+                Operation::Named(name, _) => {
+                    (role.is_stated, role.is_number) = (is_among(&names.factors, name), any(|role| role.is_number));
+                    role.stated_powers = if role.is_stated { stated_powers(name) } else { role.stated_powers };
+                }
+            }
+            roles.push(role);
+        }
+        let mut structure = Structure { roles, parts: Vec::new(), has_sum: false, divisors: Vec::new() };
+        structure.find_parts(formula, samples);
+        structure
+    }
+
+    /// Follows the uses of the nodes from the result, and numbers the parts on which a weight may depend.
+    fn find_parts(&mut self, formula: &Formula, samples: &IndexSlice<ElementId, [Sample]>) {
+        let mut usages = index_vec![Usage::default(); formula.nodes.len()];
+        usages.last_mut().into_iter().for_each(|result| result.is_differentiated = true);
+        let (mut exact_values, mut indices): (Option<Values>, FxHashMap<_, usize>) = Default::default();
+        let has_unknown_scalar = formula.used_nodes().any(|(id, node)| {
+            matches!(node.operation, Operation::Symbol(_))
+                && !self.roles[id].is_number
+                && self.roles[id].stated_powers == [false; 2]
+        });
+        for (id, node) in formula.nodes.iter_enumerated().rev() {
+            let (mut usage, role) = (usages[id], self.roles[id]);
+            usage.is_differentiated &= role.varies;
+            let is_start =
+                usage.is_differentiated && matches!(&node.operation, Operation::Named(name, _) if **name == *START);
+            let is_evaluated = usage.is_outermost || usage.parents != 0;
+            let is_stencil = || !has_unknown_scalar && is_mean_or_spacing(formula, samples, node, usage);
+            if is_start || is_evaluated && self.is_part(formula, id, usage) && !is_stencil() {
+                let identity = if let Operation::Named(name, definition) = &node.operation {
+                    Ok((&**name, *definition))
+                } else {
+                    // A sum that is written twice is one factor.
+                    let element = |element: ElementId| samples[element].identity(element);
+                    let values = exact_values.get_or_insert_with(|| formula.values(&element, false));
+                    let terms = node.operation.operands().into_iter().map(|term| values[term]);
+                    Err(terms.reduce(|sum, term| sum + term).map(|sum| sum.fingerprint()))
+                };
+                let has_stated_name = role.stated_powers != [false; 2];
+                let is_scalar = identity.is_ok() || role.is_number || usage.is_in_scalar;
+                let index = *indices.entry(identity).or_insert(self.parts.len());
+                let part = Part { node: id, parents: 0, is_outermost: is_start, is_scalar, has_stated_name };
+                self.parts.extend((index == self.parts.len()).then_some(part));
+                self.parts[index].parents |= usage.parents;
+                self.parts[index].is_outermost |= usage.is_outermost;
+                self.roles[id].part = bit(index);
+                if !is_start {
+                    (usage.is_outermost, usage.parents) = (false, bit(index));
+                }
+            }
+            self.pass_on(node, id, usage, &mut usages);
+        }
+    }
+
+    /// Returns whether a node may stay whole, and then gives other weights. A scalar that merely abbreviates a product
+    /// of other factors does not.
+    fn is_part(&self, formula: &Formula, id: NodeId, usage: Usage) -> bool {
+        let role = self.roles[id];
+        // A part must not hide a second division by `dx`. It may hide the `dx` in `dt = cfl*dx`.
+        let [has_same_power, has_other_power] = role.stated_powers;
+        if role.varies || role.has_grid || has_same_power || has_other_power && (usage.divides || !usage.multiplies) {
+            return false;
+        }
+        match &formula.nodes[id].operation {
+            Operation::Sum(terms) => terms.len() > 1 && !role.is_literal,
+            Operation::Named(_, definition) => {
+                !role.is_stated && (role.is_number || has_other_power || self.roles[*definition].has_number)
+            }
+            Operation::Number
+            | Operation::Symbol(_)
+            | Operation::Element(_)
+            | Operation::Product(_)
+            | Operation::Opaque(..) => false,
+        }
+    }
+
+    /// Passes the usage of a node on to its operands.
+    fn pass_on(&mut self, node: &Node, id: NodeId, usage: Usage, usages: &mut IndexSlice<NodeId, [Usage]>) {
+        let mut add = |operand: NodeId, more: Usage| {
+            let own = &mut usages[operand];
+            own.is_differentiated |= more.is_differentiated;
+            own.is_outermost |= more.is_outermost;
+            own.parents |= more.parents;
+            own.multiplies |= more.multiplies;
+            own.divides |= more.divides;
+            own.is_in_scalar |= more.is_in_scalar;
+        };
+        let varies = |operand: NodeId| self.roles[operand].varies;
+        match &node.operation {
+            Operation::Sum(terms) => {
+                self.has_sum |= usage.is_differentiated && terms.iter().filter(|&&term| varies(term)).count() > 1;
+                terms.iter().for_each(|&term| add(term, Usage { divides: usage.divides && terms.len() == 1, ..usage }));
+            }
+            Operation::Product(factors) => {
+                let varying_count = factors.iter().filter(|(factor, _)| varies(*factor)).count();
+                for &(factor, exponent) in factors {
+                    let is_cofactor =
+                        usage.is_differentiated && (varying_count > usize::from(varies(factor)) || exponent != 1);
+                    let (same, inverse) = (usage.multiplies || is_cofactor, usage.divides);
+                    let (multiplies, divides) = if exponent < 0 { (inverse, same) } else { (same, inverse) };
+                    add(
+                        factor,
+                        Usage { is_outermost: usage.is_outermost || is_cofactor, multiplies, divides, ..usage },
+                    );
+                }
+            }
+            Operation::Named(_, definition) if !self.roles[id].is_stated => {
+                add(*definition, Usage { divides: false, is_in_scalar: !varies(id), ..usage })
+            }
+            Operation::Number
+            | Operation::Symbol(_)
+            | Operation::Element(_)
+            | Operation::Opaque(..)
+            | Operation::Named(..) => {}
+        }
+        let has_name = matches!(node.operation, Operation::Symbol(_) | Operation::Element(_) | Operation::Named(..));
+        self.divisors.extend((usage.divides && has_name && !self.roles[id].varies && !node.is_foreign).then_some(id));
+    }
+
+    /// Returns the readings that a comparison tries, with the fewest replaced parts first.
+    pub(super) fn readings(&self) -> Vec<Reading> {
+        let mut readings = tried_subsets(self.parts_with(|_| true));
+        if limits::exceeds!(self.parts.len(), MAX_FREE_PARTS) {
+            readings.extend(self.bases().into_iter().flat_map(|base| self.readings_from(base)));
+        }
+        self.in_order(readings)
+    }
+
+    /// Returns the likely choices of sums to replace: none, those with an array element and the scalars that hold them,
+    /// and all that are outside scalars.
+    pub(super) fn bases(&self) -> Vec<Reading> {
+        let fields = self.parts_with(|part| self.roles[part.node].has_element);
+        let mut bases = vec![0, fields, self.parts_with(|part| !part.is_scalar)];
+        bases.sort_unstable();
+        bases.dedup();
+        bases
+    }
+
+    /// Returns the readings that replace the parts in `base` and some scalars, with the fewest first.
+    pub(super) fn readings_from(&self, base: Reading) -> Vec<Reading> {
+        self.in_order(tried_subsets(self.scalars() & !base).into_iter().map(|scalars| base | scalars).collect())
+    }
+
+    /// Returns a few readings that differ most: each base, alone and with all scalars.
+    pub(super) fn extreme_readings(&self) -> Vec<Reading> {
+        self.in_order(self.bases().into_iter().flat_map(|base| [base, base | self.scalars()]).collect())
+    }
+
+    fn scalars(&self) -> Reading {
+        self.parts_with(|part| part.is_scalar)
+    }
+
+    /// Returns the readings that replace the same parts as a reading of `other`, and some with a stated name too.
+    pub(super) fn readings_like(&self, other: &Structure, reading: Reading) -> Vec<Reading> {
+        let replaced = self.parts_with(|part| other.roles[part.node].part & reading != 0);
+        let optional = subsets(self.parts_with(|part| part.has_stated_name) & !replaced);
+        self.in_order(optional.into_iter().map(|more| replaced | more).collect())
+    }
+
+    fn parts_with(&self, is_wanted: impl Fn(&Part) -> bool) -> Reading {
+        self.parts.iter().enumerate().filter(|(_, part)| is_wanted(part)).fold(0, |set, (index, _)| set | bit(index))
+    }
+
+    /// Removes from each reading the parts that it does not reach, and sorts the distinct results.
+    fn in_order(&self, mut readings: Vec<Reading>) -> Vec<Reading> {
+        for reading in &mut readings {
+            let is_reached = |part: &Part, reading: Reading| part.is_outermost || part.parents & reading != 0;
+            for (index, part) in self.parts.iter().enumerate().take(Reading::BITS as usize - 1) {
+                *reading &= if is_reached(part, *reading) { Reading::MAX } else { !bit(index) };
+            }
+        }
+        readings.sort_unstable_by_key(|reading| (reading.count_ones(), *reading));
+        readings.dedup();
+        readings
+    }
+}
+
+impl Sample {
+    /// Returns a number that is the same only for references to the same element.
+    fn identity(&self, element: ElementId) -> u64 {
+        FxBuildHasher.hash_one((self.field, &self.offsets, self.offsets.is_empty().then_some(element)))
+    }
+}
+
+/// Returns whether a node is a sum of elements of one field, other than a difference that multiplies the weights.
+/// `k(i) + k(i+1)` is twice a mean, and the divisor `x(i+1) - x(i-1)` is twice a spacing. Such a sum stays whole only
+/// if an unknown scalar may supply the half.
+fn is_mean_or_spacing(formula: &Formula, samples: &IndexSlice<ElementId, [Sample]>, node: &Node, usage: Usage) -> bool {
+    let Operation::Sum(terms) = &node.operation else { return false };
+    let terms = || terms.iter().map(|&term| &formula.nodes[term]);
+    let field = |term: &Node| if let Operation::Element(id) = term.operation { Some(samples[id].field) } else { None };
+    let is_gradient = usage.multiplies && !usage.divides && terms().any(|term| term.coefficient < Rational::ZERO);
+    !is_gradient && terms().map(field).reduce(|first, other| first.filter(|_| first == other)).flatten().is_some()
+}
+
+fn bit(index: usize) -> Reading {
+    1 << index.min(Reading::BITS as usize - 1)
+}
+
+/// Returns all subsets of a set of parts, or of a large set only the smallest and their complements.
+fn tried_subsets(set: Reading) -> Vec<Reading> {
+    let is_large = limits::exceeds!(set.count_ones() as usize, MAX_FREE_PARTS);
+    subsets(set).into_iter().flat_map(|few| [Some(few), is_large.then_some(set & !few)]).flatten().collect()
+}
+
+/// Returns the smallest subsets of a set of parts, up to half the limit on readings.
+fn subsets(set: Reading) -> Vec<Reading> {
+    let (mut subsets, mut next): (Vec<Reading>, _) = (vec![0], 0);
+    while let Some(&subset) = subsets.get(next).filter(|_| subsets.len() < MAX_READINGS / 2) {
+        let later_parts = (Reading::BITS - subset.leading_zeros()..Reading::BITS).map(|index| 1 << index);
+        subsets.extend(later_parts.filter(|part| set & part != 0).map(|part| subset | part));
+        next += 1;
+    }
+    subsets
+}
