@@ -29,8 +29,11 @@ kinds of slips:
   short-allocation   one upper bound in an ALLOCATE statement is one smaller
   stencil-index      in an assignment that reads a neighbour, one subscript of a read moves by 1; numbers are not edited
   stencil-row        the same in a boundary row, such as d(n,j) = f(n-1,j) or d(1,j) = f(2,j); numbers are edited too
+  stencil-sign       in an assignment that reads a neighbour, a + or - outside the subscripts is reversed
+  stencil-literal    in such an assignment, a number outside the subscripts is doubled
+  stencil-spacing    in such an assignment, a name like dx, rdy or dzi becomes that of another axis in the same file
 
-The two stencil kinds are for specifications (--kinds stencils --infer --command check).
+The stencil kinds are for specifications (--kinds stencils --infer neighbours --command check).
 
 The three before them are for the A rules (--kinds bounds --command 'lint --select A'). Many of these edits stay within
 the bounds, for example inside a halo. An allocation counts as found if a new finding refers to its line or array.
@@ -45,6 +48,7 @@ a rank or a type, are not made. Nor are tables of data edited: their numbers fol
 import argparse
 import bisect
 import collections
+import functools
 import itertools
 import json
 import random
@@ -65,10 +69,11 @@ LOOP_KINDS = ["stale-index", "whole-array", "fixed-subscript", "missing-step", "
 TWIN_KINDS = ["twin-name", "twin-offset", "twin-bound", "twin-constant"]
 AXIS_KINDS = ["axis-subscript", "axis-order", "axis-loop", "axis-extent", "axis-argument"]
 BOUND_KINDS = ["wider-loop", "wider-stencil", "short-allocation"]
-STENCIL_KINDS = ["stencil-index", "stencil-row"]
+STENCIL_KINDS = ["stencil-index", "stencil-row", "stencil-sign", "stencil-literal", "stencil-spacing"]
 
 MIN_GAP = 60  # lines between two edits in one file
 MAX_SIBLING_DISTANCE = 40  # statements between a statement and its sibling
+SPACING = re.compile(r"([rcfi_]{0,2}d)([xyz])(\w{0,2})")
 TABLE = re.compile(r"(\(/|\[)([-+]?[\d.][\w.+-]*,){3}")  # an array constructor that starts with a list of numbers
 
 TOKEN = re.compile(
@@ -416,6 +421,25 @@ class Source:
                     moved = f"{name}{constant + step:+}".removesuffix("+0") if name else str(constant + step)
                     slip = self.slip("stencil-row" if is_row else "stencil-index", statement, item, moved)
                     yield slip and replace(slip, effect=effect)
+            subscripts = {token for item, _, _ in itertools.chain(*reads) for token in item}
+            for token in (token for token in tokens[sign + 1 :] if token not in subscripts):
+                for kind, replacement in self.weight_edits(token):
+                    slip = self.slip(kind, statement, [token], replacement)
+                    yield slip and replace(slip, effect=effect)
+
+    def weight_edits(self, token):
+        """Yields the kind and the new text of each slip that changes the weights of a stencil through one token."""
+        if token.text in ("+", "-"):
+            yield "stencil-sign", "+" if token.text == "-" else "-"
+        elif token.kind == "number" and (digits := re.match(r"[\d.]+", token.text)) and float(digits[0]):
+            yield "stencil-literal", str(2 * (float if "." in digits[0] else int)(digits[0])) + token.text[digits.end() :]
+        elif spacing := SPACING.fullmatch(token.text):
+            others = (spacing[1] + axis + spacing[3] for axis in "xyz" if axis != spacing[2])
+            yield from (("stencil-spacing", other) for other in others if other in self.words)
+
+    @functools.cached_property
+    def words(self):
+        return {token.text for statement in self.statements for token in statement}
 
     def uses(self, number, scalar):
         """Returns the first lines of the nearby statements to which the scalar of one statement may flow."""
@@ -554,7 +578,8 @@ def copy_sources(source, target):
 def annotate(options, root, sources):
     """Runs `infer` if it is requested. Returns, for each file, its lines and the positions of its original lines."""
     if options.infer:
-        subprocess.run([options.binary, "infer", "--yes", *options.only], cwd=root, capture_output=True)
+        level = [] if options.infer is True else ["--annotate", options.infer]
+        subprocess.run([options.binary, "infer", "--yes", *level, *options.only], cwd=root, capture_output=True)
     annotated = {}
     for path, source in sources.items():
         lines = (root / path).read_text(encoding="latin-1").split("\n")
@@ -611,7 +636,7 @@ def arguments():
         "--kinds", default="loops,twins", help="kinds, or loops, twins, axes, bounds, stencils (default: %(default)s)"
     )
     parser.add_argument("--command", default="lint --select L,T", help="arguments of camfort-rs (default: %(default)s)")
-    parser.add_argument("--infer", action="store_true", help="insert specifications before the edits")
+    parser.add_argument("--infer", nargs="?", const=True, metavar="LEVEL", help="insert specifications before the edits")
     parser.add_argument("--only", nargs="+", default=["."], metavar="PATH", help="edit and analyse only these paths")
     parser.add_argument("--seed", type=int, default=1, help="seed of the random choices (default: 1)")
     parser.add_argument("--rounds", type=int, default=1, help="runs with different edits (default: 1)")
