@@ -383,7 +383,8 @@ pub fn operators_have_the_weights_that_kernels_compute() {
             weights.iter().map(move |(&offsets, weight)| (offsets, weight * divisor))
         });
         // After a slip, the best name may have a named constant as a symbolic factor, whose value it does not state.
-        let has_constants = kernels[number].terms.iter().any(|term| matches!(term.form, Form::NamedConstants));
+        let named_forms = [Form::NamedConstants, Form::DataTable, Form::AssignedTable];
+        let has_constants = kernels[number].terms.iter().any(|term| named_forms.contains(&term.form));
         let is_right = match number >= count && has_constants {
             true => is_combination(measured, &terms),
             false => are_equal(terms.into_iter().flatten(), measured),
