@@ -65,7 +65,7 @@ fn codes_are_links_on_a_terminal() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn many_insertions_need_confirmation_on_a_terminal() {
-    let statements = "b(i) = a(i-1)\n".repeat(1001);
+    let statements = "b(i) = a(i) - a(i-1)\n".repeat(1001);
     let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{statements}end do\nend\n");
     let folder = Folder::with(&[("a.f90", &text)]);
     let (status, screen) = on_terminal(&folder, "infer a.f90", "n\n");
