@@ -124,3 +124,12 @@ fn the_comment_sign_is_not_a_disagreement() {
     folder.run(&["infer"]);
     assert!(folder.text("inner/step.f").contains("\nc= stencil"));
 }
+
+#[test]
+fn the_other_branch_of_a_conditional_in_an_included_file_adds_no_read() {
+    let comment = "!= stencil diff(dim=1, at=1/2) :: a";
+    let header = format!("do i = 1, 8\n#ifdef A\nt = a(i)\n#else\n{comment}\nb(i) = a(i+1) - a(i)\n#endif\nend do\n");
+    let main = "real a(9), b(9)\n#include \"step.h\"\nend\n";
+    let checked = Folder::with(&[("step.h", &header), ("main.F90", main)]).run(&["check"]);
+    assert!(checked.output.is_empty() && checked.notes.contains("all hold"), "{}", checked.output);
+}

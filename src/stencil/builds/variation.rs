@@ -206,9 +206,15 @@ impl<'v> Variations<'v> {
                 false => assigned.any(is_subscript),
             }
         };
-        let mut earlier_branches =
-            source.inactive_spans.iter().filter(|branch| scope.encloses(**branch) && branch.start < span.end);
-        let branch = source.conditionals.iter().find(holds_read).or_else(|| earlier_branches.find(may_add_read))?;
+        // No build compiles both the statement and another branch of its own conditional.
+        let is_alternative = |branch: Span| {
+            let around = source.conditionals.iter().filter(|conditional| conditional.encloses(branch));
+            around.max_by_key(|conditional| conditional.start).is_some_and(|own| own.encloses(span))
+        };
+        let is_earlier = |branch: &&Span| scope.encloses(**branch) && branch.start < span.end;
+        let earlier_branches = source.inactive_spans.iter().filter(is_earlier);
+        let mut doubtful_branches = earlier_branches.filter(may_add_read).filter(|branch| !is_alternative(**branch));
+        let branch = source.conditionals.iter().find(holds_read).or_else(|| doubtful_branches.next())?;
         Some((Reason::ConfigurationsDiffer, *branch))
     }
 
