@@ -274,6 +274,8 @@ pub(super) enum Phase {
     Obligations,
     /// The axes of the project that occur in the file, with their members and evidence, and the axes of its arrays
     Axes,
+    /// The output of the file's main program, run by the interpreter of `guard --same-results`
+    Run,
 }
 
 /// Arguments of `explain`.

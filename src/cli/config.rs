@@ -99,6 +99,8 @@ pub(super) struct Config {
     pub axes: BTreeMap<Located<String>, Vec<Located<String>>>,
     /// Facts about sizes that `shapes` and `lint` cannot derive from the code.
     pub facts: FactsTable,
+    /// The settings of `guard`.
+    pub guard: GuardTable,
     /// Data files for `server` to validate. Each key is an argument of `inputs --check`, and its value is the source
     /// file or directory of the program that reads the data.
     pub inputs: DataTable,
@@ -132,6 +134,16 @@ impl RequiresTable {
 #[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
 pub(super) struct FactsTable {
     /// Linear comparisons of integers that hold on entry to every procedure, such as `g%ied == g%iec + halo`.
+    #[serde(deserialize_with = "list")]
+    pub assume: Option<Located<Vec<Located<String>>>>,
+}
+
+/// The settings of `guard`.
+#[derive(Deserialize, Debug, Default)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+pub(super) struct GuardTable {
+    /// Logical expressions that the inputs of `--same-results` satisfy, such as `jpkm1 == jpk - 1` or `dzi == 1/dz`.
     #[serde(deserialize_with = "list")]
     pub assume: Option<Located<Vec<Located<String>>>>,
 }
@@ -277,6 +289,7 @@ impl Config {
             requires: self.requires.or(other.requires),
             axes,
             facts: FactsTable { assume: self.facts.assume.or(other.facts.assume) },
+            guard: GuardTable { assume: self.guard.assume.or(other.guard.assume) },
             inputs,
         }
     }
@@ -445,6 +458,8 @@ fn first_unknown_key(config: &DeTable<'_>) -> Option<UnknownKey> {
     let table = |key: &str| config.get(key).and_then(|table| table.get_ref().as_table());
     let in_requires = table("requires").into_iter().flat_map(unknown_keys::<RequiresTable>);
     let in_facts = table("facts").into_iter().flat_map(unknown_keys::<FactsTable>);
-    let keys = unknown_keys::<Config>(config).into_iter().chain(in_files).chain(in_requires).chain(in_facts);
+    let in_guard = table("guard").into_iter().flat_map(unknown_keys::<GuardTable>);
+    let keys =
+        unknown_keys::<Config>(config).into_iter().chain(in_files).chain(in_requires).chain(in_facts).chain(in_guard);
     keys.min_by_key(|key| key.span.start)
 }

@@ -5,6 +5,8 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use anyhow::Context;
+use camfort_interpreter::program::Program;
+use camfort_interpreter::{HaltKind, run_program};
 use camfort_lint_rules::ProgramFamily;
 use camfort_lint_rules::axes::{self, Axes};
 use camfort_project::analysis::Session;
@@ -34,12 +36,29 @@ pub(super) fn run(phase: Phase, arguments: &FileArguments, terminal: &mut Termin
     let other_files = match phase {
         Phase::Statements | Phase::Tree | Phase::Unparse => OtherFiles::Never,
         Phase::Names | Phase::Flow | Phase::Computations => OtherFiles::ForMissingModules(&rest),
-        Phase::Obligations | Phase::Axes => OtherFiles::Always(&rest),
+        Phase::Obligations | Phase::Axes | Phase::Run => OtherFiles::Always(&rest),
     };
     let project = driver.build_project(&named_paths, &named_paths, settings.source.clone(), other_files, None, || ());
+    if let Phase::Run = phase {
+        return interpret(&driver, &project, path, terminal);
+    }
     let text = driver.install(|| dump(phase, &project, path, bytes, &settings));
     terminal.print(&text)?;
     Ok(Exit::Clean)
+}
+
+/// Runs the main program of a file, and prints its output. The exit status is 1 if the program stops with an error, and
+/// 2 if the interpreter declines to go on.
+fn interpret(driver: &Driver, project: &Project, path: &Path, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    let program = Program::new(project);
+    let run = || run_program(&program, program.file_at(path)?);
+    let (output, halt) = driver.install(run).with_context(|| format!("'{}' has no main program", path.display()))?;
+    terminal.print(&output)?;
+    let Some(halt) = halt.filter(|halt| !matches!(halt.kind, HaltKind::Stop(0))) else { return Ok(Exit::Clean) };
+    let tree = &program.file(halt.site.file).context("a file cannot be read")?.tree;
+    let (path, start, _) = tree.source.texts.locate(tree.statements[halt.site.statement].span);
+    terminal.note(&format!("error: {}:{}: {}", path.display(), start.line, halt.kind));
+    Ok(if matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)) { Exit::Findings } else { Exit::Failure })
 }
 
 /// Runs the analysis of a file up to `phase`, and returns the result of that phase as text.
@@ -48,6 +67,7 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
     let (tree, resolved) = (view.tree(), view.names());
     let text = match phase {
         Phase::Unparse => return unparse(tree),
+        Phase::Run => unreachable!("a run has an exit status, and is not a dump"),
         Phase::Statements => camfort_source::dump::dump(&tree.source),
         Phase::Tree => tree_text(tree),
         Phase::Names => resolved.dump(tree),

@@ -9,6 +9,7 @@ use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineChange, refuse_escaping_links};
 use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
 use camfort_guard::base;
+use camfort_guard::results::{self, ProcedureResult, ResultComparer, ResultProgress, Verdict};
 use camfort_guard::{
     ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, comments,
 };
@@ -18,7 +19,7 @@ use camfort_project::workspace::revision::{self, Revision};
 use camfort_project::workspace::{Driver, Project, SourceOptions};
 use camfort_source::SourceTexts;
 use camfort_stencil::CheckOptions;
-use clap::Args;
+use clap::{Args, ValueEnum};
 
 use super::Exit;
 use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
@@ -33,6 +34,8 @@ Examples:
   camfort-rs guard                          compare with the last commit
   camfort-rs guard --staged                 check the next commit, as a hook does
   camfort-rs guard --base main src/         show changed reads and ranges, and stale uses
+  camfort-rs guard --base main --same-results
+                                            also run both versions of each changed procedure
   camfort-rs guard --base ../v1.2 .         compare with another directory
   camfort-rs guard --base main --fix src/   update the specifications to the new layouts
   camfort-rs guard --base main --diff --fix-code
@@ -42,6 +45,15 @@ Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself 
 
 /// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round.
 const MAX_REPAIR_ROUNDS: usize = 4;
+
+/// The meanings of "the same results".
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Sameness {
+    /// The same bits (the default)
+    Bitwise,
+    /// The same in exact arithmetic, however they are rounded
+    Algebraic,
+}
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
@@ -56,6 +68,9 @@ pub(super) struct GuardArguments {
     /// Compare the files that are staged in git, and not those in the work tree
     #[arg(long, conflicts_with = "fix")]
     pub staged: bool,
+    /// Run both versions of each changed procedure on invented inputs, and compare their results
+    #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]
+    same_results: Option<Sameness>,
     /// Apply fixes; by default, only update specification comments to the new layouts
     #[arg(long, group = "mode")]
     pub fix: bool,
@@ -117,16 +132,18 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
     let options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
     let versions = base::open_base(&arguments.base, &paths.paths, discovery.files, staged, options, &exclusions)?;
-    let exit = compare(&driver, arguments, &settings, versions, terminal)?;
+    let other_files = arguments.same_results.map(|_| versions.other_files(base, &paths.paths, &exclusions));
+    let exit = compare(&driver, arguments, &settings, (versions, other_files.unwrap_or_default()), terminal)?;
     Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
 }
 
-/// Compares the program with the older version that `--base` names, and reports the findings.
+/// Compares the program with the older version that `--base` names, and reports the findings. `other_files` are the
+/// files of each version that were not named, but that a run of a procedure may need.
 fn compare(
     driver: &Driver,
     arguments: &GuardArguments,
     settings: &Settings,
-    mut versions: Versions,
+    (mut versions, other_files): (Versions, [Vec<PathBuf>; 2]),
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     let quiet = arguments.output_options.quiet;
@@ -144,13 +161,30 @@ fn compare(
             versions.new.options.files.with_overlay(move |path| Some(texts.get(path)?.new.clone()));
         (recordings, outcome) = record_and_compare(driver, settings, &versions, quiet);
     }
+    let mut results = None;
+    if let Some(sameness) = arguments.same_results {
+        let comparer = ResultComparer {
+            driver,
+            versions: &versions,
+            other_files: &other_files,
+            comparison: &outcome.comparison,
+            assumptions: &settings.assumptions,
+        };
+        let accepted = if let Sameness::Algebraic = sameness { Verdict::SameUpToRounding } else { Verdict::Same };
+        outcome.add_results(
+            results.insert(run_procedures(&comparer, quiet)?),
+            accepted,
+            &mut recordings.new.suppressions,
+        );
+    }
     let failures: Vec<&String> = recordings.old.failures.iter().chain(&recordings.new.failures).collect();
     failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
     let GuardOutcome {
         comparison,
         groups,
-        footprints: footprint_findings,
+        footprints: mut footprint_findings,
         comments: comment_findings,
+        results: result_findings,
         unused_suppressions,
     } = outcome;
     let has_pending_repairs = arguments.diff && !edited_files.texts.is_empty();
@@ -164,14 +198,22 @@ fn compare(
         comment_findings.into_iter().filter(|finding| !is_editing || finding.fix.is_none()).collect();
     findings.extend(unused_suppressions);
     let has_failed = !failures.is_empty() || !edited_files.errors.is_empty();
-    let counts = report(groups, footprint_findings, findings, &output_settings, &versions.new.options, terminal)?;
+    footprint_findings.extend(result_findings);
+    let counts = report(
+        groups,
+        [footprint_findings, findings],
+        results.as_deref(),
+        &output_settings,
+        &versions.new.options,
+        terminal,
+    )?;
     if !quiet {
         if is_editing {
             terminal.note(&edit_summary(edited_files.texts.len(), arguments));
         }
         // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
         terminal.print_to_stderr(&recordings.new.coverage.summary(true));
-        terminal.print_to_stderr(&closing_lines(&comparison, recordings.unaffected_files));
+        terminal.print_to_stderr(&closing_lines(&comparison, recordings.unaffected_files, results.as_deref()));
     }
     if arguments.output_options.statistics {
         terminal.print_to_stderr(&counts.table());
@@ -200,8 +242,22 @@ fn record_and_compare(
     (recordings, outcome)
 }
 
+fn run_procedures(comparer: &ResultComparer<'_>, quiet: bool) -> anyhow::Result<Vec<ProcedureResult>> {
+    let mut progress = Progress::new(0, !quiet);
+    let results = comparer.compare(&mut |event| match event {
+        ResultProgress::Planned(procedures) => progress.extend(procedures),
+        ResultProgress::Finished => progress.advance(1),
+    });
+    progress.finish();
+    results
+}
+
 /// Returns the lines that say what was compared.
-fn closing_lines(comparison: &ProgramComparison, unchanged_count: usize) -> String {
+fn closing_lines(
+    comparison: &ProgramComparison,
+    unchanged_count: usize,
+    results: Option<&[ProcedureResult]>,
+) -> String {
     let mut lines = vec![camfort_guard::closing_text(comparison)];
     match unchanged_count {
         0 => {}
@@ -209,7 +265,9 @@ fn closing_lines(comparison: &ProgramComparison, unchanged_count: usize) -> Stri
         _ => lines.push(format!("{unchanged_count} files are unchanged and unaffected")),
     }
     lines.extend_from_slice(&comparison.footprints.renamings);
-    if !comparison.footprints.changes.is_empty() {
+    if let Some(results) = results {
+        lines.push(results::closing_text(results));
+    } else if !comparison.footprints.changes.is_empty() {
         let units = counted(comparison.footprints.changes.len(), "changed unit");
         lines.push(format!("reads, ranges and stencil formulas compared in {units}; pointwise formulas are not"));
     }
@@ -300,8 +358,8 @@ fn edit_summary(files: usize, arguments: &GuardArguments) -> String {
 /// Prints the findings, grouped by array.
 fn report(
     groups: Vec<ArrayFindings>,
-    footprint_findings: Vec<Finding>,
-    comment_findings: Vec<Finding>,
+    [footprint_findings, comment_findings]: [Vec<Finding>; 2],
+    results: Option<&[ProcedureResult]>,
     output_settings: &OutputSettings,
     source: &SourceOptions,
     terminal: &mut Terminal,
@@ -313,7 +371,7 @@ fn report(
     // Each array's change and the changed reads and ranges are notes, but are shown unless only errors are wanted.
     let lowest_severity = if output.lowest_severity == Severity::Error { Severity::Error } else { Severity::Note };
     let with_notes = Output { lowest_severity, ..output.clone() };
-    for ArrayFindings { heading, uses, is_harmless } in groups {
+    for ArrayFindings { heading, uses, is_harmless, .. } in groups {
         let heading_output = if is_harmless { output } else { &with_notes };
         let mut text = printer.report(heading_output, heading.into_iter().collect(), &mut document)?;
         text.push_str(&printer.report(output, uses, &mut document)?);
@@ -324,6 +382,10 @@ fn report(
     }
     let mut text = printer.report(&with_notes, footprint_findings, &mut document)?;
     text.push_str(&printer.report(output, comment_findings, &mut document)?);
+    if let Some(results) = results {
+        text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
+        document.set_closing(&results::closing_text(results));
+    }
     output_settings.print(&text, terminal)?;
     document.print_tail(|text| output_settings.print(text, terminal))?;
     Ok(printer.counts)

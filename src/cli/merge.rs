@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::ensure;
 use camfort_diagnostics::{Level, Levels, Rule, paths};
 use camfort_inputs::split_argument;
+use camfort_interpreter::inputs::Assumption;
 use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{FailureOptions, FatalProcedure};
@@ -140,6 +141,15 @@ impl SettingsMerge<'_> {
             StatedFact::parse(&fact.value, self.location_text(fact)).map_err(|message| self.error(fact, &message))
         };
         facts.value.iter().map(parse).collect()
+    }
+
+    /// Parses the assumptions about the inputs of `guard --same-results`, which include the facts about sizes.
+    pub(super) fn assumptions(&mut self, config: &Config) -> anyhow::Result<Vec<Assumption>> {
+        if let Some(assumptions) = &config.guard.assume {
+            self.record("guard.assume", toml_array(&assumptions.value), self.location_text(assumptions));
+        }
+        let texts = config.guard.assume.iter().chain(&config.facts.assume).flat_map(|list| &list.value);
+        texts.map(|text| Assumption::parse(&text.value).map_err(|error| self.error(text, &error.to_string()))).collect()
     }
 
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files

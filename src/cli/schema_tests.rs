@@ -118,6 +118,9 @@ stops = "text"
 [axes]
 x = ["is", "ie"]
 
+[guard]
+assume = ["dzi == 1/dz"]
+
 [facts]
 assume = ["halo >= 1"]
 

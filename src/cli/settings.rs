@@ -10,6 +10,7 @@ use anyhow::Context;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::{Format, Level};
 use camfort_inputs::InputOptions;
+use camfort_interpreter::inputs::Assumption;
 use camfort_lint_rules::axes::StatedAxes;
 use camfort_project::program::FailureOptions;
 use camfort_project::program::data::StatedFact;
@@ -58,6 +59,8 @@ pub(super) struct Settings {
     pub axes: StatedAxes,
     /// The facts about sizes that the configuration states.
     pub facts: Vec<StatedFact>,
+    /// The relations between the inputs of `guard --same-results`.
+    pub assumptions: Arc<[Assumption]>,
     /// Data files that `server` checks against programs.
     pub data_files: Vec<DataSettings>,
     /// How results are printed.
@@ -149,6 +152,7 @@ impl Settings {
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
         let failure_options = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
+        let assumptions = merge.assumptions(config)?.into();
         let data_files = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
@@ -191,6 +195,7 @@ impl Settings {
             failures: failure_options,
             axes,
             facts,
+            assumptions,
             data_files,
             format,
             exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },

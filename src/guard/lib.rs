@@ -22,7 +22,8 @@
 //! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
 //! 7. `compare`: runs steps 4 to 6 on two snapshots.
 //! 8. [`comments`]: finds and updates the specification comments that are out of date (G007).
-//! 9. `findings`: runs steps 7 and 8, turns the results into findings, and adds the new suspect stencils.
+//! 9. [`results`]: runs both versions of each changed procedure, if the user asks for that (G012 to G015).
+//! 10. `findings`: runs steps 7 and 8, turns the results into findings, and adds the new suspect stencils.
 
 mod align;
 pub mod base;
@@ -32,6 +33,7 @@ mod findings;
 mod footprint;
 mod layout;
 mod record;
+pub mod results;
 pub mod rules;
 pub mod snapshot;
 #[cfg(test)]

@@ -15,6 +15,10 @@ pub const ALL: &[&Rule] = &[
     &RANGE_CHANGED,
     &FORMULA_CHANGED,
     &SPECIFICATION_REMOVED,
+    &RESULTS_DIFFER,
+    &EFFECTS_DIFFER,
+    &ROUNDING_DIFFERS,
+    &RESULTS_NOT_COMPARED,
 ];
 
 /// Builds the source of an example loop, given the array's declaration, the expression that reads the array, and
@@ -313,4 +317,78 @@ intended, remove the comment in a commit of its own.",
     good_example: Example::Versions { before: OLD_LOOP, after: OLD_LOOP },
     commands: &["guard"],
     ..Rule::DEFAULT
+};
+
+pub static RESULTS_DIFFER: Rule = Rule {
+    code: "G012",
+    name: "results-differ",
+    level: Level::Error,
+    explanation: "\
+**What it does.** Runs the old and the new version of a changed procedure on the same invented inputs, and reports an
+element that both assign but that gets another value. It marks the first statement whose value the old version never
+computes. It also reports a fault, such as a subscript out of bounds, that only the new version has.
+
+**Why it matters.** A reversed condition, a lost floor or a recurrence that became a section changes no layout and no
+read, but changes the results.
+
+**Options.** Needs `--same-results`. If the program never has the listed inputs, state their relation in the
+configuration: `[guard] assume = [\"nzm == nz - 1\"]`.",
+    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) - abs(temp(i-1,j))") },
+    good_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "-temp(i-1,j) + temp(i,j)") },
+    commands: &["guard"],
+    options: &["--same-results"],
+    ..Rule::DEFAULT
+};
+
+pub static EFFECTS_DIFFER: Rule = Rule {
+    code: "G013",
+    name: "effects-differ",
+    level: Level::Warning,
+    explanation: "\
+**What it does.** Reports a changed procedure that assigns other elements than before, passes other values to a
+procedure that is not inlined, or reads, writes or stops differently.
+
+**Why it matters.** A lost row is a slip, but a halo cell that is now zeroed or a new message may be harmless. The runs
+cannot tell these apart.
+
+**Options.** Needs `--same-results`. On a branch that must keep results, use `--error-on-warning`.",
+    bad_example: Example::Versions {
+        before: OLD_LOOP,
+        after: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  b(1,1) = 0\n"),
+    },
+    ..RESULTS_DIFFER
+};
+
+pub static ROUNDING_DIFFERS: Rule = Rule {
+    code: "G014",
+    name: "rounding-differs",
+    explanation: "\
+**What it does.** Reports a changed procedure whose results are the same in exact arithmetic, but not in floating
+point. It marks the first expression whose bits differ.
+
+**Why it matters.** A chaotic model amplifies the last bit, so its regression tests and restarts no longer reproduce.
+
+**Options.** Needs `--same-results`. With `--same-results=algebraic`, such procedures are only counted.",
+    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "3*(temp(i,j)/3 - temp(i-1,j)/3)") },
+    ..RESULTS_DIFFER
+};
+
+pub static RESULTS_NOT_COMPARED: Rule = Rule {
+    code: "G015",
+    name: "results-not-compared",
+    level: Level::Note,
+    explanation: "\
+**What it does.** Reports a changed procedure in which the runs found no difference, but were not a full test. It gives
+the reason: a feature that the interpreter lacks, a changed statement that never influenced an output, or an exhausted
+budget.
+
+**Why it matters.** Such a procedure needs another test, or a careful reading.
+
+**Options.** Needs `--same-results`. This note is shown by default. To accept only procedures that were compared, make
+it an error in the configuration.",
+    bad_example: Example::Versions {
+        before: OLD_LOOP,
+        after: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  sync all\n"),
+    },
+    ..RESULTS_DIFFER
 };

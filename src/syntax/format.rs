@@ -39,10 +39,10 @@ pub enum EditDescriptor {
     DecimalComma(bool),
     /// `kP`: the scale factor.
     Scale(i32),
-    /// A descriptor that affects only output: S, SP, SS, RU, …
+    /// A mode that affects only output: S, SP, SS, RU, …
     Ignored,
     /// A character string, which is not allowed on input.
-    Text,
+    Text(Vec<u8>),
 }
 
 /// A data edit descriptor: its letter in lower case, its width and its number of decimal places.
@@ -54,6 +54,10 @@ pub struct DataEdit {
     pub width: Option<u32>,
     /// The number of decimal places (`d` in `Fw.d`).
     pub digits: u32,
+    /// The second letter of `EN`, `ES` or `EX`, in lower case.
+    pub variant: Option<u8>,
+    /// The number of digits in the exponent (`e` in `Ew.dEe`), if it is given.
+    pub exponent_digits: Option<u32>,
 }
 
 /// The maximum nesting depth of groups.
@@ -143,8 +147,9 @@ impl FormatParser<'_> {
             b':' => single_item(EditDescriptor::Colon),
             b'\'' | b'"' => self.text(letter),
             b'h' => {
-                self.position += count? as usize;
-                single_item(EditDescriptor::Text)
+                let text = self.text.get(self.position..self.position + count? as usize)?;
+                self.position += text.len();
+                single_item(EditDescriptor::Text(text.to_vec()))
             }
             b't' => match self.peek() {
                 Some(b'l') => self.column(EditDescriptor::Left),
@@ -196,29 +201,31 @@ impl FormatParser<'_> {
     }
 
     fn text(&mut self, quote: u8) -> Option<FormatItem> {
+        let mut text = Vec::new();
         loop {
             let end = self.text[self.position..].iter().position(|&byte| byte == quote)?;
+            text.extend(&self.text[self.position..][..end]);
             self.position += end + 1;
             if self.text.get(self.position) != Some(&quote) {
-                return Some(FormatItem { repeat: Some(1), edit: EditDescriptor::Text });
+                return Some(FormatItem { repeat: Some(1), edit: EditDescriptor::Text(text) });
             }
+            text.push(quote);
             self.position += 1;
         }
     }
 
     fn data(&mut self, letter: u8) -> Option<DataEdit> {
-        if letter == b'e' && matches!(self.peek(), Some(b'n' | b's' | b'x')) {
-            self.position += 1;
-        }
+        let variant = self.peek().filter(|second| letter == b'e' && matches!(second, b'n' | b's' | b'x'));
+        self.position += usize::from(variant.is_some());
         let width = self.number().filter(|&width| width > 0);
-        let mut digits = 0;
+        let (mut digits, mut exponent_digits) = (0, None);
         if self.accept(b'.') {
             digits = self.number()?;
             if matches!(letter, b'e' | b'g' | b'd') && self.accept(b'e') {
-                self.number()?;
+                exponent_digits = Some(self.number()?);
             }
         }
-        Some(DataEdit { letter, width, digits })
+        Some(DataEdit { letter, width, digits, variant, exponent_digits })
     }
 }
 
@@ -244,7 +251,7 @@ impl FormatSpecification {
                 | EditDescriptor::DecimalComma(_)
                 | EditDescriptor::Scale(_)
                 | EditDescriptor::Ignored
-                | EditDescriptor::Text => false,
+                | EditDescriptor::Text(_) => false,
             })
         }
         contains_data_descriptor(self.items.get(start..).unwrap_or_default())

@@ -29,12 +29,26 @@ pub struct JsonDocument {
     files: JsonList,
     entries: JsonList,
     findings: JsonList,
+    /// The text of the further arrays after the findings.
+    further_lists: String,
 }
 
 impl JsonDocument {
     pub fn new(contents: Contents) -> Self {
         let findings = if contents == Contents::Findings { JsonList::default() } else { JsonList::spooled() };
-        JsonDocument { contents, files: JsonList::default(), entries: JsonList::spooled(), findings }
+        JsonDocument {
+            contents,
+            files: JsonList::default(),
+            entries: JsonList::spooled(),
+            findings,
+            further_lists: String::new(),
+        }
+    }
+
+    /// Adds an array to the end of the document. `name` is that of one record, and the array's is its plural.
+    pub fn add_list<T: Serialize>(&mut self, name: &str, records: &[T]) {
+        let lines = Vec::from_iter(records.iter().map(|record| format!("\n{}", to_json(record)))).join(",");
+        self.further_lists += &format!(",\n\"{name}s\":[{lines}{}]", if records.is_empty() { "" } else { "\n" });
     }
 
     /// Returns the text before the first file.
@@ -73,6 +87,7 @@ impl JsonDocument {
             print(",\n\"findings\":")?;
         }
         self.findings.close(&mut print)?;
+        print(&self.further_lists)?;
         print("}\n")
     }
 }

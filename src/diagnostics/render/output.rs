@@ -339,6 +339,16 @@ impl Document {
         Ok(EmittedFile { text, findings: findings.collect() })
     }
 
+    /// Adds records of another kind than findings to the JSON formats, and returns the text that can be printed now.
+    pub fn add_list<T: serde::Serialize>(&mut self, name: &'static str, records: &[T]) -> String {
+        self.records.add_list(name, records);
+        records
+            .iter()
+            .filter(|_| self.format == Format::Jsonl)
+            .map(|record| Tags::Type.serialise(name, record))
+            .collect()
+    }
+
     /// Prints the text after the last file.
     ///
     /// # Errors

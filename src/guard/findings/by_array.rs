@@ -84,6 +84,8 @@ impl<'a> ArrayRecord<'a> {
 /// uses.
 #[derive(Clone, Debug)]
 pub struct ArrayFindings {
+    /// The qualified name of the array.
+    pub array: String,
     /// The G001 finding that describes the change of the array, unless an `allow` comment suppresses it.
     pub heading: Option<Finding>,
     /// The findings about the array's uses, the most suspicious first.
@@ -123,7 +125,7 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
     heading.add_remark(use_counts_text(array));
     heading.add_record("array", &record);
     let uses = array.uses.iter().map(|array_use| use_finding(array, array_use, speller)).collect();
-    Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
+    Some(ArrayFindings { array: array.array.clone(), heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
 
 /// Describes the change of an array.

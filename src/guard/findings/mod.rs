@@ -6,7 +6,7 @@ pub(crate) mod by_array;
 #[cfg(all(test, feature = "schema"))]
 mod schema_tests;
 
-use camfort_diagnostics::{Finding, sort_findings};
+use camfort_diagnostics::{Finding, Location, Suppressions, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Program;
@@ -18,6 +18,8 @@ use crate::compare::{ProgramComparison, compare};
 use crate::layout::repair;
 use crate::record::spelling::Speller;
 use crate::record::{Guard, RecordedVersions};
+use crate::results::{ProcedureResult, Verdict};
+use crate::rules;
 use camfort_stencil::CheckOptions;
 
 /// The result of `guard`, without the findings that comments suppress.
@@ -30,6 +32,8 @@ pub struct GuardOutcome {
     pub footprints: Vec<Finding>,
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
+    /// The findings from running both versions.
+    pub results: Vec<Finding>,
     /// The findings about unused `allow` comments for the G rules.
     pub unused_suppressions: Vec<Finding>,
 }
@@ -65,6 +69,51 @@ pub fn compare_versions(
         }
     }
     sort_findings(&mut footprint_findings);
-    let unused_suppressions = suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
-    GuardOutcome { comparison, groups, footprints: footprint_findings, comments: comment_findings, unused_suppressions }
+    // The rules that need an option cannot be judged yet.
+    let unused_suppressions =
+        suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME) && rule.options.is_empty()).collect();
+    GuardOutcome {
+        comparison,
+        groups,
+        footprints: footprint_findings,
+        comments: comment_findings,
+        results: Vec::new(),
+        unused_suppressions,
+    }
+}
+
+impl GuardOutcome {
+    /// Adds the findings from running both versions, and drops the static findings that the runs have refuted. A
+    /// procedure counts as the same if its verdict is at most `accepted`.
+    pub fn add_results(&mut self, results: &[ProcedureResult], accepted: Verdict, suppressions: &mut Suppressions) {
+        for result in results {
+            let is_accepted =
+                |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS && accepted >= Verdict::SameUpToRounding;
+            for finding in result.findings.iter().filter(|finding| !is_accepted(finding)) {
+                // A slip in a callee is found again through each of its callers.
+                let is_known =
+                    self.results.iter().any(|known| (known.rule, &known.location) == (finding.rule, &finding.location));
+                if !suppressions.suppress(finding, None) && (!is_known || finding.rule == &rules::RESULTS_NOT_COMPARED)
+                {
+                    self.results.push(finding.clone());
+                }
+            }
+        }
+        sort_findings(&mut self.results);
+        self.unused_suppressions = suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
+        let cleared = || results.iter().filter(|result| result.verdict <= Verdict::SameUpToRounding);
+        let is_cleared_local = |array: &str| {
+            let name_in = |result: &ProcedureResult| array.strip_prefix(&result.procedure)?.strip_prefix("::");
+            cleared()
+                .any(|result| name_in(result).is_some_and(|name| !result.dummies.iter().any(|dummy| dummy == name)))
+        };
+        self.groups.retain(|group| !is_cleared_local(&group.array));
+        self.comparison.arrays.retain(|array| !is_cleared_local(&array.array));
+        let refuted_rules = [&rules::READS_CHANGED, &rules::RANGE_CHANGED, &rules::FORMULA_CHANGED];
+        let is_cleared = |location: &Location| cleared().any(|result| result.location.encloses(location));
+        self.footprints.retain(|finding| {
+            !refuted_rules.contains(&finding.rule)
+                || ![&finding.location].into_iter().chain(&finding.repeats).all(is_cleared)
+        });
+    }
 }

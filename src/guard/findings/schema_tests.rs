@@ -1,6 +1,7 @@
 //! Checks that the schema in `docs` matches the record types.
 
 use super::by_array::{ArrayRecord, UseRecord};
+use crate::results::{DifferenceRecord, ResultRecord};
 use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 use camfort_diagnostics::render::json::{FindingRecord, VERSION};
 use camfort_stencil::check::WitnessRecord;
@@ -14,6 +15,9 @@ struct GuardDocument<'d> {
     #[schemars(extend("const" = VERSION))]
     version: u32,
     findings: Vec<GuardFinding<'d>>,
+    /// With `--same-results`: the verdict on each changed procedure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    results: Option<Vec<ResultRecord<'d>>>,
 }
 
 #[derive(JsonSchema)]
@@ -27,6 +31,9 @@ struct GuardFinding<'d> {
     /// With the other findings of a comparison: the use.
     #[serde(rename = "use", skip_serializing_if = "Option::is_none")]
     use_: Option<UseRecord<'d>>,
+    /// With G012 to G014: the inputs and the values of the run that shows the difference.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    difference: Option<DifferenceRecord>,
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Formatted input (Fortran 2023, 13.3 to 13.8): reads the fields of records by edit descriptors, as gfortran's runtime
 //! does.
 
+use camfort_syntax::intrinsics::largest_integer;
+
 use camfort_syntax::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 
 use super::cursor::{Cursor, DataPosition};
@@ -240,7 +242,7 @@ impl FormattedReader {
                 EditDescriptor::Scale(scale) => self.scale = scale,
                 EditDescriptor::Colon
                 | EditDescriptor::Ignored
-                | EditDescriptor::Text
+                | EditDescriptor::Text(_)
                 | EditDescriptor::Group(_)
                 | EditDescriptor::Data(_) => {}
             },
@@ -326,7 +328,7 @@ impl FormattedReader {
         if rest.is_empty() {
             return Err(NumberFault::Malformed);
         }
-        let largest_value = DataType::largest_integer(kind);
+        let largest_value = largest_integer(kind);
         // Fast path: a short decimal number needs no wide arithmetic.
         if radix == 10 && rest.len() <= 9 && rest.iter().all(u8::is_ascii_digit) {
             let value = rest.iter().fold(0i64, |value, byte| 10 * value + i64::from(byte - b'0'));

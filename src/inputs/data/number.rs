@@ -1,6 +1,8 @@
 //! Converts the characters of a data file to numbers, as the C library does for the Fortran runtime.
 
-use crate::expression::{DataType, Value};
+use camfort_syntax::intrinsics::largest_integer;
+
+use crate::expression::Value;
 
 /// The reason why a string is not a valid number of a type.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -17,7 +19,7 @@ pub(super) enum NumberFault {
 ///
 /// When the value does not fit into that kind.
 pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
-    let maximum = DataType::largest_integer(kind);
+    let maximum = largest_integer(kind);
     let mut value: i128 = 0;
     for digit in digits {
         let digit = i128::from(digit - b'0');

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use camfort_syntax::intrinsics::{IntegerOperation, compare_strings};
+use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_power, integer_to_real, round_to_kind};
 use serde::{Deserialize, Serialize};
 
 use crate::expression::{DataOperator, Value};
@@ -60,7 +60,7 @@ fn real_kind(left: &Value, right: &Value) -> u8 {
 /// Converts a number to a real of the given kind.
 pub(super) fn as_real(value: &Value, kind: u8) -> Option<f64> {
     match *value {
-        Value::Integer(value) => Some(if kind == 4 { f64::from(value as f32) } else { value as f64 }),
+        Value::Integer(value) => Some(integer_to_real(value, kind)),
         Value::Real(value, _) => Some(value),
         Value::Complex(..) | Value::Logical(_) | Value::Character(_) => None,
     }
@@ -68,7 +68,7 @@ pub(super) fn as_real(value: &Value, kind: u8) -> Option<f64> {
 
 /// Rounds a real result to the precision of the given kind.
 pub(super) fn rounded(value: f64, kind: u8) -> Value {
-    Value::Real(if kind == 4 { f64::from(value as f32) } else { value }, kind)
+    Value::Real(round_to_kind(value, kind), kind)
 }
 
 pub(crate) fn negate(value: &Value) -> Option<Value> {
@@ -88,10 +88,10 @@ pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value
         return value;
     }
     // These powers are one operation, which is rounded once.
-    match (operator, left, right) {
-        (DataOperator::Power, &Value::Real(base, kind), Value::Integer(2)) => return Some(rounded(base * base, kind)),
-        (DataOperator::Power, &Value::Real(base, kind), Value::Integer(-1)) => return Some(rounded(1.0 / base, kind)),
-        _ => {}
+    if let (DataOperator::Power, &Value::Real(base, kind), &Value::Integer(exponent @ (-1 | 2))) =
+        (operator, left, right)
+    {
+        return Some(Value::Real(integer_power(base, exponent as i64, kind), kind));
     }
     if matches!(left, Value::Complex(..)) || matches!(right, Value::Complex(..)) {
         return complex_operation(operator, left, right);
@@ -125,32 +125,29 @@ pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value
     Some(Value::Logical(truth))
 }
 
+fn arithmetic_operation(operator: DataOperator) -> Option<ArithmeticOperation> {
+    match operator {
+        DataOperator::Add => Some(ArithmeticOperation::Add),
+        DataOperator::Subtract => Some(ArithmeticOperation::Subtract),
+        DataOperator::Multiply => Some(ArithmeticOperation::Multiply),
+        DataOperator::Divide => Some(ArithmeticOperation::Divide),
+        DataOperator::Power => Some(ArithmeticOperation::Power),
+        _ => None,
+    }
+}
+
 /// Applies an arithmetic operator to integers. The outer `None` means that the operator is not arithmetic. A result
 /// outside the default integer range is unknown, because the operands' kind is unknown.
 fn integer_operation(operator: DataOperator, left: i128, right: i128) -> Option<Option<Value>> {
-    let operation = match operator {
-        DataOperator::Add => IntegerOperation::Add,
-        DataOperator::Subtract => IntegerOperation::Subtract,
-        DataOperator::Multiply => IntegerOperation::Multiply,
-        DataOperator::Divide => IntegerOperation::Divide,
-        DataOperator::Power => IntegerOperation::Power,
-        _ => return None,
-    };
+    let operation = arithmetic_operation(operator)?;
     let value = || i32::try_from(operation.apply(left.try_into().ok()?, right.try_into().ok()?)?).ok();
     Some(value().map(|value| Value::Integer(value.into())))
 }
 
 /// Applies an arithmetic operator to reals. Returns `None` for comparisons, and for powers, which are not exact.
 fn real_operation(operator: DataOperator, left: f64, right: f64, kind: u8) -> Option<Value> {
-    let value = match operator {
-        DataOperator::Add => left + right,
-        DataOperator::Subtract => left - right,
-        DataOperator::Multiply => left * right,
-        DataOperator::Divide => left / right,
-        _ => return None,
-    };
-    // Operands of kind 4 have at most 24 binary digits, so rounding twice equals rounding once.
-    Some(rounded(value, kind))
+    let operation = arithmetic_operation(operator).filter(|&operation| operation != ArithmeticOperation::Power)?;
+    Some(Value::Real(operation.apply_to_reals(left, right, kind), kind))
 }
 
 fn complex_operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {

@@ -4,6 +4,8 @@
 //! Anything that depends on an unknown value is unknown, so a condition that is false here is false in the program.
 //! Processor-dependent results, such as integer overflow and inexact functions, are also unknown.
 
+use camfort_syntax::intrinsics::wrap_to_kind;
+
 use camfort_source::limits;
 use smallvec::SmallVec;
 
@@ -202,7 +204,7 @@ impl DataEvaluator<'_> {
                 };
                 // The overflow of short integers depends on the compiler.
                 let is_representable = |value: &Value| match value {
-                    Value::Integer(value) => DataType::wrap_to_kind(*value, kind) == *value,
+                    Value::Integer(value) => wrap_to_kind(*value, kind) == *value,
                     _ => true,
                 };
                 zip_elements(self.evaluate(left), self.evaluate(right), &|left, right| {

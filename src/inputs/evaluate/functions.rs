@@ -39,7 +39,7 @@ pub(crate) fn evaluate_intrinsic(name: &str, arguments: Vec<Data>) -> Data {
 }
 
 /// Returns the generic name for a specific intrinsic name, such as `abs` for `dabs`. Only functions whose result has
-/// the type of their arguments are mapped.
+/// the same kind under both names are mapped.
 fn generic_name(name: &str) -> &str {
     match name {
         "iabs" | "dabs" => "abs",
@@ -47,6 +47,7 @@ fn generic_name(name: &str) -> &str {
         "min0" | "amin1" | "dmin1" => "min",
         "isign" | "dsign" => "sign",
         "dsqrt" => "sqrt",
+        "idint" | "ifix" => "int",
         "idnint" => "nint",
         _ => name,
     }
@@ -167,11 +168,10 @@ fn unary_intrinsic(name: &str, value: &Value) -> Option<Value> {
         ("dble", _) => to_real(value, 8)?,
         ("aimag" | "dimag", Value::Complex(_, imaginary, kind)) => Value::Real(*imaginary, *kind),
         ("conjg", Value::Complex(real, imaginary, kind)) => Value::Complex(*real, -imaginary, *kind),
-        ("int" | "idint" | "ifix", Value::Integer(_)) => value.clone(),
-        ("int" | "idint" | "ifix", Value::Real(value, _)) => exact_integer(value.trunc())?,
-        ("nint", Value::Real(value, _)) => exact_integer(value.round())?,
-        ("floor", Value::Real(value, _)) => exact_integer(value.floor())?,
-        ("ceiling", Value::Real(value, _)) => exact_integer(value.ceil())?,
+        ("int", Value::Integer(_)) => value.clone(),
+        ("int" | "nint" | "floor" | "ceiling", Value::Real(value, _)) => {
+            exact_integer(intrinsics::whole_number(name, *value)?)?
+        }
         ("trim", Value::Character(_)) => value.clone(),
         ("adjustl", Value::Character(text)) => {
             Value::from_text(&text[text.iter().take_while(|&&byte| byte == b' ').count()..])
@@ -201,10 +201,10 @@ fn to_integer(value: &Value, kind: u8) -> Option<Value> {
         return None;
     }
     if let Value::Integer(value) = value {
-        return Some(Value::Integer(DataType::wrap_to_kind(*value, kind)));
+        return Some(Value::Integer(intrinsics::wrap_to_kind(*value, kind)));
     }
     let Some(Value::Integer(value)) = unary_intrinsic("int", value) else { return None };
-    (DataType::wrap_to_kind(value, kind) == value).then_some(Value::Integer(value))
+    (intrinsics::wrap_to_kind(value, kind) == value).then_some(Value::Integer(value))
 }
 
 /// Converts a real without a fractional part to an integer, if it is within the default integer range.

@@ -1,5 +1,7 @@
 //! The types of expressions, and the conversion of values on assignment.
 
+use camfort_syntax::intrinsics::wrap_to_kind;
+
 use camfort_syntax::intrinsics::{self, ResultType};
 
 use super::tree::{DataExpression, DataOperator, DataVariable};
@@ -93,5 +95,5 @@ pub(crate) fn converted(
 /// Returns whether an expression is a constant that fits into an integer of the given kind.
 fn fits_kind(kind: u8, value: &DataExpression) -> bool {
     let DataExpression::Constant(Value::Integer(value)) = value else { return false };
-    DataType::wrap_to_kind(*value, kind) == *value
+    wrap_to_kind(*value, kind) == *value
 }

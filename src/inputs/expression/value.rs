@@ -22,27 +22,6 @@ pub enum DataType {
 }
 
 impl DataType {
-    pub fn largest_integer(kind: u8) -> i128 {
-        match kind {
-            1 => i8::MAX.into(),
-            2 => i16::MAX.into(),
-            8 => i64::MAX.into(),
-            16 => i128::MAX,
-            _ => i32::MAX.into(),
-        }
-    }
-
-    /// Wraps an integer to the given kind by keeping its low bits.
-    pub fn wrap_to_kind(value: i128, kind: u8) -> i128 {
-        match kind {
-            1 => i128::from(value as i8),
-            2 => i128::from(value as i16),
-            8 => i128::from(value as i64),
-            16 => value,
-            _ => i128::from(value as i32),
-        }
-    }
-
     /// Returns whether two types are the same apart from their kinds.
     pub fn is_same_ignoring_kind(self, other: DataType) -> bool {
         std::mem::discriminant(&self) == std::mem::discriminant(&other)

@@ -1,6 +1,6 @@
 //! Two versions of a program. Corresponding files get the same name, wherever each version is stored.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
@@ -93,6 +93,25 @@ impl Program {
 pub struct Versions {
     pub old: Program,
     pub new: Program,
+}
+
+impl Versions {
+    /// Returns the source files of the old and the new project that the named paths leave out. `base` is the directory
+    /// of the old version, unless that is a revision.
+    pub fn other_files(&self, base: &Path, named_paths: &[PathBuf], exclusions: &Exclusions) -> [Vec<PathBuf>; 2] {
+        let mut old = match &self.old.revision {
+            Some(revision) => revision.sources(self.new.options.roots.projects(), exclusions),
+            None => discovery::find(&[base.to_path_buf()], exclusions).files,
+        };
+        let named_files: HashSet<PathBuf> = self.old.files.iter().map(|file| paths::normalised(&file.path)).collect();
+        old.retain(|path| !named_files.contains(&paths::normalised(path)));
+        let mut new = discovery::other_project_files(named_paths, exclusions);
+        let named_files: HashSet<&PathBuf> = self.new.files.iter().map(|file| &file.path).collect();
+        new.retain(|path| {
+            !named_files.contains(path) && self.new.revision.as_ref().is_none_or(|index| index.contains(path))
+        });
+        [old, new]
+    }
 }
 
 /// Pairs the program at these paths with its version in another directory. Each path is looked up below that directory.

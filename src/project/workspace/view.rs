@@ -82,7 +82,8 @@ impl<'p> FileView<'p> {
         self.shared_tree()
     }
 
-    pub(super) fn shared_tree(&self) -> &Arc<Tree> {
+    /// Returns [`FileView::tree`] in a form that can outlive the view.
+    pub fn shared_tree(&self) -> &Arc<Tree> {
         let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
         self.data.tree.get_or_init(|| Arc::new(tracing::debug_span!("parse").in_scope(parse)))
     }

@@ -7,7 +7,7 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use camfort_syntax::intrinsics::{IntegerOperation, compare_strings};
+use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings};
 
 use super::connect::{all, any, implies, not};
 use super::formula::{
@@ -104,11 +104,11 @@ fn count_terms(sum: &Formula) -> usize {
 
 fn fold_integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
     let operation = match operator {
-        FormulaOperator::Add => IntegerOperation::Add,
-        FormulaOperator::Subtract => IntegerOperation::Subtract,
-        FormulaOperator::Multiply => IntegerOperation::Multiply,
-        FormulaOperator::Divide => IntegerOperation::Divide,
-        FormulaOperator::Power => IntegerOperation::Power,
+        FormulaOperator::Add => ArithmeticOperation::Add,
+        FormulaOperator::Subtract => ArithmeticOperation::Subtract,
+        FormulaOperator::Multiply => ArithmeticOperation::Multiply,
+        FormulaOperator::Divide => ArithmeticOperation::Divide,
+        FormulaOperator::Power => ArithmeticOperation::Power,
         FormulaOperator::Concatenate => return None,
     };
     operation.apply(left, right)

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use camfort_source::limits;
-use camfort_syntax::intrinsics::{self, Evaluation, IntegerOperation, Intrinsic};
+use camfort_syntax::intrinsics::{self, ArithmeticOperation, Evaluation, Intrinsic};
 use camfort_syntax::{
     ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable,
     UnaryOperator,
@@ -39,7 +39,7 @@ pub enum Constant<N> {
     /// A negation, `-x`.
     Negate(Box<Constant<N>>),
     /// Operations of the same precedence, such as `a + b - c`, in source order.
-    Chain(Box<Constant<N>>, Vec<(IntegerOperation, Constant<N>)>),
+    Chain(Box<Constant<N>>, Vec<(ArithmeticOperation, Constant<N>)>),
     /// An array constructor, `[a, b, …]`.
     Array(Vec<Constant<N>>),
     /// A value of an array constructor with a type, such as `[real :: 1, 2]`, and whether that type is INTEGER.
@@ -198,13 +198,13 @@ fn convert_arguments(function: Name, actuals: &ArgumentList, names: &NameTable, 
     arguments
 }
 
-fn integer_operation(operator: BinaryOperator) -> Option<IntegerOperation> {
+fn integer_operation(operator: BinaryOperator) -> Option<ArithmeticOperation> {
     match operator {
-        BinaryOperator::Add => Some(IntegerOperation::Add),
-        BinaryOperator::Subtract => Some(IntegerOperation::Subtract),
-        BinaryOperator::Multiply => Some(IntegerOperation::Multiply),
-        BinaryOperator::Divide => Some(IntegerOperation::Divide),
-        BinaryOperator::Power => Some(IntegerOperation::Power),
+        BinaryOperator::Add => Some(ArithmeticOperation::Add),
+        BinaryOperator::Subtract => Some(ArithmeticOperation::Subtract),
+        BinaryOperator::Multiply => Some(ArithmeticOperation::Multiply),
+        BinaryOperator::Divide => Some(ArithmeticOperation::Divide),
+        BinaryOperator::Power => Some(ArithmeticOperation::Power),
         _ => None,
     }
 }
@@ -261,16 +261,16 @@ pub(super) fn evaluate<N>(constant: &Constant<N>, environment: &impl Environment
 
 fn evaluate_chain<N>(
     first: &Constant<N>,
-    rest: &[(IntegerOperation, Constant<N>)],
+    rest: &[(ArithmeticOperation, Constant<N>)],
     environment: &impl Environment<N>,
 ) -> Option<i64> {
     // Only `**` associates to the right, and it has a level of its own.
-    if let Some(((IntegerOperation::Power, last), preceding_operands)) = rest.split_last() {
+    if let Some(((ArithmeticOperation::Power, last), preceding_operands)) = rest.split_last() {
         let mut value = evaluate(last, environment)?;
         for (_, operand) in preceding_operands.iter().rev() {
-            value = IntegerOperation::Power.apply(evaluate(operand, environment)?, value)?;
+            value = ArithmeticOperation::Power.apply(evaluate(operand, environment)?, value)?;
         }
-        return IntegerOperation::Power.apply(evaluate(first, environment)?, value);
+        return ArithmeticOperation::Power.apply(evaluate(first, environment)?, value);
     }
     let mut value = evaluate(first, environment)?;
     for (operation, operand) in rest {
@@ -300,11 +300,11 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
             for (operation, operand) in rest {
                 let operand = evaluate_real(operand, environment)?;
                 value = match operation {
-                    IntegerOperation::Add => value + operand,
-                    IntegerOperation::Subtract => value - operand,
-                    IntegerOperation::Multiply => value * operand,
-                    IntegerOperation::Divide => value / operand,
-                    IntegerOperation::Power => return None,
+                    ArithmeticOperation::Add => value + operand,
+                    ArithmeticOperation::Subtract => value - operand,
+                    ArithmeticOperation::Multiply => value * operand,
+                    ArithmeticOperation::Divide => value / operand,
+                    ArithmeticOperation::Power => return None,
                 };
             }
             value.is_finite().then_some(value)

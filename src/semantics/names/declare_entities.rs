@@ -1,7 +1,7 @@
 //! Collects the entities of type declarations, attribute statements, procedure declarations, PARAMETER, enumerators,
 //! COMMON, EQUIVALENCE, NAMELIST and Cray pointers.
 
-use camfort_syntax::intrinsics::IntegerOperation;
+use camfort_syntax::intrinsics::ArithmeticOperation;
 use camfort_syntax::*;
 
 use super::constant::Constant;
@@ -193,7 +193,7 @@ impl DeclarationCollector<'_> {
             let value = match (value, self.last_enumerator) {
                 (Some(value), _) => Constant::from_expression(value, &self.tree.names),
                 (None, Some(last)) => {
-                    let increment = (IntegerOperation::Add, Constant::Integer(1));
+                    let increment = (ArithmeticOperation::Add, Constant::Integer(1));
                     Constant::Chain(Box::new(Constant::Name(last)), vec![increment])
                 }
                 (None, None) => Constant::Integer(0),

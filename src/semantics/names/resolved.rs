@@ -348,7 +348,20 @@ impl Resolved {
     /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
         let &Symbol { scope, name, .. } = self.symbol(symbol);
+        self.import_in_scope(tree, scope, name)
+    }
+
+    /// Returns the origin of a name that the USE statements of one scope import. The name need not have a symbol.
+    pub fn import_in_scope<'a>(&'a self, tree: &'a Tree, scope: ScopeId, name: Name) -> Option<ImportOrigin<'a>> {
         let LookupResult::Symbol(id, export) = self.find_in_used_modules(scope, name, &tree.names) else { return None };
+        let (module, file) = self.index.module_name_and_file(id)?;
+        Some(ImportOrigin { module, file, name: &export.name })
+    }
+
+    /// Returns the origin of a name that is visible inside a module. Both names are in lower case.
+    pub fn origin_in_module<'a>(&'a self, module: &str, name: &'a str) -> Option<ImportOrigin<'a>> {
+        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
+        let LookupResult::Symbol(id, export) = self.index.find(module, name, true) else { return None };
         let (module, file) = self.index.module_name_and_file(id)?;
         Some(ImportOrigin { module, file, name: &export.name })
     }

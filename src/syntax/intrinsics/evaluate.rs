@@ -4,10 +4,10 @@
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 
-/// The binary operations of integer arithmetic.
+/// The binary operations of arithmetic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each is named after its operator")]
-pub enum IntegerOperation {
+pub enum ArithmeticOperation {
     Add,
     Subtract,
     Multiply,
@@ -15,15 +15,15 @@ pub enum IntegerOperation {
     Power,
 }
 
-impl IntegerOperation {
-    /// Returns the result of the operation; a quotient is truncated toward zero.
+impl ArithmeticOperation {
+    /// Returns the result of the operation on integers; a quotient is truncated toward zero.
     pub fn apply(self, left: i64, right: i64) -> Option<i64> {
         match self {
-            IntegerOperation::Add => left.checked_add(right),
-            IntegerOperation::Subtract => left.checked_sub(right),
-            IntegerOperation::Multiply => left.checked_mul(right),
-            IntegerOperation::Divide => left.checked_div(right),
-            IntegerOperation::Power => power(left, right),
+            ArithmeticOperation::Add => left.checked_add(right),
+            ArithmeticOperation::Subtract => left.checked_sub(right),
+            ArithmeticOperation::Multiply => left.checked_mul(right),
+            ArithmeticOperation::Divide => left.checked_div(right),
+            ArithmeticOperation::Power => power(left, right),
         }
     }
 }

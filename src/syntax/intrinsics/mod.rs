@@ -10,14 +10,18 @@
 mod evaluate;
 mod functions;
 mod libraries;
+mod real;
 mod row;
 mod subroutines;
 
 #[cfg(test)]
 mod tests;
 
-pub use evaluate::{Evaluation, IntegerOperation, compare_strings};
+pub use evaluate::{ArithmeticOperation, Evaluation, compare_strings};
 pub use libraries::{LibraryProcedure, MPI_PREFIXES, NETCDF_PREFIXES, OPENMP_PREFIXES, library_procedure};
+pub use real::{
+    integer_power, integer_to_real, largest_integer, real_function, round_to_kind, whole_number, wrap_to_kind,
+};
 pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType};
 
 /// Returns the intrinsic function with this generic or specific name, which must be in lower case.

@@ -1,0 +1,198 @@
+//! Compares the two runs of one scenario.
+
+use camfort_interpreter::execution::{Agreement, Call, Output, OutputPair};
+use camfort_interpreter::trace::{Step, Trace};
+use camfort_interpreter::{Execution, HaltKind};
+use rustc_hash::FxHashSet;
+
+use super::versions::{NEW, OLD};
+
+/// The maximum number of differences of each kind that are taken from one run.
+const MAX_DIFFERENCES: usize = 4;
+
+/// One way in which two runs differ.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Difference<'e> {
+    /// An element that both runs assign has other values.
+    Value(&'e Output, &'e Output),
+    /// The values of an element agree only in exact arithmetic.
+    Rounding(&'e Output, &'e Output),
+    /// Only one run assigns an element: the side, and the element.
+    Assigned(usize, &'e Output),
+    /// A call of one side has no counterpart. The other side's unpaired call of the same procedure may follow.
+    Call(usize, &'e Call, Option<&'e Call>),
+    /// A statement of the new version prints or reads before one that it used to follow.
+    Order(&'e Call),
+}
+
+/// The result of comparing two runs.
+#[derive(Default)]
+pub(super) struct RunComparison<'e> {
+    pub(super) differences: Vec<Difference<'e>>,
+    /// Why the runs do not show that the versions agree, although no difference could be blamed on the code.
+    pub(super) doubt: Option<String>,
+    /// For each side, the origins of the outputs that were compared, and of those that could not be.
+    pub(super) roots: [[Vec<Trace>; 2]; 2],
+}
+
+pub(super) fn compare_runs(runs: &[Execution; 2]) -> RunComparison<'_> {
+    let mut comparison = RunComparison::default();
+    comparison.compare_calls(runs);
+    // The variables do not matter once the program has stopped.
+    if !runs.iter().any(|run| run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_)))) {
+        comparison.compare_outputs(runs);
+    }
+    comparison
+}
+
+impl<'e> RunComparison<'e> {
+    fn compare_outputs(&mut self, runs: &'e [Execution; 2]) {
+        let is_foreign = |side: usize, output: &Output| {
+            output.element.unshared.is_some_and(|key| !runs[1 - side].unshared.contains(&key))
+        };
+        let mut foreign = [None, None];
+        let mut seen = FxHashSet::default();
+        for pair in OutputPair::all(&runs[OLD].outputs, &runs[NEW].outputs) {
+            let (side, output) = match (pair.old, pair.new) {
+                (_, Some(new)) => (NEW, new),
+                (Some(old), None) => (OLD, old),
+                (None, None) => continue,
+            };
+            if is_foreign(side, output) {
+                foreign[side] = Some(output);
+                continue;
+            }
+            self.add_roots(pair);
+            let difference = match (pair.agreement(), pair.old, pair.new) {
+                (Agreement::Same, ..) => continue,
+                (Agreement::Hidden, ..) => {
+                    self.doubt = Some(format!(
+                        "'{}' has another formula, but no run made its bits differ",
+                        output.element.variable
+                    ));
+                    continue;
+                }
+                (Agreement::Rounding, Some(old), Some(new)) => Difference::Rounding(old, new),
+                (Agreement::Different, Some(old), Some(new)) => Difference::Value(old, new),
+                _ => Difference::Assigned(side, output),
+            };
+            let kind = std::mem::discriminant(&difference);
+            let is_new = seen.insert((kind, runs[side].traces.step(output.value.trace).site()));
+            if is_new
+                && self.differences.iter().filter(|known| std::mem::discriminant(*known) == kind).count()
+                    < MAX_DIFFERENCES
+            {
+                self.add_unless_explained(difference, [pair.old, pair.new], runs);
+            }
+        }
+        if let [Some(old), Some(new)] = foreign {
+            self.doubt = Some(format!(
+                "the old version assigns '{}' and the new one '{}', which are not declared alike",
+                old.element.variable, new.element.variable
+            ));
+        }
+    }
+
+    fn add_roots(&mut self, pair: OutputPair<'e>) {
+        let is_spoiled = pair.old.is_some_and(|old| !old.value.data.is_usable());
+        for (side, output) in [(OLD, pair.old), (NEW, pair.new)] {
+            self.roots[side][usize::from(is_spoiled)].extend(output.map(|output| output.value.trace));
+        }
+    }
+
+    /// Adds a difference, unless the values come from something that only one version has.
+    fn add_unless_explained(
+        &mut self,
+        difference: Difference<'e>,
+        outputs: [Option<&Output>; 2],
+        runs: &[Execution; 2],
+    ) {
+        for (side, output) in [OLD, NEW].into_iter().filter_map(|side| Some((side, outputs[side]?))) {
+            let run = &runs[side];
+            let lost_calls = FxHashSet::from_iter(
+                run.calls
+                    .iter()
+                    .filter(|call| side == OLD && runs[NEW].calls.iter().all(|other| other.name != call.name))
+                    .map(|call| call.trace),
+            );
+            for trace in run.traces.slice([output.value.trace]) {
+                let reason = match *run.traces.step(trace) {
+                    Step::Input(input) => {
+                        let element = &run.inputs[input as usize].element;
+                        let is_foreign = element.unshared.is_some_and(|key| !runs[1 - side].unshared.contains(&key));
+                        is_foreign.then(|| {
+                            format!(
+                                "the result depends on '{}', which only the {} version has",
+                                element.variable,
+                                ["old", "new"][side]
+                            )
+                        })
+                    }
+                    step if matches!(step, Step::UnmatchedCall(_)) || lost_calls.contains(&trace) => {
+                        let call = run.calls.iter().find(|call| call.trace == trace);
+                        call.map(|call| {
+                            format!(
+                                "the result depends on a call of '{}' that only the {} version makes",
+                                call.name,
+                                ["old", "new"][side]
+                            )
+                        })
+                    }
+                    _ => None,
+                };
+                if reason.is_some() {
+                    self.doubt = reason;
+                    return;
+                }
+            }
+        }
+        self.differences.push(difference);
+    }
+
+    fn compare_calls(&mut self, runs: &'e [Execution; 2]) {
+        let [old_calls, new_calls] = runs
+            .each_ref()
+            .map(|run| Vec::from_iter(run.calls.iter().enumerate().filter(|(_, call)| call.has_side_effects)));
+        let paired: FxHashSet<usize> = new_calls.iter().filter_map(|(_, call)| call.counterpart).collect();
+        let mut unpaired =
+            Vec::from_iter(old_calls.iter().filter(|(index, _)| !paired.contains(index)).map(|&(_, call)| call));
+        let (mut differences, mut latest_transfer) = (Vec::new(), None);
+        for (_, call) in new_calls {
+            let Some(index) = call.counterpart else {
+                let namesake =
+                    unpaired.iter().position(|old| old.name == call.name).map(|position| unpaired.remove(position));
+                self.roots[OLD][0].extend(namesake.map(|old| old.trace));
+                self.roots[NEW][0].push(call.trace);
+                differences.push(Difference::Call(NEW, call, namesake));
+                continue;
+            };
+            let old = &runs[OLD].calls[index];
+            for pair in OutputPair::all(&old.arguments, &call.arguments) {
+                self.add_roots(pair);
+                if let (Agreement::Rounding, Some(old), Some(new)) = (pair.agreement(), pair.old, pair.new)
+                    && !differences.iter().any(|known| matches!(known, Difference::Rounding(..)))
+                {
+                    differences.push(Difference::Rounding(old, new));
+                }
+            }
+            self.roots[OLD][0].push(old.trace);
+            self.roots[NEW][0].push(call.trace);
+            if call.is_input_output() && latest_transfer.replace(index) > Some(index) {
+                differences.push(Difference::Order(call));
+            }
+            if old.context != call.context {
+                self.doubt = Some(format!(
+                    "module or COMMON variables have other values at the call of '{}', which may read them",
+                    call.name
+                ));
+            }
+        }
+        differences.extend(unpaired.into_iter().map(|call| Difference::Call(OLD, call, None)));
+        let mut sites = FxHashSet::default();
+        differences.retain(|difference| match difference {
+            Difference::Call(side, call, _) => sites.insert((*side, call.site)),
+            _ => true,
+        });
+        self.differences.extend(differences.into_iter().take(MAX_DIFFERENCES));
+    }
+}

@@ -1,0 +1,139 @@
+//! Answers the interpreter's questions about the other version, and decides which callees are inlined.
+
+use std::cell::RefCell;
+
+use camfort_interpreter::program::{Component, Entity, ProgramUnit, UnitKey};
+use camfort_interpreter::{Environment, Layout};
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{StatementId, StatementKind};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::changes::{Variant, called_names};
+
+/// The maximum number of executable statements in an unchanged callee that is inlined.
+const MAX_SHORT_STATEMENTS: usize = 40;
+
+/// The reasons to inline a callee.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Inlining {
+    /// The callee is internal, new or deleted, or has new arguments, so only its callers can test it.
+    Dependent,
+    /// The callee changed, and has a verdict of its own.
+    Changed,
+    /// The callee is unchanged, but is short or is called by only one version. A hash would also do.
+    Optional,
+    Never,
+}
+
+/// The environment of one version of a procedure.
+pub(super) struct OtherVersion<'p> {
+    variant: Variant<'p>,
+    side: usize,
+    /// The names that only this version calls.
+    own_callees: FxHashSet<&'p str>,
+    /// The unchanged callees that the interpreter could not execute, by their paths.
+    pub(super) opaque: FxHashSet<String>,
+    /// The decision for each callee that a run has reached.
+    pub(super) decisions: RefCell<FxHashMap<UnitKey, Inlining>>,
+    shared_variables: RefCell<FxHashMap<String, bool>>,
+}
+
+impl<'p> OtherVersion<'p> {
+    pub(super) fn new(variant: Variant<'p>, side: usize) -> Self {
+        let own_callees = &called_names(variant.units[side]) - &called_names(variant.units[1 - side]);
+        OtherVersion {
+            variant,
+            side,
+            own_callees,
+            opaque: FxHashSet::default(),
+            decisions: RefCell::default(),
+            shared_variables: RefCell::default(),
+        }
+    }
+
+    fn inlining(&self, callee: ProgramUnit<'_>) -> Inlining {
+        let Some(changes) = self.variant.changes(self.side, callee) else { return Inlining::Dependent };
+        let statements = || callee.statements().iter().filter(|&&id| callee.file.is_executable(id));
+        let is_plain = |&id: &StatementId| {
+            !matches!(
+                callee.file.tree.statements[id].kind.executed_statement(),
+                StatementKind::Call { .. } | StatementKind::InputOutput(_)
+            )
+        };
+        if changes.has_new_arguments || callee.host_procedure().is_some() {
+            Inlining::Dependent
+        } else if !changes.is_empty() {
+            Inlining::Changed
+        } else if self.opaque.contains(&callee.path()) {
+            Inlining::Never
+        } else if self.own_callees.contains(callee.name())
+            || statements().count() <= MAX_SHORT_STATEMENTS && statements().all(is_plain)
+        {
+            Inlining::Optional
+        } else {
+            Inlining::Never
+        }
+    }
+
+    fn has_counterpart(&self, variable: Entity<'_>) -> Option<bool> {
+        let other = self.variant.counterpart(self.side, variable.owner()?)?.declared(variable.name())?;
+        let rank = |entity: Entity<'_>| entity.symbol().shape.as_ref().map(|shape| shape.rank);
+        let initial_values = |entity: Entity<'_>| {
+            let values = entity.declaration().values.iter();
+            Vec::from_iter(values.map(|value| expression_text(value, &entity.file.tree.names, Style::Fortran)))
+        };
+        let (symbol, is_local) = (other.symbol(), !variable.symbol().use_associated);
+        let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer);
+        // Invented values would hide a changed default of a module variable.
+        let is_alike = if is_local {
+            symbol.is_saved || other.declaration().has_data
+        } else {
+            initial_values(variable) == initial_values(other)
+        };
+        Some(is_variable && is_alike && rank(variable) == rank(other))
+    }
+}
+
+impl Environment for OtherVersion<'_> {
+    fn inlines(&self, callee: ProgramUnit<'_>) -> bool {
+        *self.decisions.borrow_mut().entry(callee.key()).or_insert_with(|| self.inlining(callee)) != Inlining::Never
+    }
+
+    fn shares_variable(&self, variable: Entity<'_>) -> bool {
+        *self
+            .shared_variables
+            .borrow_mut()
+            .entry(variable.qualified_name())
+            .or_insert_with(|| self.has_counterpart(variable) == Some(true))
+    }
+
+    fn shares_component(&self, component: &Component<'_>) -> bool {
+        let rank = |component: &Component<'_>| component.declaration.shape.map(|shape| shape.dimensions.len());
+        let look_up = || {
+            let (program, unit) = (
+                &self.variant.pair.programs[1 - self.side],
+                self.variant.counterpart(self.side, component.owner.owner()),
+            );
+            let types = unit
+                .and_then(|unit| program.derived_type(unit.file, unit.scope(), component.owner.name()))
+                .map(|type_| program.ancestry(type_));
+            // A type that moved to another module most likely kept its components.
+            types.is_none_or(|types| {
+                types
+                    .iter()
+                    .flat_map(|type_| type_.own_components())
+                    .any(|other| other.name == component.name && rank(&other) == rank(component))
+            })
+        };
+        *self
+            .shared_variables
+            .borrow_mut()
+            .entry(format!("{}%{}", component.owner.name(), component.name))
+            .or_insert_with(look_up)
+    }
+
+    fn layout(&self, array: &str) -> Option<Layout> {
+        self.variant.pair.surroundings.layout(self.side, array)
+    }
+}

@@ -1,0 +1,189 @@
+//! `--same-results`: runs the old and the new version of each changed procedure on the same invented inputs.
+//!
+//! This is a test with a witness, and not a proof. A procedure counts as the same only if all outputs agree in every
+//! run, and every changed statement had an influence on an output that was compared.
+//!
+//! Entry point: [`ResultComparer::compare`]; result: one [`ProcedureResult`] for each changed procedure.
+//!
+//! `versions` pairs the units and configurations, and `changes` finds the changed statements. `search` chooses the
+//! runs, with `environment` deciding which callees they execute and `coverage` which statements still need one.
+//! `differences` compares two runs, and `witness` explains a difference.
+
+mod changes;
+mod coverage;
+mod differences;
+mod environment;
+mod search;
+mod verdict;
+mod versions;
+mod witness;
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+
+use camfort_interpreter::inputs::Assumption;
+use camfort_interpreter::program::Program;
+use camfort_project::workspace::program::{SourceFile, Versions};
+use camfort_project::workspace::{Driver, OtherFiles, Project};
+use rustc_hash::FxHashSet;
+
+use self::changes::ChangedProcedure;
+pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
+use self::versions::{NEW, OLD, ProgramPair, Surroundings};
+#[cfg(all(test, feature = "schema"))]
+pub(crate) use self::witness::DifferenceRecord;
+use crate::compare::ProgramComparison;
+use crate::record::affected::FileWords;
+
+/// The events that a progress bar shows.
+#[derive(Clone, Copy, Debug)]
+pub enum ResultProgress {
+    /// This number of further procedures will be run.
+    Planned(usize),
+    /// One procedure has its verdict.
+    Finished,
+}
+
+/// Compares the results of two versions of a program.
+pub struct ResultComparer<'c> {
+    /// The driver that runs procedures in parallel.
+    pub driver: &'c Driver,
+    /// The files whose changed procedures are compared.
+    pub versions: &'c Versions,
+    /// The other files of the old and the new program, which supply modules and callees.
+    pub other_files: &'c [Vec<PathBuf>; 2],
+    /// The changes of layouts, through which the elements of arrays are matched.
+    pub comparison: &'c ProgramComparison,
+    /// The relations between inputs that the user has stated.
+    pub assumptions: &'c [Assumption],
+}
+
+impl ResultComparer<'_> {
+    /// Returns the verdicts, in the order of the files and of the procedures in them.
+    ///
+    /// # Errors
+    ///
+    /// If no inputs of some procedure satisfy the assumptions.
+    pub fn compare(&self, progress: &mut dyn FnMut(ResultProgress)) -> anyhow::Result<Vec<ProcedureResult>> {
+        let edited_files = versions::edited_files(self.driver, self.versions);
+        if edited_files[NEW].is_empty() {
+            return Ok(Vec::new());
+        }
+        let projects = [OLD, NEW].map(|side| self.project(side));
+        let primary = projects.each_ref().map(Program::new);
+        let surroundings =
+            self.driver.install(|| Surroundings::new(self.versions, &primary, &edited_files, self.comparison));
+        let files = self.affected_files(&edited_files[NEW], &surroundings);
+
+        let configurations =
+            self.driver.map(&files, |file| versions::configurations(&projects, surroundings.paths_of(file)));
+        let mut pairs: Vec<ProgramPair<'_>> = Vec::new();
+        let mut further_programs = Vec::new();
+        for wanted in configurations.iter().flatten() {
+            if !further_programs.iter().any(|known: &[Program<'_>; 2]| known[NEW].configuration() == &wanted[NEW]) {
+                further_programs.push([OLD, NEW].map(|side| primary[side].in_configuration(wanted[side].clone())));
+            }
+        }
+        pairs.extend(
+            [&primary].into_iter().chain(&further_programs).map(|programs| ProgramPair::new(programs, &surroundings)),
+        );
+        let work = Vec::from_iter(files.iter().zip(&configurations).map(|(file, wanted)| {
+            let is_wanted =
+                |pair: &&ProgramPair<'_>| wanted.iter().any(|own| pair.programs[NEW].configuration() == &own[NEW]);
+            (*file, Vec::from_iter(pairs[..1].iter().chain(pairs[1..].iter().filter(is_wanted))))
+        }));
+        let procedures: Vec<ChangedProcedure<'_>> = self
+            .driver
+            .map(&work, |(file, pairs)| changes::changed_procedures(file, pairs))
+            .into_iter()
+            .flatten()
+            .collect();
+        self.run_all(&procedures, progress)
+    }
+
+    fn project(&self, side: usize) -> Project {
+        let program = [&self.versions.old, &self.versions.new][side];
+        let (paths, others) = (program.paths(), || self.other_files[side].clone());
+        self.driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
+    }
+
+    /// Returns the edited files, and those that mention a module entity or a component whose declaration changed.
+    fn affected_files<'f>(
+        &'f self,
+        edited_files: &[&'f SourceFile],
+        surroundings: &Surroundings,
+    ) -> Vec<&'f SourceFile> {
+        let (new, names) = (&self.versions.new, &surroundings.redeclared_names);
+        let edited: FxHashSet<&str> = edited_files.iter().map(|file| file.name.as_str()).collect();
+        let is_affected = |file: &SourceFile| {
+            edited.contains(file.name.as_str())
+                || !names.is_empty() && {
+                    let words = FileWords::new(&new.options.files.read(&file.path).unwrap_or_default());
+                    names.iter().any(|name| words.contains(name))
+                }
+        };
+        new.files
+            .iter()
+            .zip(self.driver.map(&new.files, is_affected))
+            .filter_map(|(file, is_affected)| is_affected.then_some(file))
+            .collect()
+    }
+
+    /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run if all their
+    /// changed callees are the same, and for the procedures with new arguments, which only their callers can test.
+    fn run_all(
+        &self,
+        procedures: &[ChangedProcedure<'_>],
+        progress: &mut dyn FnMut(ResultProgress),
+    ) -> anyhow::Result<Vec<ProcedureResult>> {
+        let mut results: BTreeMap<usize, ProcedureResult> = BTreeMap::new();
+        let indices = || (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
+        let (edited, callers): (Vec<usize>, Vec<usize>) = indices().partition(|&index| procedures[index].is_edited());
+        self.run_some(procedures, &edited, &mut results, progress)?;
+        let mut doubtful_callers = Vec::new();
+        for index in callers {
+            let callees = changes::edited_callees(index, procedures);
+            match callees
+                .iter()
+                .map(|callee| results.get(callee).map(|result| result.verdict))
+                .collect::<Option<Vec<_>>>()
+            {
+                Some(verdicts)
+                    if !verdicts.contains(&Verdict::Differs) && !verdicts.contains(&Verdict::SameUpToRounding) =>
+                {
+                    let verdict = verdicts.into_iter().max().unwrap_or(Verdict::Same);
+                    results.insert(index, ProcedureResult::from_callees(&procedures[index], verdict));
+                }
+                _ => doubtful_callers.push(index),
+            }
+        }
+        self.run_some(procedures, &doubtful_callers, &mut results, progress)?;
+        let through_callers = Vec::from_iter(
+            (0..procedures.len())
+                .filter(|&index| procedures[index].has_new_arguments)
+                .map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
+        );
+        results.extend(through_callers);
+        Ok(results.into_values().collect())
+    }
+
+    fn run_some(
+        &self,
+        procedures: &[ChangedProcedure<'_>],
+        indices: &[usize],
+        results: &mut BTreeMap<usize, ProcedureResult>,
+        progress: &mut dyn FnMut(ResultProgress),
+    ) -> anyhow::Result<()> {
+        progress(ResultProgress::Planned(indices.len()));
+        let run = |&index: &usize| (index, verdict::judge(&procedures[index], self.assumptions));
+        let error = self.driver.for_each(indices, run, |(index, result)| {
+            progress(ResultProgress::Finished);
+            result.map_or_else(ControlFlow::Break, |result| {
+                results.insert(index, result);
+                ControlFlow::Continue(())
+            })
+        });
+        error.map_or(Ok(()), Err)
+    }
+}

@@ -1,0 +1,416 @@
+//! Chooses the runs of one procedure in one configuration.
+//!
+//! A few runs have random switches. Further ones are steered: each repeats the run that came closest to a changed
+//! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds of
+//! reals, with forced comparisons, and with each axis long.
+
+use std::cell::RefCell;
+
+use camfort_diagnostics::Finding;
+use camfort_interpreter::exact::mix;
+use camfort_interpreter::inputs::{Assumption, Comparisons, Inputs, Reals, Scenario};
+use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
+use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};
+use camfort_syntax::StatementId;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::changes::Variant;
+use super::coverage::{Coverage, Gap, deciding_inputs};
+use super::differences::{Difference, compare_runs};
+use super::environment::{Inlining, OtherVersion};
+use super::versions::{NEW, OLD, with_internal_procedures};
+use super::witness::Witness;
+
+const RANDOM_RUNS: u64 = 8;
+const MAX_STEERED_RUNS: usize = 120;
+/// The number of steered runs after which a statement is given up, unless they came closer to it.
+const MAX_ATTEMPTS: u32 = 8;
+/// The number of times that a scenario is repeated while its sizes are being learnt.
+const MAX_REPAIRS: usize = 16;
+/// The number of runs that are repeated with other reals, and the number of axes that get a long run.
+const REPEATED_RUNS: usize = 3;
+const MAX_LONG_RUNS: usize = 12;
+/// The number of steps after which only the runs that every verdict needs are still made.
+const MAX_STEPS: u64 = 60_000_000;
+/// The number of runs that may end in something that is not modelled, or in a budget, before the search ends.
+const MAX_FAILURES: usize = 3;
+const MAX_FINDINGS: usize = 5;
+
+/// The kinds of reals and of comparisons, in the order in which runs use them.
+const MODES: [(Reals, Comparisons); 8] = [
+    (Reals::Positive, Comparisons::True),
+    (Reals::Signed, Comparisons::True),
+    (Reals::Ties, Comparisons::True),
+    (Reals::Positive, Comparisons::ForcedByDifference),
+    (Reals::Sparse, Comparisons::True),
+    (Reals::MixedMagnitudes, Comparisons::True),
+    (Reals::NearConstants, Comparisons::True),
+    (Reals::Signed, Comparisons::ForcedByDifference),
+];
+
+/// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Evidence {
+    /// Rounding alone decided a comparison, so the difference may be one of rounding.
+    RoundedDecision,
+    Forced,
+    True,
+}
+
+/// A reason why a procedure is not compared.
+#[derive(Clone, Debug)]
+pub(super) struct Obstacle {
+    pub(super) reason: String,
+    /// The version and the statement that it concerns.
+    pub(super) place: Option<(usize, Site)>,
+}
+
+pub(super) struct Search<'p> {
+    variant: Variant<'p>,
+    assumptions: &'p [Assumption],
+    inputs: Inputs,
+    environments: [OtherVersion<'p>; 2],
+    pub(super) coverage: [Coverage; 2],
+    /// The callees whose changed statements have been added to the coverage.
+    pub(super) tested_callees: [FxHashSet<UnitKey>; 2],
+    /// The valid scenarios, each with the number of changed statements that it executed.
+    scenarios: Vec<(usize, Scenario)>,
+    is_called_twice: bool,
+    seed: u64,
+    steps: u64,
+    failures: usize,
+    pub(super) findings: Vec<(Evidence, Finding)>,
+    /// The first reason that forbids the verdict "same".
+    pub(super) obstacle: Option<Obstacle>,
+    /// The latest reason why a scenario had no valid run.
+    pub(super) rejection: Option<Obstacle>,
+    /// The latest assumption that excluded a run, and whether any run satisfied them all.
+    pub(super) failed_assumption: Option<usize>,
+    pub(super) has_passed_assumptions: bool,
+    pub(super) run_count: usize,
+}
+
+impl<'p> Search<'p> {
+    pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption]) -> Self {
+        let mut search = Search {
+            variant,
+            assumptions,
+            inputs: Inputs::default(),
+            environments: [OLD, NEW].map(|side| OtherVersion::new(variant, side)),
+            coverage: Default::default(),
+            tested_callees: Default::default(),
+            scenarios: Vec::new(),
+            is_called_twice: false,
+            seed: 0,
+            steps: 0,
+            failures: 0,
+            findings: Vec::new(),
+            obstacle: None,
+            rejection: None,
+            failed_assumption: None,
+            has_passed_assumptions: false,
+            run_count: 0,
+        };
+        [OLD, NEW].into_iter().for_each(|side| search.add_goals(side, variant.units[side]));
+        search
+    }
+
+    fn add_goals(&mut self, side: usize, unit: ProgramUnit<'p>) {
+        let text = |unit: ProgramUnit<'p>, id: StatementId| {
+            unit.file.tree.source.text(&unit.file.tree.source.statements[id.index()])
+        };
+        let other = self.variant.units[1 - side];
+        let other_texts = FxHashSet::from_iter(
+            with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| text(other, id)),
+        );
+        for id in self.variant.changed_statements(side, unit) {
+            self.coverage[side].add(unit, id, other_texts.contains(text(unit, id)));
+        }
+    }
+
+    pub(super) fn gaps(&self, side: usize) -> Vec<(Site, Gap)> {
+        self.coverage[side].gaps(&self.variant.pair.programs[side])
+    }
+
+    pub(super) fn run(&mut self) {
+        for index in 0..RANDOM_RUNS {
+            let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
+            if index < 2 || !self.is_exhausted() {
+                self.test(scenario);
+            }
+        }
+        for index in 0..MAX_STEERED_RUNS {
+            let Some(scenario) = self.steered().filter(|_| !self.is_exhausted()) else { break };
+            // Positive reals are the least likely to make the old version fail.
+            let scenario = self.in_mode(&scenario, if index % 2 == 0 { 0 } else { index / 2 });
+            self.test(scenario);
+        }
+        let mut best = self.scenarios.clone();
+        best.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
+        for (rank, (_, scenario)) in best.iter().take(REPEATED_RUNS).enumerate() {
+            for mode in (0..MODES.len()).filter(|mode| rank == 0 || mode % 2 == rank % 2) {
+                if rank == 0 || !self.is_exhausted() {
+                    let scenario = self.in_mode(scenario, mode);
+                    self.test(scenario);
+                }
+            }
+        }
+        let Some((_, scenario)) = best.first() else { return };
+        for (axis, length) in self.inputs.long_axes().into_iter().take(MAX_LONG_RUNS) {
+            let mut scenario = self.in_mode(scenario, 0);
+            scenario.pinned.insert(axis, length);
+            self.test(scenario);
+        }
+    }
+
+    fn is_exhausted(&self) -> bool {
+        self.steps > MAX_STEPS || self.findings.len() >= MAX_FINDINGS
+    }
+
+    fn random(&mut self) -> u64 {
+        self.seed += 1;
+        mix(self.seed, 0)
+    }
+
+    /// Returns a scenario with the same sizes and switches, and new reals.
+    fn in_mode(&mut self, scenario: &Scenario, mode: usize) -> Scenario {
+        let ((reals, comparisons), real_seed) = (MODES[mode % MODES.len()], self.random());
+        Scenario {
+            real_seed,
+            reals,
+            comparisons,
+            is_first_call: real_seed % 2 == 0,
+            reverses_concurrent_loops: mode % 4 == 1,
+            ..scenario.clone()
+        }
+    }
+
+    /// Returns a scenario for the open goal that has had the fewest attempts.
+    fn steered(&mut self) -> Option<Scenario> {
+        let open =
+            [OLD, NEW].into_iter().flat_map(|side| self.gaps(side).into_iter().map(move |(site, _)| (side, site)));
+        let (side, site) = open.min_by_key(|(side, site)| self.coverage[*side].goals[site].attempts)?;
+        let (random, goal) = (self.random(), &self.coverage[side].goals[&site]);
+        if goal.attempts >= MAX_ATTEMPTS {
+            return None;
+        }
+        let (lead, attempts) = (goal.lead.clone(), goal.attempts);
+        // The goals behind one obstacle share their attempts.
+        let goals = self.coverage[side].goals.values_mut();
+        goals
+            .filter(|goal| goal.lead.as_ref().map(|own| own.obstacle) == lead.as_ref().map(|own| own.obstacle))
+            .for_each(|goal| goal.attempts += 1);
+        let Some(mut lead) = lead.filter(|_| attempts % 4 != 3) else {
+            return Some(Scenario { seed: random, ..Scenario::default() });
+        };
+        let choice = if attempts < 2 { 0 } else { random as usize };
+        if let Some(&input) = lead.inputs.get(choice % lead.inputs.len().max(1)) {
+            self.change(&mut lead.scenario, input);
+        }
+        Some(lead.scenario)
+    }
+
+    fn change(&mut self, scenario: &mut Scenario, input: camfort_interpreter::inputs::InputId) {
+        let mut values = self.inputs.alternatives(input);
+        values.retain(|value| scenario.pinned.get(&input) != Some(value));
+        let choice = self.random() as usize % values.len().max(1);
+        scenario.pinned.extend(values.get(choice).map(|&value| (input, value)));
+    }
+
+    fn execute(&mut self, side: usize, earlier: Option<&Execution>) -> Execution {
+        let trial = Trial {
+            environment: &self.environments[side],
+            inputs: &mut self.inputs,
+            assumptions: self.assumptions,
+            earlier_calls: earlier.map(|run| &run.calls[..]),
+        };
+        let run = run_procedure(&self.variant.pair.programs[side], self.variant.units[side], trial);
+        self.steps += run.steps;
+        let decisions =
+            Vec::from_iter(self.environments[side].decisions.borrow().iter().map(|(&key, &inlining)| (key, inlining)));
+        for ((file, id), _) in decisions.into_iter().filter(|&(_, inlining)| inlining == Inlining::Dependent) {
+            if let Some(file) = self.variant.pair.programs[side].file(file)
+                && self.tested_callees[side].insert((file.id, id))
+            {
+                self.add_goals(side, ProgramUnit { file, id });
+            }
+        }
+        run
+    }
+
+    /// Stops inlining the unchanged callee in which a run failed. Returns whether there was one.
+    fn make_opaque(&mut self, side: usize, halt: &Halt) -> bool {
+        let is_optional =
+            |key: &&UnitKey| self.environments[side].decisions.borrow().get(key) == Some(&Inlining::Optional);
+        let Some(&(file, id)) = halt.callees.iter().find(is_optional) else { return false };
+        let path = self.variant.pair.programs[side].file(file).map(|file| ProgramUnit { file, id }.path());
+        for environment in &mut self.environments {
+            environment.opaque.extend(path.clone());
+            environment.decisions.get_mut().clear();
+        }
+        true
+    }
+
+    /// Runs both versions, and repeats that until the inputs are valid for the old one.
+    fn valid_runs(&mut self, scenario: &mut Scenario) -> Option<[Execution; 2]> {
+        for _ in 0..MAX_REPAIRS {
+            scenario.is_called_twice = self.is_called_twice;
+            if !self.inputs.choose(scenario) {
+                return None;
+            }
+            let old = self.execute(OLD, None);
+            old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
+            if let Some(violation) = old.violations.first() {
+                self.rejection =
+                    Some(Obstacle { reason: violation.message.clone(), place: Some((OLD, violation.site)) });
+            }
+            if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
+                self.failed_assumption = Some(index);
+                let inputs = deciding_inputs(&old, &self.inputs, trace);
+                match inputs.get(self.random() as usize % inputs.len().max(1)) {
+                    _ if !old.violations.is_empty() => {}
+                    Some(&input) => self.change(scenario, input),
+                    None => (scenario.reals, scenario.real_seed) = (Reals::Positive, self.random()),
+                }
+                continue;
+            }
+            self.has_passed_assumptions = true;
+            let halt = old.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_)));
+            if self.inputs.is_outdated() || halt.is_some_and(|halt| self.make_opaque(OLD, halt)) {
+                continue;
+            }
+            if halt.is_some() || !old.violations.is_empty() {
+                halt.filter(|_| old.violations.is_empty()).into_iter().for_each(|halt| self.record_halt(OLD, halt));
+                self.follow(OLD, &old, scenario);
+                return None;
+            }
+            let new = self.execute(NEW, Some(&old));
+            let invented =
+                Vec::from_iter(new.violations.iter().filter(|violation| self.inputs.is_invented_bound(violation)));
+            invented.iter().for_each(|violation| self.inputs.avoid(violation));
+            let halt = new.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
+            self.is_called_twice |= old.has_own_state || new.has_own_state;
+            let is_repeated = self.inputs.is_outdated() || self.is_called_twice != scenario.is_called_twice;
+            if is_repeated || halt.is_some_and(|halt| self.make_opaque(NEW, halt)) {
+                continue;
+            }
+            if let Some(halt) = halt.filter(|_| new.violations.is_empty()) {
+                self.record_halt(NEW, halt);
+                return None;
+            }
+            return Some([old, new]);
+        }
+        None
+    }
+
+    fn record_halt(&mut self, side: usize, halt: &Halt) {
+        let obstacle = Obstacle { reason: halt.kind.to_string(), place: Some((side, halt.site)) };
+        if let HaltKind::Fault(_) = halt.kind {
+            self.rejection = Some(obstacle);
+        } else {
+            self.failures += if matches!(halt.kind, HaltKind::Budget(_)) { 2 } else { 1 };
+            self.obstacle.get_or_insert(obstacle);
+        }
+    }
+
+    /// Returns a scenario that repeats the switches of a run, even if the roles of inputs change later.
+    fn with_switches_pinned(&self, scenario: &Scenario, runs: &[&Execution]) -> Scenario {
+        let ids = runs
+            .iter()
+            .flat_map(|run| &run.inputs)
+            .filter(|input| input.element.subscripts.is_empty())
+            .filter_map(|input| input.id);
+        let mut scenario = scenario.clone();
+        scenario.pinned.extend(ids.filter(|&id| self.inputs.is_switch(id)).map(|id| (id, self.inputs.value(id))));
+        scenario
+    }
+
+    fn follow(&mut self, side: usize, run: &Execution, scenario: &Scenario) {
+        let scenario = self.with_switches_pinned(scenario, &[run]);
+        self.coverage[side].follow(&self.variant.pair.programs[side], run, &self.inputs, &scenario);
+    }
+
+    fn test(&mut self, mut scenario: Scenario) {
+        if self.failures >= MAX_FAILURES {
+            return;
+        }
+        self.inputs.forget_scenario();
+        let Some(runs) = self.valid_runs(&mut scenario) else { return };
+        self.run_count += 1;
+        let comparison = compare_runs(&runs);
+        let mut findings = self.explain(&runs, &comparison.differences);
+        let is_clean = findings.is_empty() && comparison.doubt.is_none();
+        let (mut doubt, pinned) = (comparison.doubt, self.with_switches_pinned(&scenario, &[&runs[OLD], &runs[NEW]]));
+        for (side, roots) in comparison.roots.into_iter().enumerate() {
+            self.coverage[side].count(&runs[side], roots);
+            self.follow(side, &runs[side], &scenario);
+        }
+        let executed = [OLD, NEW]
+            .map(|side| self.coverage[side].goals.keys().filter(|site| runs[side].executed.contains_key(site)).count());
+        self.scenarios.push((executed[OLD] + executed[NEW], pinned.clone()));
+        let evidence = match (runs.iter().any(|run| run.is_forced), runs.iter().any(|run| run.has_rounded_decision)) {
+            (_, true) => Evidence::RoundedDecision,
+            (true, _) => Evidence::Forced,
+            _ => Evidence::True,
+        };
+        drop(runs);
+        findings.retain(|finding| {
+            !self.findings.iter().any(|(known, other)| *known >= evidence && is_alike(finding, other))
+        });
+        if scenario.comparisons != Comparisons::True
+            && !is_clean
+            && (!findings.is_empty() || self.obstacle.is_none())
+            && !self.is_confirmed(&pinned)
+        {
+            (findings, doubt) = (Vec::new(), None);
+        }
+        for finding in findings {
+            self.findings.retain(|(_, other)| !is_alike(&finding, other));
+            self.findings.push((evidence, finding));
+        }
+        self.obstacle = self.obstacle.take().or(doubt.map(|reason| Obstacle { reason, place: None }));
+    }
+
+    /// Returns whether the versions also differ if comparisons are forced in the other way. Each way alone tells apart
+    /// some formulas that are equal for all real numbers.
+    fn is_confirmed(&mut self, scenario: &Scenario) -> bool {
+        (0..4).any(|_| {
+            let mut scenario =
+                Scenario { comparisons: Comparisons::ForcedByOrder, real_seed: self.random(), ..scenario.clone() };
+            self.valid_runs(&mut scenario).is_some_and(|runs| {
+                let comparison = compare_runs(&runs);
+                !comparison.differences.is_empty() || comparison.doubt.is_some() || fault(&runs[NEW]).is_some()
+            })
+        })
+    }
+
+    fn explain(&self, runs: &[Execution; 2], differences: &[Difference<'_>]) -> Vec<Finding> {
+        let changed: RefCell<FxHashMap<UnitKey, Vec<StatementId>>> = RefCell::default();
+        let is_changed = |site: Site| {
+            let Some(file) = self.variant.pair.programs[NEW].file(site.file) else { return false };
+            let Some(id) = file.tree.unit_of[site.statement] else { return false };
+            let statements = || self.variant.changed_statements(NEW, ProgramUnit { file, id });
+            changed.borrow_mut().entry((site.file, id)).or_insert_with(statements).contains(&site.statement)
+        };
+        let witness = Witness { variant: self.variant, runs, inputs: &self.inputs, is_changed: &is_changed };
+        match fault(&runs[NEW]) {
+            // The values after a fault mean nothing.
+            Some((site, message, trace)) => vec![witness.explain_fault(site, message, trace)],
+            None => differences.iter().map(|difference| witness.explain(difference)).collect(),
+        }
+    }
+}
+
+/// Returns the first fault of a run, with its statement and its origin.
+fn fault(run: &Execution) -> Option<(Site, &str, camfort_interpreter::trace::Trace)> {
+    match (run.violations.first(), &run.halt) {
+        (Some(violation), _) => Some((violation.site, &violation.message, violation.trace)),
+        (None, Some(Halt { kind: HaltKind::Fault(message), site, trace, .. })) => Some((*site, message, *trace)),
+        _ => None,
+    }
+}
+
+pub(super) fn is_alike(first: &Finding, second: &Finding) -> bool {
+    first.rule == second.rule
+        && (&first.location.path, first.location.start.line) == (&second.location.path, second.location.start.line)
+}

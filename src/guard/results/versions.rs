@@ -1,0 +1,197 @@
+//! Pairs the files, preprocessor configurations, units and array elements of the two versions.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use camfort_interpreter::Layout;
+use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
+use camfort_project::workspace::program::{SourceFile, Versions};
+use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_source::Configuration;
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::changes::{self, UnitChanges};
+use crate::align::dimensions::LayoutChange;
+use crate::compare::ProgramComparison;
+use crate::record::affected::FileWords;
+use crate::snapshot::affine::is_zero;
+use crate::snapshot::unqualified_name;
+
+/// The indices of the two versions in the arrays that hold something for each.
+pub(super) const OLD: usize = 0;
+pub(super) const NEW: usize = 1;
+
+/// Returns the files of each version that differ from the other version, or that include such a file.
+pub(super) fn edited_files<'v>(driver: &Driver, Versions { old, new }: &'v Versions) -> [Vec<&'v SourceFile>; 2] {
+    let includes = old.changed_includes(new);
+    let old_files: FxHashMap<&str, &SourceFile> = old.files.iter().map(|file| (file.name.as_str(), file)).collect();
+    let is_unchanged = |file: &SourceFile| {
+        let bytes = new.options.files.read(&file.path).unwrap_or_default();
+        let words = (!includes.is_empty()).then(|| FileWords::new(&bytes));
+        old_files.get(file.name.as_str()).is_some_and(|own| old.is_same_file(own, &bytes))
+            && !words.is_some_and(|words| includes.iter().any(|name| words.contains(name)))
+    };
+    let verdicts = new.files.iter().zip(driver.map(&new.files, is_unchanged));
+    let unchanged: FxHashSet<&str> =
+        verdicts.filter_map(|(file, is_unchanged)| is_unchanged.then_some(file.name.as_str())).collect();
+    [old, new].map(|program| program.files.iter().filter(|file| !unchanged.contains(file.name.as_str())).collect())
+}
+
+/// The facts about a change that hold in all configurations.
+pub(super) struct Surroundings {
+    /// The path of each old file by its name.
+    old_paths: FxHashMap<String, PathBuf>,
+    /// The edited files of each version, in which a moved procedure is looked for.
+    edited_paths: [Vec<PathBuf>; 2],
+    /// The module entities and components whose declarations or layouts changed.
+    pub(super) redeclared_names: FxHashSet<String>,
+    /// The changed layouts by the arrays' qualified names.
+    pub(super) layouts: FxHashMap<String, LayoutChange>,
+}
+
+impl Surroundings {
+    pub(super) fn new(
+        versions: &Versions,
+        programs: &[Program<'_>; 2],
+        edited: &[Vec<&SourceFile>; 2],
+        comparison: &ProgramComparison,
+    ) -> Self {
+        let edited_paths = edited.each_ref().map(|files| Vec::from_iter(files.iter().map(|file| file.path.clone())));
+        let [old_declarations, new_declarations] = [OLD, NEW].map(|side| {
+            let files = edited_paths[side].iter().filter_map(|path| programs[side].file_at(path));
+            FxHashMap::from_iter(files.flat_map(changes::module_declarations))
+        });
+        let is_redeclared = |&(name, hash): &(&String, &u64)| old_declarations.get(name).is_some_and(|old| old != hash);
+        let mut names = Vec::from_iter(new_declarations.iter().filter(is_redeclared).map(|(name, _)| name.as_str()));
+        let moved = comparison.arrays.iter().filter(|array| array.layout.moves_indices());
+        let layouts: FxHashMap<_, _> = moved.map(|array| (array.array.clone(), array.layout.clone())).collect();
+        // The names of other arrays are those of a module, a type or a COMMON block, followed by their own.
+        names.extend(
+            layouts
+                .keys()
+                .map(String::as_str)
+                .filter(|name| new_declarations.contains_key(*name) || name.contains(['%', '/'])),
+        );
+        Surroundings {
+            old_paths: versions.old.files.iter().map(|file| (file.name.clone(), file.path.clone())).collect(),
+            redeclared_names: names.into_iter().map(|name| unqualified_name(name).to_owned()).collect(),
+            edited_paths,
+            layouts,
+        }
+    }
+
+    /// Returns the paths of a new file's old version, if it has one, and of the file itself.
+    pub(super) fn paths_of<'s>(&'s self, file: &'s SourceFile) -> [Option<&'s Path>; 2] {
+        [self.old_paths.get(&file.name).map(PathBuf::as_path), Some(&file.path)]
+    }
+
+    /// Returns how one version's elements of an array correspond to the old version's.
+    pub(super) fn layout(&self, side: usize, array: &str) -> Option<Layout> {
+        let change = self.layouts.get(array).filter(|change| change.is_known && change.rank() == change.old_rank)?;
+        let dimension = |old: usize| {
+            let new = change.old_dimensions.iter().position(|&own| own == Some(old))?;
+            Some((if side == OLD { old } else { new }, !is_zero(&change.bounds[new].shift)))
+        };
+        Some(Layout { dimensions: (0..change.old_rank).map(dimension).collect::<Option<_>>()? })
+    }
+}
+
+/// Returns the further configurations of a file in either version, each as it applies to both.
+pub(super) fn configurations(projects: &[Project; 2], paths: [Option<&Path>; 2]) -> Vec<[Configuration; 2]> {
+    let views = [OLD, NEW].map(|side| projects[side].read(paths[side]?).ok());
+    let mut pairs: Vec<[Configuration; 2]> = Vec::new();
+    for (side, view) in [NEW, OLD].into_iter().filter_map(|side| Some((side, views[side].as_ref()?))) {
+        let openmp = view.depends_on_openmp().then(|| view.in_openmp_build());
+        for own in view.configurations()[1..].iter().chain(&openmp).map(FileView::configuration) {
+            let translate = |other: &Option<FileView<'_>>| {
+                other.as_ref().map_or_else(|| own.clone(), |other| translated(own, view, other))
+            };
+            let pair =
+                if side == NEW { [translate(&views[OLD]), own.clone()] } else { [own.clone(), translate(&views[NEW])] };
+            if !pairs.contains(&pair) {
+                pairs.push(pair);
+            }
+        }
+    }
+    pairs
+}
+
+/// Returns a configuration of one version for the other, in which the option lines that it skips may have moved.
+fn translated(configuration: &Configuration, from: &FileView<'_>, to: &FileView<'_>) -> Configuration {
+    let moved = |(path, line): &(PathBuf, u32)| {
+        let source = from.all_texts().find_by_path(path)?;
+        let target = to.all_texts().all().iter().find(|text| text.path.file_name() == path.file_name())?;
+        let earlier_copies = (1..*line).filter(|&other| source.line(other) == source.line(*line)).count();
+        let mut copies = (1..=target.line_count()).filter(|&other| target.line(other) == source.line(*line));
+        Some((target.path.clone(), copies.nth(earlier_copies)?))
+    };
+    let mut configuration = configuration.clone();
+    for setting in &mut configuration.overrides {
+        setting.skipped_options = setting.skipped_options.iter().filter_map(moved).collect();
+    }
+    configuration
+}
+
+/// Both versions of the program in one configuration.
+pub(super) struct ProgramPair<'p> {
+    pub(super) programs: &'p [Program<'p>; 2],
+    pub(super) surroundings: &'p Surroundings,
+    /// The changes of the units that have been compared, by their new versions.
+    changes: Mutex<FxHashMap<UnitKey, Arc<UnitChanges>>>,
+}
+
+impl<'p> ProgramPair<'p> {
+    pub(super) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings) -> Self {
+        ProgramPair { programs, surroundings, changes: Mutex::default() }
+    }
+
+    /// Returns the other version of a unit of `side`. `near` is a file of the other version that decides between
+    /// namesakes. A procedure that moved to another module is recognised by its name.
+    pub(super) fn counterpart(
+        &self,
+        side: usize,
+        unit: ProgramUnit<'_>,
+        near: Option<&'p File>,
+    ) -> Option<ProgramUnit<'p>> {
+        let (other, path) = (&self.programs[1 - side], unit.path());
+        let edited = || self.surroundings.edited_paths[1 - side].iter().filter_map(|path| other.file_at(path));
+        let in_near_file = near.and_then(|file| units(file).find(|own| own.path() == path));
+        in_near_file.or_else(|| other.unit_at(near.or_else(|| edited().next())?, &path)).or_else(|| {
+            let is_namesake = |own: &ProgramUnit<'p>| {
+                own.name() == unit.name() && is_procedure(*own) && own.host_procedure().is_none()
+            };
+            let has_moved = |own: &ProgramUnit<'p>| self.programs[side].unit_at(unit.file, &own.path()).is_none();
+            let namesakes = Vec::from_iter(edited().flat_map(units).filter(is_namesake).filter(has_moved));
+            (namesakes.len() == 1 && is_procedure(unit) && unit.host_procedure().is_none()).then(|| namesakes[0])
+        })
+    }
+
+    pub(super) fn changes(&self, units: [ProgramUnit<'_>; 2]) -> Arc<UnitChanges> {
+        let table = || self.changes.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = table().get(&units[NEW].key()).cloned();
+        known.unwrap_or_else(|| {
+            let changes = Arc::new(UnitChanges::new(units, self.surroundings));
+            Arc::clone(table().entry(units[NEW].key()).or_insert(changes))
+        })
+    }
+}
+
+/// Returns the units of a file that are not interface bodies.
+pub(super) fn units(file: &File) -> impl Iterator<Item = ProgramUnit<'_>> {
+    let ids = file.tree.units.indices().filter(|&id| file.tree.units[id].kind != UnitKind::InterfaceBody);
+    ids.map(move |id| ProgramUnit { file, id })
+}
+
+/// Returns whether a unit has statements that can run.
+pub(super) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
+    let tree = &unit.file.tree;
+    use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
+    matches!(tree.units[unit.id].kind, Subroutine | Function | ModuleProcedure | MainProgram)
+        && !tree.is_fragment(unit.id)
+}
+
+/// Returns a procedure followed by its internal procedures.
+pub(super) fn with_internal_procedures(unit: ProgramUnit<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
+    units(unit.file).filter(move |own| own.id == unit.id || unit.file.tree.units[own.id].parent == Some(unit.id))
+}

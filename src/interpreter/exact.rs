@@ -1,0 +1,145 @@
+//! Exact arithmetic on rational numbers, modulo the prime 2^61 − 1, and the hash that invents values.
+//!
+//! Two formulas that are algebraically equal give the same residue, however they round. Two that are not almost never
+//! do (the Schwartz–Zippel lemma). So neither algebra nor a tolerance is needed to tell rounding from a real change.
+
+use std::ops::{Add, Div, Mul, Neg, Sub};
+
+const MODULUS: u64 = (1 << 61) - 1;
+
+/// A rational number, modulo the prime 2^61 − 1.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Exact(u64);
+
+impl Exact {
+    /// Converts an integer.
+    pub fn from_integer(value: i64) -> Exact {
+        Exact(value.rem_euclid(MODULUS as i64) as u64)
+    }
+
+    /// Returns an arbitrary number that stands for a value without a rational formula, such as a square root.
+    pub fn from_hash(hash: u64) -> Exact {
+        Exact(hash % MODULUS)
+    }
+
+    /// Returns the exact value of a finite floating-point number.
+    pub fn from_float(value: f64) -> Exact {
+        let (biased_exponent, fraction) = ((value.to_bits() >> 52) & 0x7ff, value.to_bits() & ((1 << 52) - 1));
+        let mantissa = if biased_exponent == 0 { fraction } else { fraction | 1 << 52 };
+        // 2^61 is 1 modulo the prime.
+        let magnitude = Exact(mantissa) * Exact(1 << (biased_exponent.max(1) as i64 - 1075).rem_euclid(61));
+        if value < 0.0 { -magnitude } else { magnitude }
+    }
+
+    /// Returns the value of a decimal number such as `1.25e-3`, before any rounding.
+    pub fn from_decimal(text: &str) -> Option<Exact> {
+        let (mantissa, exponent) = text.split_once('e').unwrap_or((text, "0"));
+        let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+        let mut digits = Exact(0);
+        for digit in whole.chars().chain(fraction.chars()) {
+            digits = digits * Exact(10) + Exact(digit.to_digit(10)?.into());
+        }
+        Some(digits * Exact(10).power(i64::from(exponent.parse::<i32>().ok()?) - fraction.len() as i64))
+    }
+
+    /// Raises the number to an integer power. A negative power of 0 is 0.
+    pub fn power(self, exponent: i64) -> Exact {
+        let mut square = if exponent < 0 { self.reciprocal() } else { self };
+        let (mut result, mut remaining) = (Exact(1), exponent.unsigned_abs());
+        while remaining > 0 {
+            if remaining % 2 == 1 {
+                result = result * square;
+            }
+            (square, remaining) = (square * square, remaining / 2);
+        }
+        result
+    }
+
+    /// Returns the reciprocal by Fermat's little theorem.
+    fn reciprocal(self) -> Exact {
+        self.power(MODULUS as i64 - 2)
+    }
+
+    /// Returns an arbitrary sign that obeys the rules for products: a square is positive, and so is either a number or
+    /// its negative. This is the Legendre symbol, because the prime is 3 modulo 4.
+    pub fn is_positive(self) -> bool {
+        self.power((MODULUS / 2) as i64) == Exact(1)
+    }
+
+    /// Returns the residue, from 0 to 2^61 − 2.
+    pub fn residue(self) -> u64 {
+        self.0
+    }
+}
+
+impl Add for Exact {
+    type Output = Exact;
+
+    fn add(self, other: Exact) -> Exact {
+        let sum = self.0 + other.0;
+        Exact(if sum >= MODULUS { sum - MODULUS } else { sum })
+    }
+}
+
+impl Neg for Exact {
+    type Output = Exact;
+
+    fn neg(self) -> Exact {
+        Exact(if self.0 == 0 { 0 } else { MODULUS - self.0 })
+    }
+}
+
+impl Sub for Exact {
+    type Output = Exact;
+
+    fn sub(self, other: Exact) -> Exact {
+        self + -other
+    }
+}
+
+impl Mul for Exact {
+    type Output = Exact;
+
+    fn mul(self, other: Exact) -> Exact {
+        let product = u128::from(self.0) * u128::from(other.0);
+        Exact(product as u64 & MODULUS) + Exact((product >> 61) as u64)
+    }
+}
+
+impl Div for Exact {
+    type Output = Exact;
+
+    fn div(self, other: Exact) -> Exact {
+        self.mul(other.reciprocal())
+    }
+}
+
+/// Combines two hashes. The result depends on their order.
+pub fn mix(first: u64, second: u64) -> u64 {
+    let scramble = |value: u64| {
+        let value = (value ^ (value >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let value = (value ^ (value >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        value ^ (value >> 31)
+    };
+    scramble(scramble(first.wrapping_add(0x9e37_79b9_7f4a_7c15)).wrapping_add(second))
+}
+
+/// Hashes a name or a string.
+pub fn hash_text(text: impl AsRef<[u8]>) -> u64 {
+    camfort_project::workspace::digest(text.as_ref()) as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn equal_rationals_have_one_residue_however_they_are_written() {
+        let (three, ten) = (Exact::from_integer(3), Exact::from_integer(10));
+        assert_eq!(Exact::from_decimal("0.3"), Some(three / ten));
+        assert_eq!(Exact::from_decimal("30.e-2"), Some(three * ten.power(-1)));
+        assert_eq!(Exact::from_float(-0.375), -three / Exact::from_integer(8));
+        assert_eq!(Exact::from_float(3e20), three * ten.power(20));
+        assert_ne!(Exact::from_float(0.3), three / ten);
+    }
+}

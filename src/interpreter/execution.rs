@@ -1,0 +1,237 @@
+//! The result of running a procedure once.
+
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
+
+use crate::inputs::{Constraint, InputId};
+use crate::program::{Site, UnitKey};
+use crate::trace::{Trace, Traces};
+use crate::value::{Data, Fingerprint, Value};
+
+/// The end of a run before the end of its procedure or program.
+#[derive(Clone, Debug)]
+pub struct Halt {
+    /// The reason.
+    pub kind: HaltKind,
+    /// The statement that was being executed.
+    pub site: Site,
+    /// The decisions and subscripts on which that statement depended.
+    pub trace: Trace,
+    /// The inlined procedures that were running, the innermost first.
+    pub callees: Vec<UnitKey>,
+}
+
+/// The reasons why a run ends early.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum HaltKind {
+    /// STOP or ERROR STOP, with the exit status.
+    #[error("the program stops with status {0}")]
+    Stop(i64),
+    /// A feature that the interpreter lacks, as a noun phrase.
+    #[error("{0} is not modelled")]
+    NotModelled(String),
+    /// The exhausted resource, such as `steps`.
+    #[error("the budget for {0} ran out")]
+    Budget(&'static str),
+    /// An action that the language forbids, as a clause: `an integer is divided by zero`.
+    #[error("{0}")]
+    Fault(String),
+    /// The inputs do not satisfy the assumption with this index. The trace is that of its value.
+    #[error("an assumption does not hold")]
+    Excluded(usize, Trace),
+}
+
+/// A broken rule after which a run goes on, so that one run shows all that is wrong with its inputs.
+#[derive(Clone, Debug)]
+pub struct Violation {
+    /// The statement that breaks the rule.
+    pub site: Site,
+    /// The fault, as a clause: `subscript 2 of 'a' is 0, below its lower bound 1`.
+    pub message: String,
+    /// The values on which the fault depends.
+    pub trace: Trace,
+    /// The condition on the inputs that would avoid the fault.
+    pub(crate) remedy: Constraint,
+}
+
+/// A scalar or an array element, by name.
+#[derive(Clone, Debug)]
+pub struct Element {
+    /// The hash that identifies the element in both versions, even if the array's layout has changed.
+    pub key: u64,
+    /// The variable in lower case, with its components: `g%dx`.
+    pub variable: Rc<str>,
+    /// The subscripts in this version.
+    pub subscripts: SmallVec<[i64; 4]>,
+    /// The hash of the whole variable's name, if the other version does not declare the variable in the same way.
+    pub unshared: Option<u64>,
+}
+
+impl std::fmt::Display for Element {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let subscripts = Vec::from_iter(self.subscripts.iter().map(i64::to_string)).join(",");
+        if subscripts.is_empty() { f.write_str(&self.variable) } else { write!(f, "{}({subscripts})", self.variable) }
+    }
+}
+
+/// An input that a run has read.
+#[derive(Clone, Debug)]
+pub struct Input {
+    /// The variable or element.
+    pub element: Element,
+    /// The invented value.
+    pub data: Data,
+    /// The id of an integer, logical or character input, which a later run can change.
+    pub id: Option<InputId>,
+}
+
+/// A value that code outside the procedure can see.
+#[derive(Clone, Debug)]
+pub struct Output {
+    /// The variable or element.
+    pub element: Element,
+    /// The value when it was observed.
+    pub value: Value,
+    /// The value that the element would have had without an assignment, if that is an input.
+    pub initial: Option<Data>,
+}
+
+/// A call that is not inlined, an input/output statement, or a STOP.
+#[derive(Clone, Debug)]
+pub struct Call {
+    /// The callee in lower case, or the statement's keyword in upper case.
+    pub name: Rc<str>,
+    /// The calling statement.
+    pub site: Site,
+    /// The values that the callee can read: its arguments, and the changed variables that it mentions.
+    pub arguments: Vec<Output>,
+    /// The hash of the changed module and COMMON variables, if the callee may read more than `arguments`.
+    pub context: Option<u64>,
+    /// Whether the call matters even if its results are unused.
+    pub has_side_effects: bool,
+    /// The index of the other version's call with the same arguments, apart from rounding.
+    pub counterpart: Option<usize>,
+    /// The origin of the call and its arguments.
+    pub trace: Trace,
+    /// The hash from which the call's results are made.
+    pub(crate) salt: Fingerprint,
+    /// The hash that names the integer and logical results. It is the same in runs that differ only in their reals.
+    pub(crate) label: u64,
+}
+
+impl Call {
+    /// Returns whether this is an input/output statement, whose order among the others matters.
+    pub fn is_input_output(&self) -> bool {
+        self.name.starts_with(|first: char| first.is_ascii_uppercase()) && &*self.name != "STOP"
+    }
+}
+
+/// The outcomes of the condition of a branch, or of the question whether a loop runs at all.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Decision {
+    /// Whether the condition was ever false, and whether it was ever true.
+    pub outcomes: [bool; 2],
+    /// The origin of the latest condition that was not a constant.
+    pub trace: Trace,
+}
+
+/// Everything that one run of a procedure did.
+#[derive(Debug, Default)]
+pub struct Execution {
+    /// The reason why the run ended early, if it did.
+    pub halt: Option<Halt>,
+    /// The violations that make the run invalid.
+    pub violations: Vec<Violation>,
+    /// The inputs in the order of their first use.
+    pub inputs: Vec<Input>,
+    /// The elements of arguments, results, module, COMMON and saved variables that were assigned.
+    pub outputs: Vec<Output>,
+    /// The calls that were not inlined, in order.
+    pub calls: Vec<Call>,
+    /// The dependence graph.
+    pub traces: Traces,
+    /// The statements that ran, each with the number of times.
+    pub executed: FxHashMap<Site, u32>,
+    /// The decisions of IF, CASE, WHERE and DO statements.
+    pub decisions: FxHashMap<Site, Decision>,
+    /// The latest statement that made a decision.
+    pub last_decision: Option<Site>,
+    /// The [`Element::unshared`] hashes of all variables that the run used.
+    pub unshared: Vec<u64>,
+    /// The number of steps that the run took.
+    pub steps: u64,
+    /// Whether a saved variable that the other version lacks was used, so that a second call may show more.
+    pub has_own_state: bool,
+    /// Whether a comparison of reals or the argument of a function was overridden, so that a compiled program would
+    /// compute other numbers from these inputs.
+    pub is_forced: bool,
+    /// Whether rounding alone decided a comparison of reals.
+    pub has_rounded_decision: bool,
+    /// Whether the iterations of a DO CONCURRENT loop ran backwards.
+    pub has_reversed_loop: bool,
+}
+
+/// The relation between an old value and a new one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Agreement {
+    /// The bits and the exact values are equal, or the old value is not usable and so allows any new one.
+    Same,
+    /// The exact values are equal, but the bits are not.
+    Rounding,
+    /// The bits are equal, but the exact values are not: rounding hides a change of the formula.
+    Hidden,
+    /// Neither is equal.
+    Different,
+}
+
+impl Agreement {
+    /// Compares two values.
+    pub fn between(old: &Data, new: &Data) -> Agreement {
+        let (before, after) = (old.fingerprint(), new.fingerprint());
+        match (before.exact == after.exact, before.bits == after.bits) {
+            _ if !old.is_usable() => Agreement::Same,
+            (true, true) => Agreement::Same,
+            (true, false) => Agreement::Rounding,
+            (false, true) => Agreement::Hidden,
+            (false, false) => Agreement::Different,
+        }
+    }
+}
+
+/// One element in two runs. At least one of them has assigned it.
+#[derive(Clone, Copy, Debug)]
+pub struct OutputPair<'e> {
+    /// The element in the old run.
+    pub old: Option<&'e Output>,
+    /// The element in the new run.
+    pub new: Option<&'e Output>,
+}
+
+impl<'e> OutputPair<'e> {
+    /// Pairs the outputs that have the same key.
+    pub fn all(old: &'e [Output], new: &'e [Output]) -> Vec<OutputPair<'e>> {
+        let mut unpaired: FxHashMap<u64, &Output> = old.iter().map(|output| (output.element.key, output)).collect();
+        let pair = |output: &'e Output| OutputPair { old: unpaired.remove(&output.element.key), new: Some(output) };
+        let mut pairs = Vec::from_iter(new.iter().map(pair));
+        let only_old = old.iter().filter(|output| unpaired.contains_key(&output.element.key));
+        pairs.extend(only_old.map(|output| OutputPair { old: Some(output), new: None }));
+        pairs
+    }
+
+    /// Compares the values. An element that only one run assigns has its initial value in the other.
+    pub fn agreement(&self) -> Agreement {
+        let (before, after) = match (self.old, self.new) {
+            (Some(old), Some(new)) => (Some(&old.value.data), Some(&new.value.data)),
+            (Some(old), None) => (Some(&old.value.data), old.initial.as_ref()),
+            (None, Some(new)) => (new.initial.as_ref(), Some(&new.value.data)),
+            (None, None) => (None, None),
+        };
+        match (before, after) {
+            (Some(before), Some(after)) => Agreement::between(before, after),
+            (Some(only), None) | (None, Some(only)) if only.is_usable() => Agreement::Different,
+            _ => Agreement::Same,
+        }
+    }
+}

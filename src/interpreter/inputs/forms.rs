@@ -1,0 +1,102 @@
+//! The linear dependence of a run's integers on its integer inputs.
+
+use smallvec::{SmallVec, smallvec};
+
+use super::InputId;
+use crate::value::Integer;
+
+/// The maximum number of inputs in a form. A longer sum counts as not linear.
+const MAX_TERMS: usize = 8;
+
+/// Inputs with their coefficients. The constant term is not stored, because it follows from the integer's value.
+pub(crate) type Terms = SmallVec<[(InputId, i64); 4]>;
+
+/// A reference to the terms of an integer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Form {
+    index: u32,
+    /// Whether the terms hold for all inputs. Otherwise they approximate the integer near the present inputs.
+    pub(crate) is_exact: bool,
+}
+
+impl Form {
+    pub(crate) const CONSTANT: Form = Form { index: 0, is_exact: true };
+    /// The form of an integer whose dependence on the inputs is not known.
+    pub(crate) const UNKNOWN: Form = Form { index: 0, is_exact: false };
+
+    pub(crate) fn has_terms(self) -> bool {
+        self.index != 0
+    }
+
+    pub(crate) fn approximate(self) -> Form {
+        Form { is_exact: false, ..self }
+    }
+}
+
+/// The terms of all forms of one run.
+#[derive(Debug, Default)]
+pub(crate) struct Forms(Vec<Terms>);
+
+impl Forms {
+    pub(crate) fn terms(&self, form: Form) -> &[(InputId, i64)] {
+        form.index.checked_sub(1).map_or(&[], |index| &self.0[index as usize])
+    }
+
+    pub(crate) fn input(&mut self, input: InputId) -> Form {
+        self.add(smallvec![(input, 1)], true)
+    }
+
+    fn add(&mut self, terms: Terms, is_exact: bool) -> Form {
+        match terms.len() {
+            0 => Form { index: 0, is_exact },
+            1..=MAX_TERMS => {
+                self.0.push(terms);
+                Form { index: self.0.len() as u32, is_exact }
+            }
+            _ => Form::UNKNOWN,
+        }
+    }
+
+    /// Returns the form of a weighted sum of two integers. The terms of the first come first.
+    pub(crate) fn combination(&mut self, (first, scale): (Form, i64), (second, factor): (Form, i64)) -> Form {
+        let is_exact = first.is_exact && second.is_exact;
+        if !second.has_terms() && (scale == 1 || !first.has_terms()) {
+            return Form { is_exact, ..first };
+        }
+        let mut terms = Terms::new();
+        for (form, weight) in [(first, scale), (second, factor)] {
+            for &(input, coefficient) in self.terms(form) {
+                let addend = coefficient.saturating_mul(weight);
+                match terms.iter_mut().find(|(known, _)| *known == input) {
+                    Some((_, sum)) => *sum = sum.saturating_add(addend),
+                    None => terms.push((input, addend)),
+                }
+            }
+        }
+        terms.retain(|(_, coefficient)| *coefficient != 0);
+        self.add(terms, is_exact)
+    }
+
+    pub(crate) fn difference(&mut self, left: Integer, right: Integer) -> Integer {
+        Integer {
+            value: left.value.saturating_sub(right.value),
+            form: self.combination((left.form, 1), (right.form, -1)),
+        }
+    }
+
+    /// Multiplies two integers. If both depend on inputs, the form is the tangent at the present inputs.
+    pub(crate) fn product(&mut self, left: Integer, right: Integer) -> Integer {
+        let form = self.combination((left.form, right.value), (right.form, left.value));
+        let is_linear = !left.form.has_terms() || !right.form.has_terms();
+        Integer {
+            value: left.value.saturating_mul(right.value),
+            form: if is_linear { form } else { form.approximate() },
+        }
+    }
+
+    /// Returns the number of integers from `lower` to `upper`.
+    pub(crate) fn extent(&mut self, lower: Integer, upper: Integer) -> Integer {
+        let extent = self.difference(upper, lower).plus(1);
+        if extent.value < 0 { Integer { value: 0, form: extent.form.approximate() } } else { extent }
+    }
+}

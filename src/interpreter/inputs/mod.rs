@@ -1,0 +1,149 @@
+//! Invents the inputs of a procedure.
+//!
+//! Reals depend only on the [`Scenario`]. Integers, logicals, strings, PRESENT and ALLOCATED are entries of [`Inputs`],
+//! which learns from each run:
+//!
+//! - the *role* of each variable: a lower or upper bound of loops, a halo width, a subscript, or a switch that is
+//!   compared with constants. The role decides the variable's usual values;
+//! - *constraints*: linear inequalities that keep subscripts in bounds, make shapes conform and keep loops from being
+//!   empty. The usual values are adjusted until these hold.
+
+mod assumption;
+mod forms;
+mod roles;
+mod scenario;
+mod solve;
+
+use std::rc::Rc;
+
+use oxc_index::{IndexVec, define_index_type};
+use rustc_hash::FxHashMap;
+
+pub use self::assumption::{Assumption, AssumptionError};
+pub(crate) use self::forms::{Form, Forms, Terms};
+use self::roles::Role;
+pub use self::scenario::{Comparisons, Reals, Scenario};
+pub(crate) use self::solve::Constraint;
+use crate::exact::mix;
+use crate::execution::Violation;
+use crate::value::Number;
+
+/// The maximum number of constants that are remembered for one variable, or for all reals.
+const MAX_CONSTANTS: usize = 24;
+
+define_index_type! {
+    /// Index of an input that is not a real.
+    pub struct InputId = u32;
+}
+
+/// The kinds of inputs that are represented by an integer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum InputKind {
+    Integer,
+    Logical,
+    /// A string, as an index into the strings with which it is compared.
+    Text,
+    /// Whether an argument is present, or a variable is allocated or associated.
+    Status,
+    /// The lower bound of an array that has no known declaration or allocation.
+    LowerBound,
+    /// The upper bound of such an array, with the dimension counted from 0.
+    UpperBound(u8),
+}
+
+#[derive(Debug)]
+struct DiscreteInput {
+    key: u64,
+    /// The hash of the variable's name. All elements of an array have one role.
+    variable: u64,
+    kind: InputKind,
+    is_element: bool,
+    value: i64,
+}
+
+/// The knowledge about the inputs of one procedure, which the runs of both its versions share.
+#[derive(Debug, Default)]
+pub struct Inputs {
+    pub(crate) scenario: Scenario,
+    table: IndexVec<InputId, DiscreteInput>,
+    ids: FxHashMap<u64, InputId>,
+    roles: FxHashMap<u64, Role>,
+    /// The number of scalars that are subscripts.
+    subscript_count: usize,
+    constraints: Vec<Constraint>,
+    /// The real constants with which the code compares, and those of them that were known when the run began.
+    thresholds: (Vec<Number>, usize),
+    /// The largest constant that limits or divides a size, such as the size of a tile.
+    tile_size: i64,
+    is_outdated: bool,
+}
+
+impl Inputs {
+    /// Forgets the constraints that held only in the previous scenario.
+    pub fn forget_scenario(&mut self) {
+        self.constraints.retain(|constraint| constraint.is_general);
+    }
+
+    /// Chooses the values for the next run. Returns false if none were found that satisfy the constraints.
+    pub fn choose(&mut self, scenario: &Scenario) -> bool {
+        self.scenario = scenario.clone();
+        self.is_outdated = false;
+        self.thresholds.1 = self.thresholds.0.len();
+        self.roles.values_mut().for_each(Role::settle);
+        self.solve(true) || self.solve(false)
+    }
+
+    /// Returns whether a run has taught something that changes the choice of values, so that it should be repeated.
+    pub fn is_outdated(&self) -> bool {
+        self.is_outdated || self.roles.values().any(Role::is_unsettled)
+    }
+
+    /// Adds the constraint that avoids a violation, if the inputs can avoid it.
+    pub fn avoid(&mut self, violation: &Violation) {
+        self.add_constraint(violation.remedy.clone());
+    }
+
+    /// Returns whether a violation concerns a bound that was invented, so that the code is not to blame.
+    pub fn is_invented_bound(&self, violation: &Violation) -> bool {
+        violation.remedy.terms.iter().any(|&(input, _)| self.is_bound(input))
+    }
+
+    fn is_bound(&self, input: InputId) -> bool {
+        matches!(self.table[input].kind, InputKind::LowerBound | InputKind::UpperBound(_))
+    }
+
+    /// Returns an input's value in the present run.
+    pub fn value(&self, input: InputId) -> i64 {
+        self.table[input].value
+    }
+
+    /// Returns the id of an input, and gives it a value if it is new.
+    pub(crate) fn input(&mut self, variable: u64, key: u64, kind: InputKind) -> InputId {
+        // A variable may have another type in the other version.
+        let entry_key = mix(key, matches!(kind, InputKind::Logical | InputKind::Text).into());
+        if let Some(&id) = self.ids.get(&entry_key) {
+            return id;
+        }
+        let id = self.table.push(DiscreteInput { key, variable, kind, is_element: key != variable, value: 0 });
+        self.ids.insert(entry_key, id);
+        self.table[id].value = self.usual_value(id);
+        id
+    }
+
+    pub(crate) fn real(&self, variable: u64, element: u64, is_array: bool) -> Number {
+        self.scenario.real(variable, element, is_array, &self.thresholds.0[..self.thresholds.1])
+    }
+
+    /// Returns the string that a character input has, if it is one of those with which it is compared.
+    pub(crate) fn text(&self, input: InputId) -> Option<Rc<[u8]>> {
+        let DiscreteInput { variable, value, .. } = self.table[input];
+        self.roles.get(&variable)?.strings.get(usize::try_from(value).ok()?).cloned()
+    }
+
+    pub(crate) fn observe_threshold(&mut self, constant: Number) {
+        let thresholds = &mut self.thresholds.0;
+        if constant.float.abs() < 1e30 && thresholds.len() < MAX_CONSTANTS && !thresholds.contains(&constant) {
+            thresholds.push(constant);
+        }
+    }
+}

@@ -1,0 +1,228 @@
+//! The roles of inputs, as runs observe them, and the usual values for each role.
+
+use std::rc::Rc;
+
+use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS};
+use crate::exact::mix;
+
+/// The least upper bound in a long run. It exceeds the boundary layers that codes peel off.
+const MIN_LONG_AXIS: i64 = 11;
+/// The largest constant that is taken for the size of a tile.
+const MAX_TILE_SIZE: i64 = 1024;
+
+/// The evidence about one variable.
+#[derive(Debug, Default)]
+pub(super) struct Role {
+    /// The number of ranges that grow with the variable, less the number that shrink.
+    widening: i32,
+    is_in_range: bool,
+    is_in_loop: bool,
+    /// Whether one range grows at both ends with the variable.
+    is_halo: bool,
+    /// The variable's position among the scalars that are subscripts.
+    subscript_rank: Option<usize>,
+    /// The values at which a comparison changes its outcome.
+    constants: Vec<i64>,
+    pub(super) strings: Vec<Rc<[u8]>>,
+    /// Whether the code asks for a status. Otherwise the variable is taken to be present or allocated.
+    is_queried: bool,
+    /// The class with which the present values were chosen.
+    settled_class: Class,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+enum Class {
+    Halo,
+    Lower,
+    Upper,
+    Subscript(usize),
+    #[default]
+    Other,
+}
+
+impl Role {
+    fn class(&self) -> Class {
+        match self.subscript_rank {
+            _ if self.is_halo => Class::Halo,
+            _ if self.is_in_range && self.widening < 0 => Class::Lower,
+            _ if self.is_in_range => Class::Upper,
+            Some(rank) => Class::Subscript(rank),
+            None => Class::Other,
+        }
+    }
+
+    pub(super) fn settle(&mut self) {
+        self.settled_class = self.class();
+    }
+
+    pub(super) fn is_unsettled(&self) -> bool {
+        self.settled_class != self.class()
+    }
+}
+
+impl Inputs {
+    fn role(&mut self, input: InputId) -> &mut Role {
+        self.roles.entry(self.table[input].variable).or_default()
+    }
+
+    fn class(&self, input: InputId) -> Class {
+        self.roles.get(&self.table[input].variable).map_or(Class::Other, |role| role.settled_class)
+    }
+
+    /// Returns the value that an input has unless a constraint moves it.
+    pub(super) fn usual_value(&self, id: InputId) -> i64 {
+        if let Some(&value) = self.scenario.pinned.get(&id) {
+            return value;
+        }
+        let (input, seed) = (&self.table[id], self.scenario.seed);
+        let role = self.roles.get(&input.variable);
+        let draw = |count: usize| (mix(seed, input.key) % count as u64) as i64;
+        match (input.kind, self.class(id)) {
+            (InputKind::Logical, _) => draw(2),
+            (InputKind::Text, _) => draw(role.map_or(0, |role| role.strings.len()) + 1),
+            (InputKind::Status, _) => i64::from(!role.is_some_and(|role| role.is_queried) || draw(3) > 0),
+            (InputKind::LowerBound, _) => 1,
+            // Arrays of one rank then conform without any constraint.
+            (InputKind::UpperBound(dimension), _) => 3 + (mix(seed, dimension.into()) % 3) as i64,
+            (InputKind::Integer, Class::Halo | Class::Lower) => 1 + draw(2),
+            (InputKind::Integer, Class::Upper) => 3 + draw(3),
+            (InputKind::Integer, Class::Subscript(_)) if input.is_element => 2 + draw(2),
+            // Time levels and tracer numbers differ from each other in a real run.
+            (InputKind::Integer, Class::Subscript(rank)) => {
+                1 + (rank as i64 + (seed % 3) as i64) % 3 + rank as i64 / 3 * 3
+            }
+            (InputKind::Integer, Class::Other) => match role.map_or(&[][..], |role| &role.constants) {
+                [] => 1 + draw(5),
+                constants => {
+                    let choice = draw(4 * constants.len());
+                    constants[choice as usize / 4].saturating_add([0, 0, 1, -1][choice as usize % 4])
+                }
+            },
+        }
+    }
+
+    /// Returns the values of an input that may change the outcome of a condition.
+    pub fn alternatives(&self, id: InputId) -> Vec<i64> {
+        let input = &self.table[id];
+        let role = self.roles.get(&input.variable);
+        let mut values = match (input.kind, role.map_or(&[][..], |role| &role.constants)) {
+            (InputKind::Logical | InputKind::Status, _) => vec![0, 1],
+            (InputKind::Text, _) => Vec::from_iter(0..=role.map_or(0, |role| role.strings.len()) as i64),
+            (InputKind::LowerBound, _) => Vec::new(),
+            (InputKind::Integer | InputKind::UpperBound(_), []) => vec![1, 2, 3, 4, 6],
+            (InputKind::Integer | InputKind::UpperBound(_), constants) => {
+                constants.iter().flat_map(|&value| [value, value.saturating_add(1), value.saturating_sub(1)]).collect()
+            }
+        };
+        values.retain(|&value| !self.is_size(id) || value <= MAX_TILE_SIZE);
+        values
+    }
+
+    /// Returns whether an input is a bound of loops or arrays.
+    pub fn is_size(&self, input: InputId) -> bool {
+        self.is_bound(input) || matches!(self.class(input), Class::Halo | Class::Lower | Class::Upper)
+    }
+
+    /// Returns whether an input is neither a size nor a subscript.
+    pub fn is_switch(&self, input: InputId) -> bool {
+        !self.is_bound(input) && self.class(input) == Class::Other
+    }
+
+    /// Returns the upper bounds of loops, each with a value that is larger than any tile or peeled boundary.
+    pub fn long_axes(&self) -> Vec<(InputId, i64)> {
+        let is_axis = |&id: &InputId| {
+            let role = self.roles.get(&self.table[id].variable);
+            role.is_some_and(|role| role.is_in_loop && role.class() == Class::Upper)
+        };
+        let mut axes = Vec::from_iter(self.table.indices().filter(is_axis));
+        // The elements of a field of bounds, such as the bottom level of each column, come last.
+        axes.sort_by_key(|&id| self.table[id].is_element);
+        axes.into_iter().map(|id| (id, MIN_LONG_AXIS.max(self.tile_size + 3))).collect()
+    }
+
+    /// Records a range of a loop, a section or an array, given the terms of its lower and upper bound.
+    pub(crate) fn observe_range(&mut self, lower: &[(InputId, i64)], upper: &[(InputId, i64)], is_loop: bool) {
+        let coefficient =
+            |terms: &[(InputId, i64)], input| terms.iter().find(|term| term.0 == input).map_or(0, |term| term.1);
+        for &(input, _) in lower.iter().chain(upper) {
+            let (below, above) = (coefficient(lower, input).signum(), coefficient(upper, input).signum());
+            let role = self.role(input);
+            if below == above {
+                continue;
+            }
+            role.is_halo |= below < 0 && above >= 0;
+            // A few observations decide, so that the roles stop changing.
+            if !role.is_in_range || role.settled_class == Class::Other {
+                role.widening += (above - below).signum() as i32;
+            }
+            role.is_in_range = true;
+            role.is_in_loop |= is_loop;
+        }
+    }
+
+    /// Records that a loop has fewer than two iterations. A refactoring may assume that a grid is not that small.
+    pub(crate) fn observe_short_loop(&mut self, mut two_iterations: Constraint) {
+        let is_axis = |&(input, coefficient): &(InputId, i64)| coefficient > 0 && self.class(input) == Class::Upper;
+        if let Some(position) = two_iterations.terms.iter().position(is_axis) {
+            two_iterations.terms.swap(0, position);
+            self.add_constraint(Constraint { is_required: false, ..two_iterations });
+        }
+    }
+
+    /// Records that an input is a subscript.
+    pub(crate) fn observe_subscript(&mut self, input: InputId) {
+        let (rank, is_scalar) = (self.subscript_count, !self.table[input].is_element);
+        let role = self.role(input);
+        if role.subscript_rank.is_none() && !role.is_in_range {
+            role.subscript_rank = Some(rank);
+            self.subscript_count += usize::from(is_scalar);
+        }
+    }
+
+    /// Records a comparison of two integers, given the terms and the value of their difference.
+    pub(crate) fn observe_comparison(&mut self, terms: &[(InputId, i64)], difference: i64) {
+        for &(input, coefficient) in terms {
+            let constant = self.value(input).saturating_sub(difference.checked_div(coefficient).unwrap_or(0));
+            if self.class(input) == Class::Upper {
+                self.observe_tile_size(constant);
+            }
+            let constants = &mut self.role(input).constants;
+            if !constants.contains(&constant) {
+                // A comparison of two inputs gives another constant in each run, and the latest are the useful ones.
+                constants.truncate(MAX_CONSTANTS - 1);
+                constants.push(constant);
+            }
+        }
+    }
+
+    /// Records a constant that is the step of a loop, or that limits or divides an index.
+    pub(crate) fn observe_tile_size(&mut self, constant: i64) {
+        if constant <= MAX_TILE_SIZE {
+            self.tile_size = self.tile_size.max(constant);
+        }
+    }
+
+    pub(crate) fn observe_string(&mut self, input: InputId, string: &Rc<[u8]>) {
+        if self.table[input].kind == InputKind::Text {
+            let strings = &mut self.role(input).strings;
+            if strings.len() < MAX_CONSTANTS && !strings.contains(string) {
+                strings.push(Rc::clone(string));
+            }
+        }
+    }
+
+    pub(crate) fn observe_query(&mut self, status: InputId) {
+        self.role(status).is_queried = true;
+    }
+
+    /// Returns whether moving an input to a value keeps it plausible for its role.
+    pub(super) fn is_plausible(&self, input: InputId, value: i64) -> bool {
+        match (self.table[input].kind, self.class(input)) {
+            (InputKind::LowerBound, _) => value <= self.value(input),
+            (InputKind::UpperBound(_), _) => value >= self.value(input),
+            (_, Class::Halo) => (1..=3).contains(&value),
+            (_, Class::Upper) => value >= 2,
+            _ => true,
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! The choices that distinguish one run from another, and the real inputs that follow from them.
+
+use rustc_hash::FxHashMap;
+
+use super::InputId;
+use crate::exact::mix;
+use crate::value::Number;
+
+/// The kinds of real inputs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Reals {
+    /// Between 0.5 and 1.5.
+    #[default]
+    Positive,
+    /// Between −2 and 2.
+    Signed,
+    /// A few small dyadic numbers, so that `<` and `<=` differ.
+    Ties,
+    /// Half of the array elements are zero.
+    Sparse,
+    /// Positive, over many orders of magnitude.
+    MixedMagnitudes,
+    /// Often at or near a constant with which the code compares a real.
+    NearConstants,
+}
+
+/// The ways to decide a comparison of reals. The forced ways reach rare branches, and notice a changed threshold that no
+/// input comes close to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Comparisons {
+    /// By the floating-point values, as a compiled program does.
+    #[default]
+    True,
+    /// By the [sign](crate::exact::Exact::is_positive) of the exact difference. This agrees for `a > b` and
+    /// `2*(a - b) > 0`, but is not transitive.
+    ForcedByDifference,
+    /// By hashes of the exact values. This is a total order, so the order of the arguments of MAX does not matter.
+    ForcedByOrder,
+}
+
+/// The description of one run. Both versions of a procedure are run in the same scenario.
+#[derive(Clone, Debug, Default)]
+pub struct Scenario {
+    /// The seed of the sizes and switches.
+    pub seed: u64,
+    /// The seed of the reals and of the forced comparisons.
+    pub real_seed: u64,
+    /// The kind of real inputs.
+    pub reals: Reals,
+    /// The way in which reals are compared.
+    pub comparisons: Comparisons,
+    /// The inputs whose values are chosen and not left to chance.
+    pub pinned: FxHashMap<InputId, i64>,
+    /// Whether saved variables have their initial values, and not invented ones.
+    pub is_first_call: bool,
+    /// Whether the procedure is called a second time, which shows the state that the first call leaves.
+    pub is_called_twice: bool,
+    /// Whether the iterations of DO CONCURRENT loops run backwards, as the standard allows.
+    pub reverses_concurrent_loops: bool,
+}
+
+impl Scenario {
+    /// Invents a real. `variable` and `element` are hashes of the variable's name and of the element, and `constants`
+    /// are the thresholds of the code.
+    pub(crate) fn real(&self, variable: u64, element: u64, is_array: bool, constants: &[Number]) -> Number {
+        let hash = mix(self.real_seed, element);
+        let (unit, choice) = ((hash >> 11) as f64 / (1_u64 << 53) as f64, mix(hash, 0) as usize);
+        // Scalars are often divisors, such as a time step, so they are not made zero.
+        Number::from_float(match self.reals {
+            Reals::Signed => 4.0 * unit - 2.0,
+            Reals::Ties if is_array => [-1.0, 0.0, 0.5, 1.0, 1.0, 2.0][choice % 6],
+            Reals::Ties => [0.5, 1.0, 2.0][choice % 3],
+            Reals::Sparse if is_array && choice.is_multiple_of(2) => 0.0,
+            Reals::MixedMagnitudes => {
+                let exponent = (mix(self.real_seed, variable) % 9) as i32 - 5 + (choice % 7) as i32 - 3;
+                (0.5 + unit) * 10_f64.powi(exponent)
+            }
+            Reals::NearConstants if !constants.is_empty() && !choice.is_multiple_of(3) => {
+                let constant = constants[choice / 3 % constants.len()];
+                match mix(hash, 1) % 3 {
+                    0 => return constant,
+                    1 => constant.float * (0.98 + 0.04 * unit),
+                    _ => constant.float * (0.25 + 2.0 * unit),
+                }
+            }
+            Reals::Positive | Reals::Sparse | Reals::NearConstants => 0.5 + unit,
+        })
+    }
+}

@@ -1,0 +1,37 @@
+//! An interpreter for Fortran: runs a whole small program, or one procedure on invented inputs.
+//!
+//! This crate uses `camfort-project` and the front end. It does not compare versions and reports no findings. It
+//! performs no input, output or system call for the interpreted code, has budgets for steps, depth and memory, and is
+//! deterministic. Code that it does not model ends a run with [`HaltKind::NotModelled`]; it never guesses a value.
+//!
+//! Entry points: [`run_program`] and [`run_procedure`]. Read the modules in this order:
+//!
+//! 1. [`program`]: the files, declarations and procedures, loaded on demand.
+//! 2. [`exact`] and [`value`]: a real is a pair of its floating-point value and its exact value.
+//! 3. [`trace`]: the graph of the operations and statements that led to each value.
+//! 4. [`inputs`]: invents the inputs of a procedure, and learns from each run which sizes are valid.
+//! 5. [`execution`]: the result of a run.
+//! 6. `machine`: executes statements.
+//!
+//! # Design
+//!
+//! - *The syntax tree is executed directly.* A run visits a small part of a large program, on a small grid, so lowering
+//!   the code first would cost more than it saves.
+//! - *Variables are created on first use.* The value of an input is a hash of its name and subscripts, so two versions
+//!   see the same inputs in whatever order they read them.
+//! - *Sizes are learnt, not deduced.* An integer carries its linear dependence on the integer inputs. A subscript that
+//!   is out of bounds thus gives a constraint, and the run is repeated with inputs that satisfy it. This works through
+//!   copies, calls and macros, where a static analysis of each idiom would not.
+
+#![warn(missing_docs)]
+
+pub mod exact;
+pub mod execution;
+pub mod inputs;
+mod machine;
+pub mod program;
+pub mod trace;
+pub mod value;
+
+pub use execution::{Execution, Halt, HaltKind};
+pub use machine::{Environment, Layout, Trial, run_procedure, run_program};

@@ -1,0 +1,183 @@
+//! ALLOCATE, DEALLOCATE, NULLIFY and pointer assignment.
+
+use std::rc::Rc;
+
+use camfort_syntax::*;
+
+use super::memory::{SlotId, Status, Storage, UNKNOWN_LENGTH, View};
+use super::references::Referent;
+use super::{Machine, Result};
+use crate::trace::Trace;
+use crate::value::{Data, Integer, Type};
+
+type Options = [(Identifier, Expression)];
+
+impl<'p> Machine<'p> {
+    /// Gives an allocatable variable or a pointer new cells, or none, as the present statement.
+    pub(super) fn associate(&mut self, id: SlotId, view: Option<Rc<View>>, origin: Trace) {
+        let allocation = Status { trace: self.statement_trace(origin), ..Status::known(view.is_some()) };
+        let slot = &mut self.memory.slots[id];
+        (slot.view, slot.procedure, slot.allocation, slot.is_reassociated) = (view, None, allocation, true);
+    }
+
+    /// Returns the variable of an object, and the list after it, which holds bounds.
+    fn object(&mut self, object: &'p Reference) -> Result<(SlotId, Option<&'p ArgumentList>)> {
+        match self.refer_up_to(&object.parts, true)? {
+            Referent::Whole(slot) if self.memory.slots[slot].storage != Storage::Fixed => {
+                Ok((slot, object.parts.last().and_then(|part| part.lists.first())))
+            }
+            _ => self.not_modelled("the allocation or association of this object"),
+        }
+    }
+
+    fn option(&self, options: &'p Options, keyword: &str) -> Option<&'p Expression> {
+        options.iter().find(|(name, _)| self.file.text(name.name) == keyword).map(|(_, value)| value)
+    }
+
+    /// Sets STAT=, or else ends the run if there was an error.
+    fn report_status(&mut self, options: &'p Options, error: Option<&str>) -> Result<()> {
+        match (self.option(options, "stat"), error) {
+            (None, None) => Ok(()),
+            (None, Some(message)) => self.fault(message),
+            (Some(_), Some(_)) if self.option(options, "errmsg").is_some() => self.not_modelled("ERRMSG="),
+            (Some(status), error) => {
+                let status = self.refer_expression(status)?;
+                self.assign_referent(status, Referent::Value(Data::integer(error.is_some().into()).into()))
+            }
+        }
+    }
+
+    fn bounds_in(&mut self, list: &'p ArgumentList) -> Result<Vec<(Integer, Option<Integer>)>> {
+        let mut bounds = Vec::new();
+        for item in &list.items {
+            let (lower, upper) = match &item.value {
+                ArgumentValue::Section(range) => (range.lower.as_deref(), range.upper.as_deref()),
+                _ => (None, item.expression()),
+            };
+            let lower = lower.map_or(Ok(Integer::constant(1)), |lower| self.integer(lower))?;
+            let upper = upper.map(|upper| self.integer(upper)).transpose()?;
+            upper.into_iter().for_each(|upper| self.observe_range(lower, upper, false));
+            bounds.push((lower, upper));
+        }
+        Ok(bounds)
+    }
+
+    pub(super) fn allocate(
+        &mut self,
+        type_spec: Option<&'p TypeSpec>,
+        objects: &'p [Reference],
+        options: &'p Options,
+    ) -> Result<()> {
+        let stated_type = type_spec.map(|type_spec| self.type_of_spec(type_spec, None)).transpose()?;
+        let source = self.option(options, "source");
+        let model = source.or(self.option(options, "mold")).map(|model| self.refer_expression(model)).transpose()?;
+        let model = model.map(|model| self.view_of(&model)).transpose()?;
+        for object in objects {
+            let (id, list) = self.object(object)?;
+            let slot = self.memory.slots[id].clone();
+            if slot.storage == Storage::Allocatable && slot.allocation.holds {
+                if slot.allocation.input.is_none() {
+                    return self.report_status(options, Some("a variable is allocated twice"));
+                }
+                // The input's status was not asked for, or else this statement would not have been reached.
+                self.memory.slots[id].input = slot.input.map(|(region, _)| (region, false));
+            }
+            let bounds = match (list, &model) {
+                (Some(list), _) => {
+                    self.bounds_in(list)?.into_iter().map(|(lower, upper)| (lower, upper.unwrap_or(lower))).collect()
+                }
+                (None, Some(model)) => {
+                    Vec::from_iter(model.dimensions.iter().map(|dimension| (dimension.lower, dimension.upper)))
+                }
+                (None, None) => Vec::new(),
+            };
+            let is_flexible = slot.is_polymorphic || slot.declared_type == Type::Character(UNKNOWN_LENGTH);
+            let type_ = stated_type
+                .or(model.as_ref().map(|model| model.type_))
+                .filter(|_| is_flexible)
+                .unwrap_or(slot.declared_type);
+            if type_ == Type::Character(UNKNOWN_LENGTH) || bounds.len() != slot.rank {
+                return self.not_modelled("this form of ALLOCATE");
+            }
+            let view = self.new_view(type_, &bounds)?;
+            if let Some(model) = model.as_ref().filter(|_| source.is_some()) {
+                let value = self.load_all(model)?;
+                self.store_all(&view, &value, None)?;
+            }
+            self.associate(id, Some(view), Trace::NONE);
+        }
+        self.report_status(options, None)
+    }
+
+    pub(super) fn deallocate(&mut self, objects: &'p [Reference], options: &'p Options) -> Result<()> {
+        for object in objects {
+            let (id, _) = self.object(object)?;
+            let (allocation, message) =
+                (self.memory.slots[id].allocation, "a variable is deallocated although it is not allocated");
+            if !allocation.holds && (allocation.input.is_none() || self.option(options, "stat").is_some()) {
+                return self.report_status(options, Some(message));
+            }
+            self.require_status(allocation, || message.to_owned())?;
+            self.associate(id, None, Trace::NONE);
+        }
+        self.report_status(options, None)
+    }
+
+    pub(super) fn nullify(&mut self, objects: &'p [Reference]) -> Result<()> {
+        objects.iter().try_for_each(|object| self.object(object).map(|(id, _)| self.associate(id, None, Trace::NONE)))
+    }
+
+    pub(super) fn assign_pointer(&mut self, pointer: &'p Reference, target: &'p Expression) -> Result<()> {
+        let (target, (id, list)) = (self.refer_expression(target)?, self.object(pointer)?);
+        self.point(id, target, list)
+    }
+
+    /// Associates a pointer with a target. `list` has the pointer's own bounds.
+    pub(super) fn point(&mut self, id: SlotId, target: Referent<'p>, list: Option<&'p ArgumentList>) -> Result<()> {
+        let given = if let Referent::Whole(given) = target { Some(self.memory.slots[given].clone()) } else { None };
+        let procedure = if let Referent::Procedure(callee) = &target {
+            Some(callee.clone())
+        } else {
+            given.as_ref().and_then(|given| given.procedure.clone())
+        };
+        // A pointer passes on its status, so that a later question about it is one about the input.
+        let status = given.as_ref().filter(|given| given.storage == Storage::Pointer).map(|given| given.allocation);
+        let view = match (&given, status) {
+            _ if procedure.is_some() => None,
+            (Some(given), Some(_)) => given.view.clone(),
+            _ => Some(self.view_of(&target)?),
+        };
+        let mut view = view.map(|view| View { parent: None, ..View::clone(&view) });
+        let slot = &self.memory.slots[id];
+        if let (Some(view), Type::Derived(_), false) = (&mut view, slot.declared_type, slot.is_polymorphic) {
+            view.type_ = slot.declared_type;
+        }
+        if let (Some(view), Some(list)) = (&mut view, list) {
+            self.remap(view, list)?;
+        }
+        self.associate(id, view.map(Rc::new), status.map_or(Trace::NONE, |status| status.trace));
+        let slot = &mut self.memory.slots[id];
+        slot.allocation.holds = status.map_or(slot.allocation.holds || procedure.is_some(), |status| status.holds);
+        (slot.allocation.input, slot.procedure) = (status.and_then(|status| status.input), procedure);
+        Ok(())
+    }
+
+    /// Gives a view the lower bounds, or the whole shape, in the list after a pointer.
+    fn remap(&mut self, view: &mut View, list: &'p ArgumentList) -> Result<()> {
+        let bounds = self.bounds_in(list)?;
+        let Some(explicit) = bounds.iter().map(|&(lower, upper)| Some((lower, upper?))).collect::<Option<Vec<_>>>()
+        else {
+            for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(bounds) {
+                let shift = self.forms.difference(dimension.lower, lower);
+                (dimension.lower, dimension.upper) = (lower, self.forms.difference(dimension.upper, shift));
+            }
+            return Ok(());
+        };
+        let (size, length) = (self.size(view), view.length());
+        self.spend(length)?;
+        let sequence = View::listed((0..length).map(|index| view.address(index)).collect(), view.type_, &[]);
+        *view = View { list: sequence.list, substring: view.substring, ..View::contiguous(0, view.type_, &explicit) };
+        let needed = self.size(view);
+        self.require_order(needed, size, || "a pointer has more elements than its target".to_owned()).map(drop)
+    }
+}

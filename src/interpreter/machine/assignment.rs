@@ -1,0 +1,209 @@
+//! Assignments, with or without a mask: `=`, WHERE and FORALL.
+
+use std::rc::Rc;
+
+use camfort_syntax::*;
+
+use super::calls::Actual;
+use super::loops::Indices;
+use super::memory::{SlotId, Storage, UNKNOWN_LENGTH, View, bounds_from_one};
+use super::references::Referent;
+use super::{Machine, Result};
+use crate::value::{Data, Operand, Type, Value};
+
+impl<'p> Machine<'p> {
+    /// Executes an assignment statement.
+    pub(super) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
+        let source = self.refer_expression(value)?;
+        match self.refer(&target.parts)? {
+            Referent::Value(_) | Referent::Procedure(_) => self.not_modelled("an assignment to this target"),
+            destination => self.assign_referent(destination, source),
+        }
+    }
+
+    pub(super) fn assign_referent(&mut self, target: Referent<'p>, source: Referent<'p>) -> Result<()> {
+        let types =
+            [&target, &source].map(|referent| self.describe(referent).map_or(Type::Unknown, |(type_, _)| type_));
+        if types.iter().any(|type_| matches!(type_, Type::Derived(_)))
+            || matches!(types, [Type::Logical, Type::Integer(_)] | [Type::Integer(_), Type::Logical])
+        {
+            let actuals = vec![
+                Actual::positional(target.clone()),
+                Actual { is_definable: false, ..Actual::positional(source.clone()) },
+            ];
+            if let Some(callee) = self.overload("=", &actuals)? {
+                return self.invoke(&callee, actuals, false).map(drop);
+            }
+        }
+        let whole_source = if let Referent::Whole(_) = source { Some(self.view_of(&source)?) } else { None };
+        let mut value = self.value_of(source)?;
+        if let Referent::Whole(slot) = target
+            && self.memory.slots[slot].storage == Storage::Allocatable
+        {
+            self.reallocate(slot, &value, whole_source.as_deref())?;
+        }
+        let view = self.view_of(&target)?;
+        if !view.dimensions.is_empty() {
+            value = self.detach(value)?;
+        }
+        if view.type_ == Type::Unknown && value.type_() != Type::Unknown {
+            return self.not_modelled("an assignment to a variable whose declaration is missing");
+        }
+        self.store_all(&view, &value, None)
+    }
+
+    /// Allocates the target of an assignment anew, if it does not have the shape, length or type of the value.
+    fn reallocate(&mut self, id: SlotId, value: &Operand, whole_source: Option<&View>) -> Result<()> {
+        let slot = self.memory.slots[id].clone();
+        let is_flexible = slot.is_polymorphic || slot.declared_type == Type::Character(UNKNOWN_LENGTH);
+        let type_ = if is_flexible { value.type_() } else { slot.declared_type };
+        let present = slot.view.filter(|_| slot.allocation.holds);
+        let mut bounds = bounds_from_one(value.shape());
+        if let Some(view) = &present {
+            let shape = self.shape(view);
+            // An invented array is meant to conform, unless the statement changes its size on purpose.
+            let mut conforms = |(&own, &other)| {
+                let difference = self.forms.difference(own, other);
+                difference.value == 0 || !slot.is_reassociated && difference.form.has_terms() && other.form.has_terms()
+            };
+            if view.type_ == type_ && shape.iter().zip(value.shape()).all(&mut conforms) {
+                return Ok(());
+            }
+        }
+        if let Some(model) = if value.shape().is_empty() { present.as_deref() } else { whole_source } {
+            bounds = model.dimensions.iter().map(|dimension| (dimension.lower, dimension.upper)).collect();
+        }
+        if bounds.len() == slot.rank {
+            let view = self.new_view(type_, &bounds)?;
+            self.associate(id, Some(view), crate::trace::Trace::NONE);
+        }
+        Ok(())
+    }
+
+    pub(super) fn store_all(&mut self, view: &View, value: &Operand, mask: Option<&Operand>) -> Result<()> {
+        if view.dimensions.is_empty() {
+            return match value {
+                Operand::Scalar(value) => self.store(view, 0, value.clone()),
+                Operand::Array(_) => self.fault("an array is assigned to a scalar"),
+            };
+        }
+        let shape = self.shape(view);
+        self.require_conformance(&shape, value.shape())?;
+        self.require_conformance(&shape, mask.map_or(&[], Operand::shape))?;
+        self.spend(view.length())?;
+        for index in 0..view.length() {
+            let mut element = value.element(index);
+            if let Some(Value { data, trace }) = mask.map(|mask| mask.element(index)) {
+                match data {
+                    Data::Logical(true) => {}
+                    Data::Logical(false) => continue,
+                    _ => element.data = Data::Undefined(view.type_),
+                }
+                element.trace = self.join(element.trace, trace);
+            }
+            self.store(view, index, element)?;
+        }
+        Ok(())
+    }
+
+    /// Evaluates the mask of the present WHERE or ELSEWHERE. Returns the elements of `pending` that it selects, and the
+    /// others.
+    fn split_mask(&mut self, mask: &'p Expression, pending: Option<&Operand>) -> Result<[Operand; 2]> {
+        let mask = self.evaluate(mask)?;
+        let mut elements = Vec::new();
+        for value in mask.elements() {
+            if let Data::Logical(holds) = value.data {
+                self.record_decision(holds, value.trace);
+            }
+            elements.push(Value { data: value.data.clone(), trace: self.statement_trace(value.trace) });
+        }
+        let selected = Operand::shaped(mask.shape().to_vec(), elements, Type::Logical);
+        let others = self.unary(UnaryOperator::Not, selected.clone())?;
+        let Some(pending) = pending else { return Ok([selected, others]) };
+        let span = self.file.tree.statements[self.statement].span;
+        Ok([
+            self.binary(BinaryOperator::And, pending.clone(), selected, span)?,
+            self.binary(BinaryOperator::And, pending.clone(), others, span)?,
+        ])
+    }
+
+    /// Executes a statement or construct under a mask, or a WHERE. Returns its last statement.
+    pub(super) fn execute_masked(
+        &mut self,
+        id: StatementId,
+        kind: &'p StatementKind,
+        mask: Option<&Operand>,
+    ) -> Result<StatementId> {
+        let tree = &*self.file.tree;
+        match kind {
+            StatementKind::Assignment { target, value } => {
+                let (value, target) = (self.evaluate(value)?, self.refer(&target.parts)?);
+                let (value, view) = (self.detach(value)?, self.view_of(&target)?);
+                self.store_all(&view, &value, mask).map(|()| id)
+            }
+            StatementKind::Where { mask: condition, action } => {
+                let [selected, _] = self.split_mask(condition, mask)?;
+                self.execute_masked(id, &action.kind, Some(&selected))
+            }
+            StatementKind::WhereConstruct(condition) => {
+                let last = self.construct_at(id)?.last;
+                let [mut selected, mut pending] = self.split_mask(condition, mask)?;
+                let mut next = id + 1;
+                while next < last {
+                    self.begin_statement(next)?;
+                    match &tree.statements[next].kind {
+                        StatementKind::ElseWhere(Some(condition), _) => {
+                            [selected, pending] = self.split_mask(condition, Some(&pending))?
+                        }
+                        StatementKind::ElseWhere(None, _) => selected = pending.clone(),
+                        inner => next = self.execute_masked(next, inner, Some(&selected))?,
+                    }
+                    next += 1;
+                }
+                Ok(last)
+            }
+            _ => self.not_modelled("this statement in WHERE"),
+        }
+    }
+
+    /// Executes a statement or construct for all values of the indices, or a FORALL. Returns its last statement.
+    pub(super) fn execute_forall(
+        &mut self,
+        id: StatementId,
+        kind: &'p StatementKind,
+        outer: &[Indices],
+    ) -> Result<StatementId> {
+        let tree = &*self.file.tree;
+        let (header, action) = match kind {
+            StatementKind::Forall { header, action } => (header, Some(&action.kind)),
+            StatementKind::ForallConstruct(header) => (header, None),
+            StatementKind::Assignment { target, value } => {
+                let mut assignments: Vec<(Rc<View>, Operand, _)> = Vec::new();
+                for indices in outer {
+                    self.selectors.clear();
+                    self.set_indices(indices);
+                    let (value, target) = (self.evaluate(value)?, self.refer(&target.parts)?);
+                    assignments.push((self.view_of(&target)?, self.detach(value)?, self.context()));
+                }
+                for (view, value, context) in assignments {
+                    self.selectors = vec![context];
+                    self.store_all(&view, &value, None)?;
+                }
+                return Ok(id);
+            }
+            _ => return self.not_modelled("this statement in FORALL"),
+        };
+        let (hidden, all_indices) = self.concurrent_indices(header, outer)?;
+        let last = if action.is_some() { id } else { self.construct_at(id)?.last };
+        if let Some(action) = action {
+            self.execute_forall(id, action, &all_indices)?;
+        }
+        let mut next = id + 1;
+        while next < last {
+            self.begin_statement(next)?;
+            next = self.execute_forall(next, &tree.statements[next].kind, &all_indices)? + 1;
+        }
+        self.restore(hidden);
+        Ok(last)
+    }
+}

@@ -1,0 +1,517 @@
+//! Calls procedures, and associates their arguments.
+
+use std::rc::Rc;
+
+use camfort_semantics::names::{ProcedureInterface, SymbolKind};
+use camfort_syntax::*;
+use rustc_hash::FxHashMap;
+
+use super::invent::undeclared_type;
+use super::memory::{Dimension, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
+use super::references::Referent;
+use super::{Arguments, Frame, Machine, Result};
+use crate::program::{Declaration, Effects, Entity, File, ProgramUnit};
+use crate::value::{Integer, Operand, Type};
+
+/// A procedure, as far as it is known.
+#[derive(Clone, Debug)]
+pub(super) struct Callee<'p> {
+    pub(super) name: Rc<str>,
+    pub(super) body: Option<ProgramUnit<'p>>,
+    /// The explicit interface, with the file in which its derived types can be looked up.
+    pub(super) interface: Option<(&'p File, &'p ProcedureInterface)>,
+    /// The frame of the host of an internal procedure.
+    pub(super) host: Option<usize>,
+    /// Whether an array element may stand for the rest of its array if nothing is known about the dummy argument.
+    pub(super) takes_sequences: bool,
+    /// The type of the result according to the caller.
+    pub(super) result_type: Type,
+}
+
+/// The facts about a dummy argument that matter if the callee is not inlined.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Dummy<'p> {
+    pub(super) name: &'p str,
+    pub(super) intent: Option<Intent>,
+    pub(super) is_array: bool,
+    pub(super) may_change: bool,
+    pub(super) may_be_allocated: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Actual<'p> {
+    pub(super) keyword: Option<&'p str>,
+    pub(super) referent: Referent<'p>,
+    /// Whether the argument is a variable that the caller may change.
+    pub(super) is_definable: bool,
+}
+
+impl<'p> Actual<'p> {
+    pub(super) fn positional(referent: Referent<'p>) -> Self {
+        Actual { keyword: None, is_definable: matches!(referent, Referent::Whole(_) | Referent::Part(_)), referent }
+    }
+}
+
+impl<'p> Callee<'p> {
+    pub(super) fn unknown(name: &str) -> Self {
+        Callee {
+            name: name.into(),
+            body: None,
+            interface: None,
+            host: None,
+            takes_sequences: true,
+            result_type: undeclared_type(name),
+        }
+    }
+
+    pub(super) fn is_pure(&self) -> bool {
+        self.interface.is_some_and(|(_, interface)| interface.is_pure)
+    }
+
+    pub(super) fn dummies(&self, effects: Option<&Effects>) -> Vec<Dummy<'p>> {
+        let from_body = |entity: Entity<'p>| {
+            let symbol = entity.symbol();
+            let is_changed = effects.is_none_or(|effects| effects.changed_locals.contains(&entity.id));
+            let may_change = !symbol.is_value
+                && symbol.intent != Some(Intent::In)
+                && (is_changed || symbol.intent == Some(Intent::Out));
+            let may_be_allocated = symbol.is_allocatable || symbol.is_pointer;
+            Dummy {
+                name: entity.name(),
+                intent: symbol.intent,
+                is_array: symbol.shape.is_some(),
+                may_change,
+                may_be_allocated,
+            }
+        };
+        if let Some(dummies) =
+            self.body.and_then(|body| body.dummies().into_iter().map(|dummy| dummy.map(from_body)).collect())
+        {
+            return dummies;
+        }
+        let dummies = self.interface.iter().flat_map(|(_, interface)| &interface.dummies).map(|dummy| {
+            let attributes = dummy.attributes;
+            let (may_change, may_be_allocated) = (
+                !attributes.value && attributes.intent != Some(Intent::In),
+                attributes.allocatable || attributes.pointer,
+            );
+            Dummy {
+                name: &dummy.name,
+                intent: attributes.intent,
+                is_array: dummy.shape.is_some(),
+                may_change,
+                may_be_allocated,
+            }
+        });
+        dummies.collect()
+    }
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn actuals(&mut self, list: Option<&'p ArgumentList>) -> Result<Vec<Actual<'p>>> {
+        let mut actuals = Vec::new();
+        for argument in list.iter().flat_map(|list| &list.items) {
+            let Some(expression) = argument.expression() else {
+                return self.not_modelled("an alternate return, or an undeclared array,");
+            };
+            let symbol = argument
+                .reference()
+                .and_then(|reference| self.file.names.symbol_at(self.statement, reference.parts[0].name.name));
+            let is_variable = symbol.map(|symbol| self.file.names.symbol(symbol)).is_some_and(|symbol| {
+                matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. })
+                    && symbol.intent != Some(Intent::In)
+            });
+            let actual = Actual::positional(self.refer_expression(expression)?);
+            let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
+            actuals.push(Actual { keyword, is_definable: actual.is_definable && is_variable, ..actual });
+        }
+        Ok(actuals)
+    }
+
+    /// Returns the specific procedure that a name denotes in the present scope.
+    pub(super) fn callee(&mut self, entity: Entity<'p>) -> Result<Callee<'p>> {
+        let symbol = entity.symbol();
+        let implicit = symbol.type_.and_then(|type_| type_.intrinsic());
+        let declared = implicit.and_then(|type_| {
+            self.intrinsic_type(type_.category, type_.kind.bytes().unwrap_or(4), UNKNOWN_LENGTH.into()).ok()
+        });
+        let interface = symbol.kind.interface().map(|interface| (entity.file, &**interface));
+        let mut callee = if symbol.is_dummy || matches!(symbol.kind, SymbolKind::ProcedurePointer) {
+            let slot = self.slot_of(entity.id)?;
+            self.target_procedure(slot)?
+        } else {
+            self.callee_in_scope(entity.file, self.scope(), entity.name())
+        };
+        callee.interface = callee.interface.or(interface);
+        callee.result_type = declared.unwrap_or(callee.result_type);
+        Ok(callee)
+    }
+
+    pub(super) fn target_procedure(&mut self, slot: SlotId) -> Result<Callee<'p>> {
+        let Slot { presence, allocation, procedure, .. } = self.memory.slots[slot].clone();
+        self.require_status(presence, || "a procedure is called although it is not present".to_owned())?;
+        self.require_status(allocation, || "a procedure pointer is called although it is not associated".to_owned())?;
+        procedure.map_or_else(|| self.not_modelled("a call of something that is not a procedure"), |callee| Ok(*callee))
+    }
+
+    pub(super) fn callee_in_scope(
+        &mut self,
+        file: &'p File,
+        scope: camfort_semantics::names::ScopeId,
+        name: &'p str,
+    ) -> Callee<'p> {
+        let program = self.program;
+        let body =
+            *self.procedures.entry((file.id, scope, name)).or_insert_with(|| program.procedure(file, scope, name));
+        let host_unit = body.and_then(ProgramUnit::host_procedure).map(|host| host.id);
+        let mut frames = std::iter::successors(Some(self.frame), |&frame| self.frames[frame].host);
+        let host = host_unit.and_then(|_| frames.find(|&frame| self.frames[frame].unit == host_unit));
+        Callee { body, host, ..Callee::unknown(body.map_or(name, ProgramUnit::name)) }
+    }
+
+    pub(super) fn call_function(&mut self, entity: Entity<'p>, list: &'p ArgumentList) -> Result<Referent<'p>> {
+        if entity.symbol().is_doubtful {
+            return self.not_modelled(format!("'{}', whose declaration is missing,", entity.name()));
+        }
+        if let SymbolKind::StatementFunction { statement } = entity.symbol().kind {
+            return self.statement_function(entity, statement, list);
+        }
+        let result = self.call_by_name(entity, Some(list), true)?;
+        result.map_or_else(|| self.not_modelled(format!("the result of '{}'", entity.name())), Ok)
+    }
+
+    /// Executes a CALL statement.
+    pub(super) fn call_subroutine(&mut self, procedure: &'p Reference) -> Result<()> {
+        let Some((last, object)) = procedure.parts.split_last() else { return Ok(()) };
+        if !object.is_empty() {
+            let object = self.refer(object)?;
+            return self.call_member(&object, self.file.text(last.name.name), last.lists.first(), false).map(drop);
+        }
+        let Some(id) = self.file.names.symbol_at(self.statement, last.name.name) else {
+            return self.not_modelled("this call");
+        };
+        self.call_by_name(Entity { file: self.file, id }, last.lists.first(), false).map(drop)
+    }
+
+    fn statement_function(
+        &mut self,
+        function: Entity<'p>,
+        definition: StatementId,
+        list: &'p ArgumentList,
+    ) -> Result<Referent<'p>> {
+        let file = self.file;
+        let StatementKind::Assignment { target, value } = &file.tree.statements[definition].kind else {
+            return self.not_modelled("this statement function");
+        };
+        let values = self
+            .actuals(Some(list))?
+            .into_iter()
+            .map(|actual| self.value_of(actual.referent))
+            .collect::<Result<Vec<_>>>()?;
+        self.nested(|machine| {
+            let host = Some(machine.frame);
+            machine.enter(Frame { host, ..Frame::without_unit(file) });
+            machine.statement = definition;
+            for (dummy, operand) in target.arguments().zip(&values) {
+                let symbol =
+                    dummy.reference().and_then(|dummy| file.names.symbol_at(definition, dummy.parts[0].name.name));
+                let view = machine.temporary(operand)?;
+                let slot = machine.add_slot(Slot::fixed(view))?;
+                machine.frames[machine.frame].slots.extend(symbol.map(|symbol| (symbol, slot)));
+            }
+            let declaration = function.declaration();
+            let type_ = machine
+                .declared_slot(function.name(), &declaration, function.symbol().type_, Storage::Fixed)?
+                .declared_type;
+            let mut result = machine.scalar(value)?;
+            result.data = machine.convert(result.data, type_)?;
+            let selectors = machine.selectors.clone();
+            result.trace = selectors.into_iter().fold(result.trace, |joined, selector| machine.join(joined, selector));
+            Ok(Referent::Value(Operand::Scalar(result)))
+        })
+    }
+
+    /// Calls a specific procedure, and returns the result of a function.
+    pub(super) fn invoke(
+        &mut self,
+        callee: &Callee<'p>,
+        actuals: Vec<Actual<'p>>,
+        is_function: bool,
+    ) -> Result<Option<Referent<'p>>> {
+        let is_elemental = match callee.body.and_then(|body| body.file.tree.subprogram(body.id)) {
+            Some(subprogram) => subprogram.prefixes.contains(&Prefix::Elemental),
+            None => callee.interface.is_some_and(|(_, interface)| interface.is_elemental),
+        };
+        if is_elemental
+            && actuals.iter().any(|actual| {
+                self.describe(&actual.referent).is_some_and(|(_, rank)| rank > 0) && self.is_present(&actual.referent)
+            })
+        {
+            return self.invoke_elemental(callee, actuals, is_function);
+        }
+        match callee.body {
+            Some(body) if self.environment.is_none_or(|environment| environment.inlines(body)) => {
+                self.inline(body, callee.host, actuals)
+            }
+            _ => {
+                let result = is_function.then(|| self.empty_result(callee)).transpose()?;
+                self.call_opaque(callee, &actuals, result)
+            }
+        }
+    }
+
+    pub(super) fn is_present(&self, referent: &Referent<'p>) -> bool {
+        !matches!(referent, Referent::Whole(slot) if !self.memory.slots[*slot].presence.holds)
+    }
+
+    /// Returns a slot with the type and rank of a function's result.
+    fn empty_result(&mut self, callee: &Callee<'p>) -> Result<Slot<'p>> {
+        if let Some(result) = callee.body.and_then(ProgramUnit::result) {
+            let declaration = result.declaration();
+            let is_text = result.symbol().type_.is_some_and(|type_| type_.is_character());
+            let evaluate = |machine: &mut Self| machine.entity_slot(result, &declaration);
+            let statement = declaration.statement.unwrap_or(StatementId::new(0));
+            // The length of a string may depend on the arguments.
+            let slot = if is_text {
+                Slot::empty(Type::Character(UNKNOWN_LENGTH), 0, Storage::Fixed)
+            } else {
+                self.at(result.file, statement, evaluate)?
+            };
+            let storage = if slot.storage == Storage::Pointer { Storage::Pointer } else { Storage::Fixed };
+            return Ok(Slot::empty(slot.declared_type, slot.rank, storage));
+        }
+        let result = callee.interface.and_then(|(_, interface)| interface.result.as_ref());
+        let rank = result.and_then(|result| result.shape.as_ref()).map_or(0, |shape| shape.rank.into());
+        Ok(Slot::empty(callee.result_type, rank, Storage::Fixed))
+    }
+
+    fn invoke_elemental(
+        &mut self,
+        callee: &Callee<'p>,
+        actuals: Vec<Actual<'p>>,
+        is_function: bool,
+    ) -> Result<Option<Referent<'p>>> {
+        let (mut views, mut shape, mut length) = (Vec::new(), Vec::new(), 0);
+        for actual in &actuals {
+            let is_array =
+                self.describe(&actual.referent).is_some_and(|(_, rank)| rank > 0) && self.is_present(&actual.referent);
+            let view = is_array.then(|| self.view_of(&actual.referent)).transpose()?;
+            if let Some(view) = &view {
+                let own_shape = self.shape(view);
+                self.require_conformance(&shape, &own_shape)?;
+                (shape, length) = (own_shape, view.length());
+            }
+            views.push(view);
+        }
+        let mut results = Vec::new();
+        for index in 0..length {
+            let element = |(actual, view): (&Actual<'p>, &Option<Rc<View>>)| match view {
+                Some(view) => Actual { referent: Referent::Part(Rc::new(view.element(index))), ..*actual },
+                None => actual.clone(),
+            };
+            if let Some(result) = self.invoke(callee, actuals.iter().zip(&views).map(element).collect(), is_function)? {
+                results.push(self.value_of(result)?.element(0));
+            }
+        }
+        if !is_function {
+            return Ok(None);
+        }
+        let type_ = results
+            .first()
+            .map_or_else(|| self.empty_result(callee).map(|slot| slot.declared_type), |first| Ok(first.data.type_()))?;
+        Ok(Some(Referent::Value(Operand::shaped(shape, results, type_))))
+    }
+
+    fn inline(
+        &mut self,
+        body: ProgramUnit<'p>,
+        host: Option<usize>,
+        actuals: Vec<Actual<'p>>,
+    ) -> Result<Option<Referent<'p>>> {
+        let (dummies, mut arguments) = (body.dummies(), FxHashMap::default());
+        for (position, actual) in actuals.into_iter().enumerate() {
+            let dummy = match actual.keyword {
+                Some(keyword) => dummies.iter().flatten().find(|dummy| dummy.name() == keyword),
+                None => dummies.get(position).and_then(Option::as_ref),
+            };
+            let Some(dummy) = dummy else {
+                return self.fault(format!("the arguments do not match those of '{}'", body.name()));
+            };
+            arguments.insert(dummy.id, actual.referent);
+        }
+        let call = self.statement_trace(crate::trace::Trace::NONE);
+        self.nested(|machine| {
+            machine.callees.push(body.key());
+            machine.control = call;
+            machine.enter(Frame {
+                unit: Some(body.id),
+                host,
+                arguments: Arguments::Actual(arguments),
+                ..Frame::without_unit(body.file)
+            });
+            machine.statement = body.file.tree.units[body.id].first;
+            for dummy in dummies.iter().flatten().filter(|dummy| dummy.symbol().intent == Some(Intent::Out)) {
+                machine.slot_of(dummy.id)?;
+            }
+            machine.create_automatic_variables(body.scope());
+            machine.run_statements(body)?;
+            let Some(result) = body.result() else { return Ok(None) };
+            let slot = machine.slot_of(result.id)?;
+            match machine.memory.slots[slot].storage {
+                Storage::Pointer => Ok(Some(Referent::Whole(slot))),
+                Storage::Fixed | Storage::Allocatable => {
+                    machine.value_of(Referent::Whole(slot)).map(|value| Some(Referent::Value(value)))
+                }
+            }
+        })
+    }
+
+    /// Associates a dummy argument with its actual argument, which is `None` if it was omitted.
+    pub(super) fn bind_argument(
+        &mut self,
+        dummy: Entity<'p>,
+        declaration: &Declaration<'p>,
+        actual: Option<Referent<'p>>,
+    ) -> Result<SlotId> {
+        let (symbol, mut slot) = (dummy.symbol(), self.entity_slot(dummy, declaration)?);
+        let given =
+            if let Some(Referent::Whole(id)) = actual { Some((id, self.memory.slots[id].clone())) } else { None };
+        let view = match (actual, given) {
+            (None, _) => return self.add_slot(Slot { presence: Status::known(false), ..slot }),
+            (Some(Referent::Procedure(callee)), _) => {
+                return self.add_slot(Slot { procedure: Some(callee), allocation: Status::known(true), ..slot });
+            }
+            (_, Some((id, given))) if slot.storage != Storage::Fixed && given.storage != Storage::Fixed => {
+                if symbol.intent == Some(Intent::Out) && slot.storage == Storage::Allocatable && given.presence.holds {
+                    self.associate(id, None, crate::trace::Trace::NONE);
+                }
+                return Ok(id);
+            }
+            (Some(referent), Some((_, given))) if symbol.is_optional => {
+                // A variable that is not allocated counts as an absent argument.
+                slot.presence = if given.presence.holds && given.storage != Storage::Fixed {
+                    given.allocation
+                } else {
+                    given.presence
+                };
+                match given.view {
+                    _ if slot.presence.holds => self.view_of(&referent)?,
+                    Some(view) if slot.presence.input.is_some() => view,
+                    _ => return self.add_slot(slot),
+                }
+            }
+            (Some(referent), _) => self.named_view(&referent, dummy.name())?,
+        };
+        let mut view = self.associated_view(dummy, declaration, &slot, &view)?;
+        if symbol.is_value {
+            let (value, copy) = (
+                self.load_all(&view)?,
+                self.new_view(view.type_, &Vec::from_iter(view.dimensions.iter().map(|own| (own.lower, own.upper))))?,
+            );
+            self.initialise_all(&copy, &value)?;
+            view = copy;
+        }
+        if let (Some(Intent::Out), Type::Derived(key), true) = (symbol.intent, view.type_, slot.presence.holds) {
+            self.reset_objects(&view, key)?;
+        }
+        slot.allocation = Status { trace: self.context(), ..Status::known(true) };
+        self.add_slot(Slot { view: Some(view), ..slot })
+    }
+
+    /// Gives the components of INTENT(OUT) objects their default values, and deallocates the allocatable ones.
+    fn reset_objects(&mut self, view: &View, key: crate::program::TypeKey) -> Result<()> {
+        let (type_, fresh) = (self.record_type(key)?, self.new_record(key, None)?);
+        for (position, component) in type_.components.iter().enumerate() {
+            let default = self.component(fresh, position)?;
+            for index in 0..view.length() {
+                let slot = self.component_of_element(view, index, position)?;
+                let Slot { storage, declared_type, view: own_view, .. } = self.memory.slots[slot].clone();
+                match (storage, declared_type, own_view) {
+                    (Storage::Allocatable | Storage::Pointer, ..) => {
+                        self.associate(slot, None, crate::trace::Trace::NONE)
+                    }
+                    _ if component.declaration.is_initialised() => {
+                        self.assign_referent(Referent::Whole(slot), Referent::Whole(default))?
+                    }
+                    (_, Type::Derived(inner), Some(own_view)) => {
+                        self.nested(|machine| machine.reset_objects(&own_view, inner))?
+                    }
+                    _ => {}
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the cells of an actual argument with the type and bounds of its dummy argument.
+    fn associated_view(
+        &mut self,
+        dummy: Entity<'p>,
+        declaration: &Declaration<'p>,
+        slot: &Slot<'p>,
+        actual: &Rc<View>,
+    ) -> Result<Rc<View>> {
+        let mut view = View::clone(actual);
+        match (slot.declared_type, actual.type_) {
+            (Type::Character(UNKNOWN_LENGTH), Type::Character(_)) | (Type::Unknown, _) => {}
+            (Type::Derived(_), Type::Derived(_)) if slot.is_polymorphic => {}
+            (Type::Derived(_), Type::Derived(_)) => view.type_ = slot.declared_type,
+            (Type::Character(length), Type::Character(given)) if length < given && slot.rank == 0 => {
+                (view.type_, view.substring) = (slot.declared_type, actual.substring.or(Some((0, given))));
+            }
+            (declared, given) if declared == given || actual.length() == 0 => {}
+            _ => {
+                return self
+                    .not_modelled(format!("an argument of another type than the dummy argument '{}'", dummy.name()));
+            }
+        }
+        let (declared, one) = (self.declared_bounds(declaration)?, Integer::constant(1));
+        let Some(last) = declaration.shape.and_then(|shape| shape.dimensions.last()) else {
+            let scalar = if actual.dimensions.is_empty() { view } else { view.element(0) };
+            return Ok(Rc::new(View { parent: None, ..scalar }));
+        };
+        if let DimensionSpec::Colon(_) = last {
+            if declared.len() != actual.dimensions.len() {
+                return self.fault(format!("the argument for '{}' has another rank", dummy.name()));
+            }
+            let is_kept = slot.storage != Storage::Fixed;
+            for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(declared).filter(|_| !is_kept) {
+                let (lower, extent) = (lower.unwrap_or(one), self.forms.extent(dimension.lower, dimension.upper));
+                let upper = Integer {
+                    value: lower.value.saturating_add(extent.value) - 1,
+                    form: self.forms.combination((extent.form, 1), (lower.form, 1)),
+                };
+                *dimension = Dimension { lower, upper, ..*dimension };
+            }
+            return Ok(Rc::new(view));
+        }
+        let sequence = if actual.dimensions.is_empty() { self.rest_of_array(&view) } else { Rc::new(view) };
+        let size = self.size(&sequence);
+        let bounds = Vec::from_iter(
+            declared.into_iter().map(|(lower, upper)| (lower.unwrap_or(one), upper.or(lower).unwrap_or(one))),
+        );
+        let mut view = View {
+            list: sequence.list.clone(),
+            substring: sequence.substring,
+            ..View::contiguous(sequence.offset, sequence.type_, &bounds)
+        };
+        if !sequence.is_contiguous() {
+            self.spend(sequence.length())?;
+            (view.list, view.offset) = (Some((0..sequence.length()).map(|index| sequence.address(index)).collect()), 0);
+        }
+        let needed = self.size(&view);
+        let is_assumed_size =
+            matches!(last, DimensionSpec::Star(_)) || dummy.symbol().is_placeholder_bound(bounds.len() - 1);
+        // Old code often declares more than it is given or uses, so a whole program is only stopped by an actual access.
+        if !is_assumed_size && (needed.value <= size.value || self.invents_inputs()) {
+            self.require_order(needed, size, || {
+                format!("'{}' needs {} elements, but its argument has {}", dummy.name(), needed.value, size.value)
+            })?;
+        } else if let Some(dimension) = view.dimensions.last_mut() {
+            dimension.upper =
+                dimension.lower.plus((size.value.max(0) as u64).div_ceil(dimension.stride.max(1) as u64) as i64 - 1);
+            view.assumed_size = Some(size);
+        }
+        Ok(Rc::new(view))
+    }
+}

@@ -1,0 +1,387 @@
+//! Executes the statements of a procedure in order.
+//!
+//! The tree is a flat list of statements, so this is a loop over a program counter with a stack of the open constructs.
+//! GO TO then needs no special treatment: it closes the constructs that do not contain its target.
+
+use std::cmp::Ordering;
+use std::rc::Rc;
+
+use camfort_syntax::*;
+
+use super::loops::Iteration;
+use super::memory::Slot;
+use super::references::Referent;
+use super::{Machine, Result};
+use crate::program::ProgramUnit;
+use crate::trace::Trace;
+use crate::value::{Data, Type, Value};
+
+/// A construct that is being executed.
+struct OpenConstruct<'p> {
+    first: StatementId,
+    last: StatementId,
+    /// The control dependence outside the construct, and at the start of each iteration.
+    controls: [Trace; 2],
+    iteration: Option<Iteration<'p>>,
+}
+
+/// The place at which execution continues.
+enum Flow {
+    /// After this statement, as if it had been executed.
+    After(StatementId),
+    Jump(StatementId),
+    /// At the next iteration of the construct that this statement opens, or after the construct if that is false.
+    Leave(StatementId, bool),
+    Return,
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn run_statements(&mut self, unit: ProgramUnit<'p>) -> Result<()> {
+        let (file, tree) = (unit.file, &*unit.file.tree);
+        let end = tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last);
+        let Some(mut next) = unit.statements().iter().copied().find(|&id| file.is_executable(id)) else {
+            return Ok(());
+        };
+        let mut open = Vec::new();
+        while next < end || next == end && file.is_executable(next) {
+            // Reaching the header of a further branch ends the previous one, and does not execute that header.
+            if tree.construct_of[next].is_none_or(|construct| !tree.constructs[construct].headers[1..].contains(&next))
+            {
+                self.begin_statement(next)?;
+            }
+            let is_own = tree.unit_of[next] == Some(unit.id);
+            let flow =
+                if is_own { self.execute(next, &tree.statements[next].kind, &mut open)? } else { Flow::After(next) };
+            let decision = self.control;
+            next = match flow {
+                Flow::After(last) => self.advance(last, &mut open)?,
+                Flow::Jump(target) => {
+                    while let Some(construct) =
+                        open.pop_if(|construct| target <= construct.first || construct.last < target)
+                    {
+                        self.close(construct);
+                    }
+                    target
+                }
+                Flow::Leave(first, continues) => {
+                    while let Some(construct) =
+                        open.pop_if(|construct| construct.first > first || construct.first == first && !continues)
+                    {
+                        self.close(construct);
+                    }
+                    self.advance(self.construct_at(first)?.last, &mut open)?
+                }
+                Flow::Return => return Ok(()),
+            };
+            // The statements after a jump out of a construct depend on the decision to jump.
+            if matches!(flow, Flow::Leave(_, false) | Flow::Jump(_))
+                && !matches!(tree.statements[next].kind, StatementKind::End { .. })
+            {
+                self.control = self.join(self.control, decision);
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn begin_statement(&mut self, id: StatementId) -> Result<()> {
+        self.statement = id;
+        self.selectors.clear();
+        if self.invents_inputs() {
+            *self.execution.executed.entry(self.file.site(id)).or_default() += 1;
+        }
+        self.spend(1)
+    }
+
+    pub(super) fn construct_at(&self, id: StatementId) -> Result<&'p Construct> {
+        let tree = &*self.file.tree;
+        tree.construct_of[id].map_or_else(
+            || self.not_modelled("a construct without its END"),
+            |construct| Ok(&tree.constructs[construct]),
+        )
+    }
+
+    fn close(&mut self, construct: OpenConstruct<'p>) {
+        self.control = construct.controls[0];
+        if let Some(Iteration::Concurrent(_, _, hidden)) = construct.iteration {
+            self.restore(hidden);
+        }
+    }
+
+    /// Returns the statement after `finished`, which is the start of the next iteration if `finished` ends a loop.
+    fn advance(&mut self, finished: StatementId, open: &mut Vec<OpenConstruct<'p>>) -> Result<StatementId> {
+        while let Some(mut construct) = open.pop_if(|construct| construct.last == finished) {
+            (self.statement, self.control) = (construct.first, construct.controls[1]);
+            self.selectors.clear();
+            if construct.iteration.as_mut().map_or(Ok(false), |iteration| self.next_iteration(iteration))? {
+                let body = construct.first + 1;
+                open.push(construct);
+                return Ok(body);
+            }
+            self.close(construct);
+        }
+        Ok(finished + 1)
+    }
+
+    pub(super) fn record_decision(&mut self, outcome: bool, condition: Trace) {
+        if self.invents_inputs() {
+            let site = self.site();
+            let decision = self.execution.decisions.entry(site).or_default();
+            decision.outcomes[usize::from(outcome)] = true;
+            if condition != Trace::NONE {
+                (decision.trace, self.execution.last_decision) = (condition, Some(site));
+            }
+        }
+    }
+
+    /// Records the outcome of the present statement's condition, and returns the origin of that decision.
+    pub(super) fn decide(&mut self, outcome: bool, condition: Trace) -> Trace {
+        self.record_decision(outcome, condition);
+        self.statement_trace(condition)
+    }
+
+    fn open(&mut self, id: StatementId, open: &mut Vec<OpenConstruct<'p>>) -> Result<&'p Construct> {
+        let construct = self.construct_at(id)?;
+        open.push(OpenConstruct { first: id, last: construct.last, controls: [self.control; 2], iteration: None });
+        Ok(construct)
+    }
+
+    fn execute(&mut self, id: StatementId, kind: &'p StatementKind, open: &mut Vec<OpenConstruct<'p>>) -> Result<Flow> {
+        use StatementKind as Kind;
+        match kind {
+            Kind::Assignment { target, value } => self.assign(target, value)?,
+            Kind::PointerAssignment { target, value } => self.assign_pointer(target, value)?,
+            Kind::Call { procedure } => self.call_subroutine(procedure)?,
+            Kind::Allocate { type_spec, objects, options } => self.allocate(type_spec.as_deref(), objects, options)?,
+            Kind::Deallocate { objects, options } => self.deallocate(objects, options)?,
+            Kind::Nullify(objects) => self.nullify(objects)?,
+            Kind::InputOutput(statement) => self.input_output(statement)?,
+            Kind::Stop { is_error_stop, code, .. } => self.stop(*is_error_stop, code.as_deref())?,
+            Kind::Where { .. } | Kind::WhereConstruct(_) => {
+                return self.execute_masked(id, kind, None).map(Flow::After);
+            }
+            Kind::Forall { .. } | Kind::ForallConstruct(_) => {
+                return self.execute_forall(id, kind, &[Vec::new()]).map(Flow::After);
+            }
+            Kind::If { condition, action } => return self.execute_if(id, condition, &action.kind, open),
+            Kind::IfThen(_) | Kind::SelectCase(_) | Kind::SelectType(_) => return self.choose_branch(id, kind, open),
+            // The previous branch has ended.
+            Kind::ElseIf(..) | Kind::Else(_) | Kind::Case { .. } | Kind::TypeGuard(..) => {
+                return Ok(Flow::Jump(self.construct_at(id)?.last));
+            }
+            Kind::Do { control, .. } => {
+                let (outer, iteration, last) = (self.control, self.start_loop(control)?, self.construct_at(id)?.last);
+                let controls = [outer, self.statement_trace(Trace::NONE)];
+                open.push(OpenConstruct { first: id, last, controls, iteration: Some(iteration) });
+                return Ok(Flow::After(last));
+            }
+            Kind::Associate(associations) => {
+                let selectors = associations
+                    .iter()
+                    .map(|association| self.refer_expression(&association.selector))
+                    .collect::<Result<Vec<_>>>()?;
+                associations.iter().zip(selectors).try_for_each(|(association, selector)| {
+                    self.associate_name(id, association.name.name, &selector)
+                })?;
+                self.open(id, open)?;
+            }
+            Kind::Block => {
+                let scope = self.file.names.scope_of(id + 1);
+                self.open(id, open)?;
+                if scope != self.scope() {
+                    self.restore(self.file.locals(scope).iter().map(|&symbol| (symbol, None)).collect());
+                    self.create_automatic_variables(scope);
+                }
+            }
+            jump!() | Kind::Return(_) => return self.execute_jump(id, kind),
+            declarative!() | Kind::Continue | Kind::End { .. } | Kind::Critical(_) => {}
+            Kind::Unparsed(_) => return self.not_modelled("a statement that was not parsed"),
+            Kind::MacroStatement(_) => return self.not_modelled("an undefined macro"),
+            Kind::CrayPointer(_)
+            | Kind::Assign(..)
+            | Kind::Pause(_)
+            | Kind::ImageControl { .. }
+            | Kind::SelectRank(_)
+            | Kind::RankCase(..)
+            | Kind::ElseWhere(..)
+            | Kind::ChangeTeam { .. } => return self.not_modelled("this kind of statement"),
+        }
+        Ok(Flow::After(id))
+    }
+
+    fn execute_if(
+        &mut self,
+        id: StatementId,
+        condition: &'p Expression,
+        action: &'p StatementKind,
+        open: &mut Vec<OpenConstruct<'p>>,
+    ) -> Result<Flow> {
+        let (outer, (holds, trace)) = (self.control, self.condition(condition)?);
+        self.control = self.decide(holds, trace);
+        let flow = if holds { self.execute(id, action, open)? } else { Flow::After(id) };
+        // The statements after a conditional jump depend on it, even if it was not taken.
+        if !matches!(action, jump!() | StatementKind::Return(_)) {
+            self.control = outer;
+        }
+        Ok(flow)
+    }
+
+    fn execute_jump(&mut self, id: StatementId, kind: &'p StatementKind) -> Result<Flow> {
+        let tree = &*self.file.tree;
+        let label = match kind {
+            StatementKind::Return(None) => return Ok(Flow::Return),
+            StatementKind::GoTo(label) => *label,
+            StatementKind::ComputedGoTo(labels, selector) => {
+                let selector = self.scalar(selector)?;
+                let mut chosen = None;
+                for (label, position) in labels.iter().zip(1..) {
+                    chosen = chosen
+                        .or((self.defined_order(&selector, &Data::integer(position).into())? == Ordering::Equal)
+                            .then_some(*label));
+                }
+                self.control = self.decide(chosen.is_some(), selector.trace);
+                let Some(label) = chosen else { return Ok(Flow::After(id)) };
+                label
+            }
+            StatementKind::ArithmeticIf(value, labels) => {
+                let value = self.scalar(value)?;
+                let order = self.defined_order(&value, &Data::integer(0).into())?;
+                self.control = self.decide(order.is_gt(), value.trace);
+                labels[(order as i8 + 1) as usize]
+            }
+            StatementKind::Cycle(name) | StatementKind::Exit(name) => {
+                let is_meant = |construct: &&Construct| match name {
+                    Some(name) => {
+                        tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name)
+                    }
+                    None => construct.kind == ConstructKind::Do,
+                };
+                let Some(construct) = tree.constructs_around(id).find(is_meant) else {
+                    return self.not_modelled("this EXIT or CYCLE");
+                };
+                return Ok(Flow::Leave(construct.headers[0], matches!(kind, StatementKind::Cycle(_))));
+            }
+            _ => return self.not_modelled("an assigned GO TO or an alternate return"),
+        };
+        let target = tree.unit_of[id].and_then(|unit| self.file.labelled_statement(unit, label));
+        target.map_or_else(|| self.not_modelled(format!("the missing label {label}")), |target| Ok(Flow::Jump(target)))
+    }
+
+    fn defined_order(&mut self, left: &Value, right: &Value) -> Result<Ordering> {
+        match (&left.data, &right.data) {
+            (Data::Undefined(_), _) | (_, Data::Undefined(_)) => None,
+            (Data::Logical(first), Data::Logical(second)) => Some(first.cmp(second)),
+            _ => self.order(left, right)?,
+        }
+        .map_or_else(|| self.fault("a branch depends on an undefined value"), Ok)
+    }
+
+    /// Enters the branch of an IF, SELECT CASE or SELECT TYPE construct that applies.
+    fn choose_branch(
+        &mut self,
+        id: StatementId,
+        kind: &'p StatementKind,
+        open: &mut Vec<OpenConstruct<'p>>,
+    ) -> Result<Flow> {
+        let (construct, tree) = (self.open(id, open)?, &*self.file.tree);
+        let selector = match kind {
+            StatementKind::SelectCase(selector) => Some(self.scalar(selector)?),
+            StatementKind::SelectType(selector) => return self.choose_type_guard(construct, selector),
+            _ => None,
+        };
+        if let Some(selector) = &selector {
+            self.control = self.statement_trace(selector.trace);
+        }
+        let mut chosen = None;
+        for &header in &construct.headers {
+            let (holds, trace) = match (&tree.statements[header].kind, &selector) {
+                (StatementKind::IfThen(condition), _) => self.condition(condition)?,
+                (StatementKind::ElseIf(condition, _), _) => {
+                    self.begin_statement(header).and_then(|()| self.condition(condition))?
+                }
+                (StatementKind::Case { ranges, .. }, Some(selector)) if !ranges.is_empty() => {
+                    self.begin_statement(header)?;
+                    (
+                        ranges.iter().try_fold(false, |holds, range| {
+                            self.is_in_range(selector, range).map(|is_in| holds || is_in)
+                        })?,
+                        selector.trace,
+                    )
+                }
+                (StatementKind::Else(_) | StatementKind::Case { .. }, _) => {
+                    chosen = Some(header);
+                    continue;
+                }
+                _ => continue,
+            };
+            self.control = self.decide(holds, trace);
+            if holds {
+                return Ok(Flow::After(header));
+            }
+        }
+        let Some(default) = chosen else { return Ok(Flow::Jump(construct.last)) };
+        self.begin_statement(default).map(|()| Flow::After(default))
+    }
+
+    fn is_in_range(&mut self, selector: &Value, range: &'p CaseRange) -> Result<bool> {
+        let (lower, upper) = match range {
+            CaseRange::Value(value) => (Some(value), Some(value)),
+            CaseRange::Range(lower, upper) => (lower.as_ref(), upper.as_ref()),
+        };
+        let mut is_beyond = |bound: Option<&'p Expression>, side: Ordering| -> Result<bool> {
+            let Some(bound) = bound else { return Ok(false) };
+            let bound = self.scalar(bound)?;
+            Ok(self.defined_order(selector, &bound)? == side)
+        };
+        Ok(!(is_beyond(lower, Ordering::Less)? | is_beyond(upper, Ordering::Greater)?))
+    }
+
+    fn choose_type_guard(&mut self, construct: &'p Construct, selector: &'p Selector) -> Result<Flow> {
+        let (tree, referent) = (&*self.file.tree, self.refer_expression(&selector.selector)?);
+        let actual = self.view_of(&referent)?.type_;
+        let ancestry = match actual {
+            Type::Derived(key) => {
+                Vec::from_iter(self.record_type(key)?.ancestry.iter().map(|type_| Type::Derived(type_.key())))
+            }
+            Type::Unknown => return self.not_modelled("SELECT TYPE on an unknown type"),
+            _ => vec![actual],
+        };
+        let mut best: Option<(usize, StatementId)> = None;
+        for &header in &construct.headers[1..] {
+            let distance = match &tree.statements[header].kind {
+                StatementKind::TypeGuard(TypeGuard::TypeIs(type_spec), _) => {
+                    match (self.type_of_spec(type_spec, None)?, actual) {
+                        (Type::Character(_), Type::Character(_)) => Some(0),
+                        (guard, _) => (guard == actual).then_some(0),
+                    }
+                }
+                StatementKind::TypeGuard(TypeGuard::ClassIs(type_spec), _) => {
+                    let guard = self.type_of_spec(type_spec, None)?;
+                    ancestry.iter().position(|&type_| type_ == guard).map(|position| position + 1)
+                }
+                _ => Some(usize::MAX),
+            };
+            best = best.into_iter().chain(distance.map(|distance| (distance, header))).min();
+        }
+        let Some((_, header)) = best else { return Ok(Flow::Jump(construct.last)) };
+        let own_name =
+            if let ExpressionKind::Reference(reference) = &selector.selector.kind { reference.as_name() } else { None };
+        if let Some(name) = selector.name.or(own_name) {
+            self.associate_name(header, name.name, &referent)?;
+        }
+        self.begin_statement(header).map(|()| Flow::After(header))
+    }
+
+    /// Binds an associate name in the block after a header.
+    fn associate_name(&mut self, header: StatementId, name: Name, selector: &Referent<'p>) -> Result<()> {
+        let (view, names) = (self.view_of(selector)?, &self.file.names);
+        let symbol = names.symbol_at(header + 1, name).filter(|&symbol| names.symbol(symbol).scope != self.scope());
+        let Some(symbol) = symbol.filter(|&symbol| {
+            matches!(names.symbol(symbol).kind, camfort_semantics::names::SymbolKind::AssociateName { .. })
+        }) else {
+            return Ok(());
+        };
+        let mut slot = Slot::fixed(Rc::clone(&view));
+        slot.allocation.trace = self.statement_trace(Trace::NONE);
+        self.bind(symbol, slot).map(drop)
+    }
+}

@@ -1,0 +1,253 @@
+//! Evaluates expressions.
+
+use camfort_semantics::names::{ExpressionContext, TypeCategory};
+use camfort_syntax::*;
+use smallvec::SmallVec;
+
+use super::references::Referent;
+use super::{Machine, Result};
+use crate::exact::Exact;
+use crate::value::{Data, Integer, Number, Operand, Type, Value};
+
+impl<'p> Machine<'p> {
+    pub(super) fn evaluate(&mut self, expression: &'p Expression) -> Result<Operand> {
+        self.spend(1)?;
+        match &expression.kind {
+            ExpressionKind::Literal(literal) => self.literal(literal).map(Operand::from),
+            ExpressionKind::Reference(reference) => match self.refer(&reference.parts)? {
+                Referent::Value(operand) => Ok(operand),
+                referent => {
+                    let name = reference.parts.last().map_or("", |part| self.file.text(part.name.name));
+                    let view = self.named_view(&referent, name)?;
+                    self.load_all(&view)
+                }
+            },
+            ExpressionKind::Parenthesised(inner) => {
+                let operand = self.evaluate(inner)?;
+                self.detach(operand)
+            }
+            ExpressionKind::Unary(operator, operand) => {
+                let operand = self.evaluate(operand)?;
+                self.unary(*operator, operand)
+            }
+            ExpressionKind::Binary(chain) => self.chain(chain),
+            ExpressionKind::Complex(parts) => {
+                let parts = [self.evaluate(&parts.0)?, self.evaluate(&parts.1)?];
+                let kind = if parts.iter().any(|part| part.type_() == Type::Real(8)) { 8 } else { 4 };
+                self.elemental_intrinsic("cmplx", &parts.map(Some), Some(kind))
+            }
+            ExpressionKind::Substring(string, range) => {
+                let string = self.evaluate(string)?;
+                let view = self.temporary(&string)?;
+                let part = self.substring(&view, range)?;
+                self.load_all(&part)
+            }
+            ExpressionKind::ArrayConstructor { type_spec, values } => {
+                self.array_constructor(type_spec.as_deref(), values)
+            }
+            ExpressionKind::Conditional(choices, otherwise) => {
+                for (condition, value) in choices {
+                    let (holds, trace) = self.condition(condition)?;
+                    self.note_selector(trace);
+                    if holds {
+                        return self.evaluate(value);
+                    }
+                }
+                self.evaluate(otherwise)
+            }
+            ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => self.not_modelled("this form of expression"),
+        }
+    }
+
+    fn chain(&mut self, chain: &'p Operations) -> Result<Operand> {
+        let span = |first: &Expression, last: &Expression| {
+            camfort_source::Span::new(first.span.start, last.span.end.max(first.span.start))
+        };
+        if chain.rest[0].0 == BinaryOperator::Power {
+            let operands: SmallVec<[&Expression; 2]> = chain.operands().collect();
+            let last = operands[operands.len() - 1];
+            let mut result = self.evaluate(last)?;
+            for base in operands.into_iter().rev().skip(1) {
+                let left = self.evaluate(base)?;
+                result = self.binary(BinaryOperator::Power, left, result, span(base, last))?;
+            }
+            return Ok(result);
+        }
+        let mut result = self.evaluate(&chain.first)?;
+        for (operator, operand) in &chain.rest {
+            let is_decided = matches!(
+                (operator, &result),
+                (BinaryOperator::And, Operand::Scalar(Value { data: Data::Logical(false), .. }))
+                    | (BinaryOperator::Or, Operand::Scalar(Value { data: Data::Logical(true), .. }))
+            );
+            // Code such as `present(x) .and. x > 0` relies on an operand not being evaluated, as the standard allows.
+            let context =
+                ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
+            if is_decided && self.invents_inputs() && !context.is_array(operand) {
+                continue;
+            }
+            let right = match self.evaluate(operand) {
+                Err(halt) if is_decided && matches!(halt.kind, crate::HaltKind::Fault(_)) => continue,
+                right => right?,
+            };
+            result = self.binary(*operator, result, right, span(&chain.first, operand))?;
+        }
+        Ok(result)
+    }
+
+    pub(super) fn scalar(&mut self, expression: &'p Expression) -> Result<Value> {
+        match self.evaluate(expression)? {
+            Operand::Scalar(value) => Ok(value),
+            Operand::Array(_) => self.fault("an array is used as a scalar"),
+        }
+    }
+
+    /// Evaluates a subscript, a bound or another integer on which the whole statement depends.
+    pub(super) fn integer(&mut self, expression: &'p Expression) -> Result<Integer> {
+        let value = self.scalar(expression)?;
+        self.as_integer(&value)
+    }
+
+    pub(super) fn as_integer(&mut self, value: &Value) -> Result<Integer> {
+        self.note_selector(value.trace);
+        match value.data {
+            Data::Integer(integer, _) => Ok(integer),
+            Data::Undefined(_) => self.fault("an undefined integer is used"),
+            Data::Token(_) => self.not_modelled("a value whose declaration is missing"),
+            _ => self.not_modelled("a subscript or bound that is not an integer"),
+        }
+    }
+
+    /// Evaluates a scalar condition, and returns its value and origin.
+    pub(super) fn condition(&mut self, expression: &'p Expression) -> Result<(bool, crate::trace::Trace)> {
+        let Value { data, trace } = self.scalar(expression)?;
+        match data {
+            Data::Logical(holds) => Ok((holds, trace)),
+            Data::Undefined(_) => self.fault("a condition depends on an undefined value"),
+            _ => self.not_modelled("a condition whose declaration is missing"),
+        }
+    }
+
+    fn literal(&mut self, literal: &'p Literal) -> Result<Data> {
+        let key = (self.file.id, self.scope(), literal.text);
+        if let Some(data) = self.literals.get(&key) {
+            return Ok(data.clone());
+        }
+        let text = self.file.text(literal.text);
+        let data = match literal.kind {
+            LiteralKind::Logical(value) => Data::Logical(value),
+            LiteralKind::Character if text.starts_with(['\'', '"']) => {
+                Data::Text(string_contents(text).unwrap_or_default().as_bytes().into())
+            }
+            LiteralKind::Integer(Some(value)) => match self.literal_type(literal, TypeCategory::Integer)? {
+                Type::Integer(kind) if kind != 4 || i32::try_from(value).is_ok() => {
+                    Data::Integer(Integer::constant(value), kind)
+                }
+                _ => Data::Integer(Integer::constant(value), 8),
+            },
+            LiteralKind::Real => {
+                let digits = text.split('_').next().unwrap_or(text).replace('d', "e");
+                let kind = if self.literal_type(literal, TypeCategory::Real)? == Type::Real(4) { 4 } else { 8 };
+                let float = if kind == 4 { digits.parse::<f32>().map(f64::from) } else { digits.parse() };
+                let Some((float, exact)) = float.ok().zip(Exact::from_decimal(&digits)) else {
+                    return self.not_modelled(format!("the number {text}"));
+                };
+                Data::Real(Number { float, exact }, kind)
+            }
+            _ => return self.not_modelled(format!("the constant {text}")),
+        };
+        Ok(self.literals.entry(key).or_insert(data).clone())
+    }
+
+    fn literal_type(&mut self, literal: &Literal, category: TypeCategory) -> Result<Type> {
+        let context =
+            ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
+        if let Some(kind) = context.literal_type(literal).and_then(|type_| type_.kind.bytes()) {
+            return self.intrinsic_type(category, kind, 0);
+        }
+        let name = self.file.text(literal.text).split_once('_').map_or("", |(_, name)| name);
+        let Some(constant) = self.program.entity_named(self.file, self.scope(), name) else {
+            return self.not_modelled(format!("the kind '{name}', whose declaration is missing,"));
+        };
+        let slot = self.static_slot(self.program.home(constant))?;
+        let value = self.value_of(Referent::Whole(slot))?.element(0);
+        let kind = self.as_integer(&value)?;
+        self.intrinsic_type(category, kind.value, 0)
+    }
+
+    fn array_constructor(&mut self, type_spec: Option<&'p TypeSpec>, items: &'p [Expression]) -> Result<Operand> {
+        let (mut type_, mut elements) =
+            (type_spec.map(|type_spec| self.type_of_spec(type_spec, None)).transpose()?, Vec::new());
+        let mut length = Integer::constant(0);
+        self.for_each_item(items, &mut |machine, item| {
+            let operand = machine.evaluate(item)?;
+            let operand = machine.detach(operand)?;
+            let element_type = *type_.get_or_insert(operand.type_());
+            for Value { data, trace } in operand.elements() {
+                elements.push(Value { data: machine.convert(data.clone(), element_type)?, trace: *trace });
+            }
+            if let [extent] = operand.shape() {
+                length.form = machine.forms.combination((length.form, 1), (extent.form, 1));
+            }
+            Ok(())
+        })?;
+        // The length of a list that is only an implied DO is known as that of a loop is.
+        if let [Expression { kind: ExpressionKind::ImpliedDo(implied), .. }] = items
+            && implied.step.is_none()
+        {
+            let (lower, upper) = (self.integer(&implied.lower)?, self.integer(&implied.upper)?);
+            let count = self.forms.extent(lower, upper);
+            length.form = if count.value == elements.len() as i64 { count.form } else { count.form.approximate() };
+        }
+        length.value = elements.len() as i64;
+        Ok(Operand::shaped(vec![length], elements, type_.unwrap_or(Type::Unknown)))
+    }
+
+    /// Applies a function to each element of conforming operands. If an argument is undefined, so is the result.
+    pub(super) fn elementwise(
+        &mut self,
+        operands: &[&Operand],
+        function: &mut dyn FnMut(&mut Self, &[Value]) -> Result<Value>,
+    ) -> Result<Operand> {
+        let mut apply = |machine: &mut Self, values: &[Value]| {
+            if !values.iter().any(|value| matches!(value.data, Data::Undefined(_))) {
+                return function(machine, values);
+            }
+            // The function is applied to samples only to learn the type of its result.
+            let samples = Vec::from_iter(values.iter().map(|value| Value::from(sample(value.data.type_()))));
+            let trace =
+                values.iter().fold(crate::trace::Trace::NONE, |joined, value| machine.join(joined, value.trace));
+            Ok(Value { data: Data::Undefined(function(machine, &samples)?.data.type_()), trace })
+        };
+        let arguments =
+            |index: usize| operands.iter().map(|operand| operand.element(index)).collect::<SmallVec<[Value; 3]>>();
+        let Some(array) = operands.iter().find(|operand| !operand.shape().is_empty()) else {
+            return apply(self, &arguments(0)).map(Operand::Scalar);
+        };
+        operands.iter().try_for_each(|operand| self.require_conformance(array.shape(), operand.shape()))?;
+        self.spend(array.elements().len())?;
+        let elements =
+            (0..array.elements().len()).map(|index| apply(self, &arguments(index))).collect::<Result<Vec<_>>>()?;
+        let type_ = match elements.first() {
+            Some(first) => first.data.type_(),
+            None => apply(self, &arguments(0))?.data.type_(),
+        };
+        Ok(Operand::shaped(array.shape().to_vec(), elements, type_))
+    }
+}
+
+fn sample(type_: Type) -> Data {
+    let one = Number::from_float(1.0);
+    match type_ {
+        Type::Integer(kind) => Data::Integer(Integer::constant(1), kind),
+        Type::Real(kind) => Data::Real(one, kind),
+        Type::Complex(kind) => Data::Complex([one, one], kind),
+        Type::Logical => Data::Logical(true),
+        Type::Character(length) => Data::Text(vec![b' '; length as usize].into()),
+        Type::Derived(_) | Type::Unknown => Data::Token(0),
+    }
+}

@@ -1,0 +1,184 @@
+//! Formats output as gfortran does, for the common edit descriptors.
+
+use camfort_syntax::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
+
+use crate::value::Data;
+
+/// The maximum length of the output of one statement, and so of any width or repeat count.
+const MAX_LENGTH: usize = 1 << 20;
+
+/// Returns the record that `print *` writes.
+pub(super) fn list_directed(items: &[Data]) -> Vec<u8> {
+    let mut record = Vec::new();
+    for (index, item) in items.iter().enumerate() {
+        let field = match *item {
+            Data::Text(ref text) => {
+                record.extend((index == 0 || !matches!(items[index - 1], Data::Text(_))).then_some(b' '));
+                record.extend(text.iter());
+                continue;
+            }
+            Data::Integer(integer, kind) => format!("{:>1$}", integer.value, [4, 6, 11, 20][kind.ilog2() as usize]),
+            Data::Real(number, kind) => list_directed_real(number.float, kind),
+            Data::Complex([x, y], kind) => {
+                let [x, y] = [x, y].map(|part| list_directed_real(part.float, kind));
+                format!("{:>1$}", format!("({},{})", x.trim(), y.trim()), if kind == 4 { 35 } else { 53 })
+            }
+            Data::Logical(value) => if value { "T" } else { "F" }.to_owned(),
+            Data::Undefined(_) | Data::Record(..) | Data::Token(_) => String::new(),
+        };
+        record.extend(format!(" {field}").bytes());
+    }
+    record
+}
+
+fn list_directed_real(value: f64, kind: u8) -> String {
+    let (width, digits, exponent_digits) = if kind == 4 { (16, 9, 2) } else { (25, 17, 3) };
+    let exponent = decimal(value, digits).1;
+    let text = match exponent {
+        _ if !value.is_finite() => return format!("{:>width$}", not_finite(value)),
+        -1.. if exponent < digits as i32 => {
+            format!("{value:.*}", (digits as i32 - 1 - exponent) as usize)
+                + if exponent + 1 == digits as i32 { "." } else { "" }
+        }
+        _ => return format!("{:>width$}", scientific(value, digits, true, Some(exponent_digits))),
+    };
+    format!("{:>width$}", text + &" ".repeat(exponent_digits + 2))
+}
+
+fn not_finite(value: f64) -> &'static str {
+    if value.is_nan() {
+        "NaN"
+    } else if value > 0.0 {
+        "Infinity"
+    } else {
+        "-Infinity"
+    }
+}
+
+/// Returns the first significant digits of a number, and the power of ten of the first.
+fn decimal(value: f64, digits: usize) -> (String, i32) {
+    let text = format!("{:.*e}", digits.max(1) - 1, value.abs());
+    let (mantissa, exponent) = text.split_once('e').unwrap_or((&text, "0"));
+    (mantissa.replace('.', ""), exponent.parse().unwrap_or(0))
+}
+
+/// Formats a number with an exponent, with one digit before the point or else with a zero there.
+fn scientific(value: f64, digits: usize, has_leading_digit: bool, exponent_digits: Option<usize>) -> String {
+    let ((mantissa, exponent), sign) = (decimal(value, digits), if value.is_sign_negative() { "-" } else { "" });
+    let (mantissa, exponent) = match has_leading_digit {
+        true => (format!("{}.{}", &mantissa[..1], &mantissa[1..]), exponent),
+        false => (format!("0.{mantissa}"), if value == 0.0 { 0 } else { exponent + 1 }),
+    };
+    let letter = if exponent_digits.is_none() && exponent.abs() > 99 { "" } else { "E" };
+    format!("{sign}{mantissa}{letter}{exponent:+0width$}", width = exponent_digits.unwrap_or(2) + 1)
+}
+
+/// Returns the records that a format writes, separated by line ends. Returns `None` if the format is not supported.
+pub(super) fn formatted(format: &FormatSpecification, items: &[Data]) -> Option<Vec<u8>> {
+    let parts = |item: &Data| match *item {
+        Data::Complex(parts, kind) => parts.map(|part| Data::Real(part, kind)).to_vec(),
+        _ => vec![item.clone()],
+    };
+    let mut writer = Writer {
+        items: Vec::from_iter(items.iter().flat_map(parts)).into_iter(),
+        text: Vec::new(),
+        blanks: 0,
+        steps: 0,
+    };
+    let mut start = 0;
+    while writer.group(&format.items[start..])? && writer.items.len() > 0 {
+        start = Some(format.reversion_index()).filter(|&start| format.has_data_descriptor(start))?;
+        writer.next_record();
+    }
+    Some(writer.text)
+}
+
+struct Writer {
+    items: std::vec::IntoIter<Data>,
+    text: Vec<u8>,
+    /// The columns that were skipped. They become blanks only if something follows them.
+    blanks: usize,
+    steps: usize,
+}
+
+impl Writer {
+    fn next_record(&mut self) {
+        self.text.push(b'\n');
+        self.blanks = 0;
+    }
+
+    fn write(&mut self, text: &[u8]) {
+        self.text.extend(std::iter::repeat_n(b' ', std::mem::take(&mut self.blanks)).chain(text.iter().copied()));
+    }
+
+    /// Processes format items. Returns false if the output ends there for lack of data.
+    fn group(&mut self, items: &[FormatItem]) -> Option<bool> {
+        for FormatItem { repeat, edit } in items {
+            for _ in 0..repeat.unwrap_or(u32::MAX) {
+                self.steps += 1;
+                if self.steps.max(self.text.len() + self.blanks) > MAX_LENGTH {
+                    return None;
+                }
+                match edit {
+                    EditDescriptor::Data(_) | EditDescriptor::Colon if self.items.len() == 0 => return Some(false),
+                    EditDescriptor::Group(inner) if !self.group(inner)? => return Some(false),
+                    EditDescriptor::Group(_) | EditDescriptor::Colon => {}
+                    EditDescriptor::Data(edit) => {
+                        let field = field(edit, &self.items.next()?)?;
+                        self.write(&field);
+                    }
+                    EditDescriptor::Text(text) => self.write(text),
+                    EditDescriptor::Right(columns) => self.blanks += (*columns as usize).min(MAX_LENGTH),
+                    EditDescriptor::NextRecord => self.next_record(),
+                    _ => return None,
+                }
+            }
+        }
+        Some(true)
+    }
+}
+
+fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
+    let (width, digits) = (edit.width.map(|width| width as usize), edit.digits as usize);
+    if width.unwrap_or(0).max(digits).max(edit.exponent_digits.unwrap_or(0) as usize) > 1000 {
+        return None;
+    }
+    let text = match (edit.letter, item) {
+        (b'a' | b'g', Data::Text(text)) => {
+            let width = width.unwrap_or(text.len());
+            return Some([&b" ".repeat(width.saturating_sub(text.len()))[..], &text[..width.min(text.len())]].concat());
+        }
+        (b'l' | b'g', Data::Logical(value)) => if *value { "T" } else { "F" }.to_owned(),
+        (b'i' | b'g', Data::Integer(integer, _)) => {
+            format!(
+                "{}{:0digits$}",
+                if integer.value < 0 { "-" } else { "" },
+                integer.value.unsigned_abs(),
+                digits = if edit.letter == b'i' { digits } else { 0 }
+            )
+        }
+        (b'z', Data::Integer(integer, kind)) => {
+            format!("{:0digits$X}", integer.value as u64 & (u64::MAX >> (64 - 8 * kind)))
+        }
+        (b'z', Data::Real(number, 4)) => format!("{:0digits$X}", (number.float as f32).to_bits()),
+        (b'z', Data::Real(number, _)) => format!("{:0digits$X}", number.float.to_bits()),
+        (b'f' | b'e' | b'd', Data::Real(number, _)) if !number.float.is_finite() => not_finite(number.float).to_owned(),
+        (b'f', Data::Real(number, _)) => format!("{:.digits$}{}", number.float, if digits == 0 { "." } else { "" }),
+        (b'e' | b'd', Data::Real(number, _)) if width.is_some() && matches!(edit.variant, None | Some(b's')) => {
+            let (is_scientific, exponent_digits) =
+                (edit.variant.is_some(), edit.exponent_digits.map(|digits| digits as usize));
+            let text = scientific(number.float, digits + usize::from(is_scientific), is_scientific, exponent_digits);
+            if edit.letter == b'd' { text.replace('E', "D") } else { text }
+        }
+        _ => return None,
+    };
+    // The zero before the point is optional.
+    let is_tight = matches!(item, Data::Real(..))
+        && edit.letter != b'z'
+        && digits > 0
+        && width.is_none_or(|width| text.len() > width);
+    let text =
+        if is_tight && text.trim_start_matches('-').starts_with("0.") { text.replacen("0.", ".", 1) } else { text };
+    let width = width.unwrap_or(text.len());
+    Some(if text.len() > width { "*".repeat(width) } else { format!("{text:>width$}") }.into_bytes())
+}

@@ -1,0 +1,380 @@
+//! The transformational intrinsic functions.
+
+use std::cmp::Ordering;
+
+use camfort_syntax::intrinsics::ArithmeticOperation::{Add, Multiply};
+use camfort_syntax::intrinsics::{Intrinsic, wrap_to_kind};
+
+use crate::inputs::Form;
+use crate::machine::{Machine, Result};
+use crate::trace::Trace;
+use crate::value::{Data, Integer, Number, Operand, Type, Value};
+
+/// The positions of an array's elements, grouped into lines along one dimension, with the shape of the set of lines.
+struct Lines {
+    positions: Vec<Vec<usize>>,
+    shape: Vec<Integer>,
+}
+
+impl Lines {
+    /// Without a dimension, all elements form one line.
+    fn new(array: &Operand, dimension: Option<usize>) -> Lines {
+        let Some(dimension) = dimension else {
+            return Lines { positions: vec![(0..array.elements().len()).collect()], shape: Vec::new() };
+        };
+        let mut shape = array.shape().to_vec();
+        let (length, inner, outer) =
+            (shape.remove(dimension).value as usize, count(&shape[..dimension]), count(&shape[dimension..]));
+        let line =
+            |index: usize| (0..length).map(|step| index % inner + inner * (step + length * (index / inner))).collect();
+        Lines { positions: (0..inner * outer).map(line).collect(), shape }
+    }
+}
+
+fn count(shape: &[Integer]) -> usize {
+    shape.iter().fold(1_usize, |count, extent| count.saturating_mul(extent.value.max(0) as usize))
+}
+
+impl Machine<'_> {
+    pub(super) fn transform(
+        &mut self,
+        function: &Intrinsic,
+        arguments: &[Option<Operand>],
+        kind: u8,
+    ) -> Result<Operand> {
+        let name = function.name;
+        let named = |keyword: &str| function.position(keyword).and_then(|position| arguments[position].as_ref());
+        if let "selected_real_kind" | "selected_int_kind" = name {
+            let values = arguments.iter().take(2).map(|argument| {
+                argument.as_ref().map_or(Ok(0), |argument| self.as_integer(&argument.element(0)).map(|own| own.value))
+            });
+            let values = values.collect::<Result<Vec<_>>>()?;
+            return Ok(Data::integer(
+                function.evaluation.and_then(|rule| rule.evaluate_scalars(&values)).unwrap_or(-1),
+            )
+            .into());
+        }
+        let Some(Some(array)) = arguments.first() else { return self.not_modelled(name.to_uppercase()) };
+        let (second, rank) = (arguments.get(1).and_then(Option::as_ref), array.shape().len());
+        let dimension = named("dim")
+            .map(|dimension| self.dimension_index(dimension, rank + usize::from(name == "spread")))
+            .transpose()?;
+        self.spend(array.elements().len())?;
+        match (name, second, array.element(0)) {
+            ("sum" | "product" | "maxval" | "minval" | "norm2", ..) => {
+                self.reduce(name, array, dimension, named("mask"), kind)
+            }
+            ("count" | "any" | "all", ..) => self.reduce(name, array, dimension, None, kind),
+            ("maxloc" | "minloc" | "findloc", ..) => {
+                let is_backward = named("back").is_some_and(|back| matches!(back.element(0).data, Data::Logical(true)));
+                self.locate(name, [Some(array), named("value"), named("mask")], dimension, is_backward, kind)
+            }
+            ("dot_product" | "matmul", Some(other), _) => self.multiply_matrices(name, array, other),
+            ("transpose", ..) if rank == 2 => {
+                let elements =
+                    Lines::new(array, Some(1)).positions.into_iter().flatten().map(|position| array.element(position));
+                Ok(Operand::shaped(vec![array.shape()[1], array.shape()[0]], elements.collect(), array.type_()))
+            }
+            ("reshape", Some(shape), _) => self.reshape(array, shape, named("pad"), named("order")),
+            ("spread", ..) => {
+                let copies =
+                    named("ncopies").map_or(Ok(Integer::constant(0)), |copies| self.as_integer(&copies.element(0)))?;
+                let (mut shape, dimension) = (array.shape().to_vec(), dimension.unwrap_or(0));
+                shape.insert(dimension, Integer { value: copies.value.max(0), ..copies });
+                self.spend(count(&shape))?;
+                let (inner, block) = (count(&shape[..dimension]), count(&shape[..=dimension]));
+                let elements =
+                    (0..count(&shape)).map(|index| array.element(index % inner + inner * (index / block))).collect();
+                Ok(Operand::shaped(shape, elements, array.type_()))
+            }
+            ("cshift" | "eoshift", Some(shift), _) if rank > 0 => {
+                self.shift(array, shift, (name == "eoshift").then(|| named("boundary")), dimension.unwrap_or(0))
+            }
+            ("pack", Some(mask), _) => {
+                self.require_conformance(array.shape(), mask.shape())?;
+                let selected = self.selected(0..array.elements().len(), Some(mask))?;
+                let mut elements = Vec::from_iter(selected.into_iter().map(|position| array.element(position)));
+                elements
+                    .extend(named("vector").iter().flat_map(|vector| vector.elements()).skip(elements.len()).cloned());
+                Ok(Operand::shaped(
+                    vec![Integer { value: elements.len() as i64, form: Form::UNKNOWN }],
+                    elements,
+                    array.type_(),
+                ))
+            }
+            ("unpack", Some(mask), _) => {
+                let mut elements = Vec::from_iter(
+                    (0..mask.elements().len()).filter_map(|position| Some(named("field")?.element(position))),
+                );
+                for (index, position) in self.selected(0..elements.len(), Some(mask))?.into_iter().enumerate() {
+                    elements[position] = array.element(index);
+                }
+                Ok(Operand::shaped(mask.shape().to_vec(), elements, array.type_()))
+            }
+            ("trim", _, Value { data: Data::Text(text), trace }) => {
+                let length = text.iter().rposition(|&byte| byte != b' ').map_or(0, |last| last + 1);
+                Ok(Operand::Scalar(Value { data: Data::Text(text[..length].into()), trace }))
+            }
+            ("repeat", Some(copies), Value { data: Data::Text(text), trace }) => {
+                let copies = self.as_integer(&copies.element(0))?.value.max(0) as usize;
+                self.reserve(copies.saturating_mul(text.len()))?;
+                Ok(Operand::Scalar(Value { data: Data::Text(text.repeat(copies).into()), trace }))
+            }
+            ("trim" | "repeat", _, value @ Value { data: Data::Undefined(_), .. }) => Ok(Operand::Scalar(value)),
+            ("transfer", Some(mold), Value { data, trace })
+                if rank == 0 && mold.shape().is_empty() && named("size").is_none() =>
+            {
+                transfer(&data, mold.type_()).map_or_else(
+                    || self.not_modelled("TRANSFER between these types"),
+                    |data| Ok(Operand::Scalar(Value { data, trace })),
+                )
+            }
+            _ => self.not_modelled(name.to_uppercase()),
+        }
+    }
+
+    /// Returns the positions that a mask selects. The present statement then depends on the mask.
+    fn selected(&mut self, positions: impl IntoIterator<Item = usize>, mask: Option<&Operand>) -> Result<Vec<usize>> {
+        let Some(mask) = mask else { return Ok(positions.into_iter().collect()) };
+        let mut selected = Vec::new();
+        for position in positions {
+            let Value { data: Data::Logical(holds), trace } = mask.element(position) else {
+                return self.fault("a mask has an undefined element");
+            };
+            self.note_selector(trace);
+            selected.extend(holds.then_some(position));
+        }
+        Ok(selected)
+    }
+
+    fn reduce(
+        &mut self,
+        name: &str,
+        array: &Operand,
+        dimension: Option<usize>,
+        mask: Option<&Operand>,
+        kind: u8,
+    ) -> Result<Operand> {
+        self.require_conformance(array.shape(), mask.map_or(&[], Operand::shape))?;
+        let (lines, span) = (Lines::new(array, dimension), self.operation_span);
+        let largest = super::inquire_type("huge", array.type_(), 0, 4);
+        let start = match (name, largest) {
+            ("any" | "all", _) => Data::Logical(name == "all"),
+            ("count", _) => Data::Integer(Integer { value: 0, form: Form::UNKNOWN }, kind),
+            ("sum" | "norm2" | "product", _) => {
+                self.convert(Data::integer((name == "product").into()), array.type_())?
+            }
+            ("minval", Some(largest)) => largest,
+            ("maxval", Some(Data::Real(largest, kind))) => Data::Real(largest.negated(), kind),
+            ("maxval", Some(Data::Integer(largest, kind))) => {
+                Data::Integer(Integer::constant(-largest.value - 1), kind)
+            }
+            _ => return self.not_modelled(format!("{} of this type", name.to_uppercase())),
+        };
+        let mut results = Vec::new();
+        for line in lines.positions {
+            let mut result = Value::from(start.clone());
+            for (index, position) in self.selected(line, mask)?.into_iter().enumerate() {
+                let value = array.element(position);
+                result = match (name, &result.data, &value.data) {
+                    ("sum", ..) => self.arithmetic(Add, &result, &value, span)?,
+                    ("product", ..) => self.arithmetic(Multiply, &result, &value, span)?,
+                    ("norm2", ..) => self
+                        .arithmetic(Multiply, &value, &value, span)
+                        .and_then(|square| self.arithmetic(Add, &result, &square, span))?,
+                    ("maxval" | "minval", ..) if index == 0 => value,
+                    ("maxval" | "minval", ..) => self.extremum(name == "maxval", &result, &value)?,
+                    ("count", &Data::Integer(total, _), &Data::Logical(holds)) => Value {
+                        data: Data::Integer(total.plus(holds.into()), kind),
+                        trace: self.join(result.trace, value.trace),
+                    },
+                    (_, Data::Logical(holds), _) if *holds == (name == "any") => break,
+                    (_, _, Data::Logical(holds)) if *holds == (name == "any") && name != "count" => value,
+                    (_, _, Data::Logical(_)) => Value { trace: self.join(result.trace, value.trace), ..result },
+                    _ => Data::Undefined(start.type_()).into(),
+                };
+            }
+            results.push(result);
+        }
+        let result = Operand::shaped(lines.shape, results, start.type_());
+        if name == "norm2" { self.elemental_intrinsic("sqrt", &[Some(result)], None) } else { Ok(result) }
+    }
+
+    fn locate(
+        &mut self,
+        name: &str,
+        [array, wanted, mask]: [Option<&Operand>; 3],
+        dimension: Option<usize>,
+        is_backward: bool,
+        kind: u8,
+    ) -> Result<Operand> {
+        let Some(array) = array else { return self.not_modelled(name.to_uppercase()) };
+        self.require_conformance(array.shape(), mask.map_or(&[], Operand::shape))?;
+        let (lines, mut results) = (Lines::new(array, dimension), Vec::new());
+        for line in lines.positions {
+            let (mut positions, mut found, mut trace) = (self.selected(line, mask)?, None, Trace::NONE);
+            if is_backward {
+                positions.reverse();
+            }
+            for position in positions {
+                let (value, rival) = (
+                    array.element(position),
+                    wanted.map_or(array.element(found.unwrap_or(position)), |wanted| wanted.element(0)),
+                );
+                let order = match (&value.data, &rival.data) {
+                    (Data::Undefined(_), _) | (_, Data::Undefined(_)) => {
+                        return self.fault("an undefined element is searched");
+                    }
+                    (Data::Logical(first), Data::Logical(second)) => Some(first.cmp(second)),
+                    _ => self.order(&value, &rival)?,
+                };
+                trace = self.join(trace, value.trace);
+                trace = self.join(trace, rival.trace);
+                let is_better = match name {
+                    "findloc" => found.is_none() && order == Some(Ordering::Equal),
+                    _ => {
+                        found.is_none()
+                            || order == Some(if name == "maxloc" { Ordering::Greater } else { Ordering::Less })
+                    }
+                };
+                found = if is_better { Some(position) } else { found };
+            }
+            for axis in (0..array.shape().len()).filter(|&axis| dimension.is_none_or(|dimension| dimension == axis)) {
+                let subscript = found.map_or(0, |position| {
+                    position / count(&array.shape()[..axis]) % array.shape()[axis].value as usize + 1
+                });
+                results.push(Value {
+                    data: Data::Integer(Integer { value: subscript as i64, form: Form::UNKNOWN }, kind),
+                    trace,
+                });
+            }
+        }
+        Ok(if dimension.is_some() {
+            Operand::shaped(lines.shape, results, Type::Integer(kind))
+        } else {
+            Operand::vector(results, Type::Integer(kind))
+        })
+    }
+
+    /// Evaluates DOT_PRODUCT or MATMUL, adding the terms in the order of their subscripts.
+    fn multiply_matrices(&mut self, name: &str, left: &Operand, right: &Operand) -> Result<Operand> {
+        let (Some((inner, rows)), Some((other_inner, columns))) =
+            (left.shape().split_last(), right.shape().split_first())
+        else {
+            return self.fault("a scalar is used as an array");
+        };
+        self.require_conformance(&[*inner], &[*other_inner])?;
+        let is_conjugated = name == "dot_product" && matches!(left.type_(), Type::Complex(_));
+        let left =
+            &if is_conjugated { self.elemental_intrinsic("conjg", &[Some(left.clone())], None)? } else { left.clone() };
+        let type_ = self.promoted(&Data::Undefined(left.type_()), &Data::Undefined(right.type_()))?.0.type_();
+        if type_ == Type::Logical {
+            return self.not_modelled(format!("{} of logicals", name.to_uppercase()));
+        }
+        let (shape, length, span) = ([rows, columns].concat(), inner.value as usize, self.operation_span);
+        self.spend(count(&shape).saturating_mul(length + 1))?;
+        let mut elements = Vec::new();
+        for index in 0..count(&shape) {
+            let (row, column) = (index % count(rows), index / count(rows));
+            let mut sum = Value::from(self.convert(Data::integer(0), type_)?);
+            for step in 0..length {
+                let product = self.arithmetic(
+                    Multiply,
+                    &left.element(row + count(rows) * step),
+                    &right.element(step + length * column),
+                    span,
+                )?;
+                sum = self.arithmetic(Add, &sum, &product, span)?;
+            }
+            elements.push(sum);
+        }
+        Ok(Operand::shaped(shape, elements, type_))
+    }
+
+    fn reshape(
+        &mut self,
+        source: &Operand,
+        shape: &Operand,
+        pad: Option<&Operand>,
+        order: Option<&Operand>,
+    ) -> Result<Operand> {
+        let shape = shape
+            .elements()
+            .iter()
+            .map(|extent| self.as_integer(extent).map(|own| Integer { value: own.value.max(0), ..own }))
+            .collect::<Result<Vec<_>>>()?;
+        let order = match order {
+            Some(order) => order
+                .elements()
+                .iter()
+                .map(|axis| self.dimension_index(&Operand::Scalar(axis.clone()), shape.len()))
+                .collect::<Result<_>>()?,
+            None => Vec::from_iter(0..shape.len()),
+        };
+        self.spend(count(&shape))?;
+        if pad.is_none() {
+            let [needed, given] = [&shape[..], source.shape()]
+                .map(|shape| shape.iter().fold(Integer::constant(1), |size, &extent| self.forms.product(size, extent)));
+            self.require_order(needed, given, || {
+                format!("RESHAPE needs {} elements, but has {}", needed.value, given.value)
+            })?;
+        }
+        let mut elements = vec![Value::from(Data::Undefined(source.type_())); count(&shape)];
+        for index in 0..elements.len() {
+            let (mut rest, mut position) = (index, 0);
+            for &axis in &order {
+                position += rest % shape[axis].value as usize * count(&shape[..axis]);
+                rest /= shape[axis].value as usize;
+            }
+            let value = pad
+                .zip(index.checked_sub(source.elements().len()))
+                .map_or_else(|| source.element(index), |(pad, index)| pad.element(index));
+            elements.get_mut(position).into_iter().for_each(|element| *element = value.clone());
+        }
+        Ok(Operand::shaped(shape, elements, source.type_()))
+    }
+
+    /// Evaluates CSHIFT, or EOSHIFT if there is a `boundary`, which may itself be absent.
+    fn shift(
+        &mut self,
+        array: &Operand,
+        shift: &Operand,
+        boundary: Option<Option<&Operand>>,
+        dimension: usize,
+    ) -> Result<Operand> {
+        let default = match array.type_() {
+            Type::Logical => Data::Logical(false),
+            Type::Character(_) => Data::Text([].into()),
+            _ => Data::integer(0),
+        };
+        let mut elements = array.elements().to_vec();
+        for (index, line) in Lines::new(array, Some(dimension)).positions.iter().enumerate() {
+            let (distance, length) = (self.as_integer(&shift.element(index))?.value, line.len() as i64);
+            for (step, &position) in (0_i64..).zip(line) {
+                let from = step.saturating_add(distance);
+                elements[position] = match boundary.filter(|_| !(0..length).contains(&from)) {
+                    None => array.element(line[from.rem_euclid(length) as usize]),
+                    Some(Some(boundary)) => boundary.element(index),
+                    Some(None) => self.convert(default.clone(), array.type_())?.into(),
+                };
+            }
+        }
+        Ok(Operand::shaped(array.shape().to_vec(), elements, array.type_()))
+    }
+}
+
+/// Reinterprets the bits of a real as an integer of the same size, or the reverse.
+fn transfer(data: &Data, mold: Type) -> Option<Data> {
+    let integer = |bits: u64, kind| {
+        Data::Integer(Integer { value: wrap_to_kind(bits.into(), kind) as i64, form: Form::UNKNOWN }, kind)
+    };
+    Some(match (data, mold) {
+        (Data::Real(number, 4), Type::Integer(4)) => integer((number.float as f32).to_bits().into(), 4),
+        (Data::Real(number, 8), Type::Integer(8)) => integer(number.float.to_bits(), 8),
+        (Data::Integer(bits, 4), Type::Real(4)) => {
+            Data::Real(Number::from_float(f32::from_bits(bits.value as u32).into()), 4)
+        }
+        (Data::Integer(bits, 8), Type::Real(8)) => Data::Real(Number::from_float(f64::from_bits(bits.value as u64)), 8),
+        _ => return None,
+    })
+}

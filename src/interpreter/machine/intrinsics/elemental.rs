@@ -1,0 +1,329 @@
+//! The elemental intrinsic functions.
+
+use std::cmp::Ordering;
+
+use camfort_syntax::intrinsics::{
+    self, ArithmeticOperation, compare_strings, real_function, round_to_kind, whole_number, wrap_to_kind,
+};
+
+use crate::inputs::{Comparisons, Form};
+use crate::machine::memory::to_integer;
+use crate::machine::operators::function_value;
+use crate::machine::{Machine, Result};
+use crate::trace::Trace;
+use crate::value::{Data, Integer, Number, Operand, Type, Value};
+
+impl Machine<'_> {
+    /// Evaluates a function, given its generic name and the value of its KIND argument.
+    pub(in crate::machine) fn elemental_intrinsic(
+        &mut self,
+        name: &str,
+        arguments: &[Option<Operand>],
+        kind: Option<u8>,
+    ) -> Result<Operand> {
+        let operands = Vec::from_iter(arguments.iter().flatten());
+        if let ("merge", &[if_true, if_false, mask]) = (name, &operands[..]) {
+            return self.merge(if_true, if_false, mask);
+        }
+        self.elementwise(&operands, &mut |machine, values| {
+            if let "max" | "min" = name {
+                return values[1..]
+                    .iter()
+                    .try_fold(values[0].clone(), |best, value| machine.extremum(name == "max", &best, value));
+            }
+            let arguments: smallvec::SmallVec<[&Data; 3]> = values.iter().map(|value| &value.data).collect();
+            let data = match arguments[0] {
+                Data::Text(_) => text_function(name, &arguments, kind.unwrap_or(4)),
+                Data::Logical(value) => (name == "logical").then_some(Data::Logical(*value)),
+                _ => machine.numeric_function(name, &arguments, kind)?,
+            };
+            let Some(data) = data else {
+                return machine.not_modelled(format!("{} of these arguments", name.to_uppercase()));
+            };
+            let others = values[1..].iter().fold(Trace::NONE, |joined, value| machine.join(joined, value.trace));
+            Ok(machine.computed(data, [values[0].trace, others], machine.operation_span))
+        })
+    }
+
+    /// Evaluates MERGE, whose result does not depend on the value that is not chosen.
+    fn merge(&mut self, if_true: &Operand, if_false: &Operand, mask: &Operand) -> Result<Operand> {
+        let shaped = [mask, if_true, if_false].into_iter().find(|operand| !operand.shape().is_empty()).unwrap_or(mask);
+        [mask, if_true, if_false]
+            .iter()
+            .try_for_each(|operand| self.require_conformance(shaped.shape(), operand.shape()))?;
+        let choose = |index: usize| {
+            let Value { data, trace } = mask.element(index);
+            let chosen = match data {
+                Data::Logical(holds) => {
+                    self.record_decision(holds, trace);
+                    if holds { if_true } else { if_false }.element(index)
+                }
+                _ => Data::Undefined(if_true.type_()).into(),
+            };
+            Value { trace: self.join(chosen.trace, trace), ..chosen }
+        };
+        Ok(Operand::shaped(
+            shaped.shape().to_vec(),
+            (0..shaped.elements().len()).map(choose).collect(),
+            if_true.type_(),
+        ))
+    }
+
+    /// Returns the larger or the smaller of two values. The other does not count as contributing to the result.
+    pub(super) fn extremum(&mut self, is_maximum: bool, first: &Value, second: &Value) -> Result<Value> {
+        let (mut one, mut other) = self.promoted(&first.data, &second.data)?;
+        if !matches!(one, Data::Undefined(_)) && matches!(other, Data::Undefined(_)) {
+            return Ok(Value { data: other, trace: second.trace });
+        }
+        if let (Data::Integer(left, _), Data::Integer(right, _)) = (&mut one, &mut other) {
+            // MAX(1, n) is n for all but the smallest grids, whereas a limit is often the size of a tile.
+            if !is_maximum {
+                self.observe_tile_size(*left, *right);
+                self.observe_tile_size(*right, *left);
+                self.observe_tile_size(
+                    *left,
+                    Integer::constant(right.value.saturating_sub(left.value).saturating_abs()),
+                );
+            }
+            let is_lower_limit = is_maximum && (left.form == Form::CONSTANT || right.form == Form::CONSTANT);
+            if !is_lower_limit && left.form != right.form {
+                (left.form, right.form) = (left.form.approximate(), right.form.approximate());
+            }
+            let takes_second = if is_maximum { right.value > left.value } else { right.value < left.value };
+            return Ok(Value {
+                data: if takes_second { other } else { one },
+                trace: self.join(first.trace, second.trace),
+            });
+        }
+        let order = if matches!(one, Data::Undefined(_)) { Some(Ordering::Equal) } else { self.order(first, second)? };
+        Ok(match order {
+            None if self.invents_inputs() => Data::Undefined(one.type_()).into(),
+            None if !one.is_usable() => Value { data: other, trace: second.trace },
+            Some(order) if order == if is_maximum { Ordering::Less } else { Ordering::Greater } => {
+                Value { data: other, trace: second.trace }
+            }
+            _ => Value { data: one, trace: first.trace },
+        })
+    }
+
+    /// Returns whether ABS and SIGN take a real to be negative.
+    fn is_negative(&mut self, number: Number) -> bool {
+        match self.inputs.scenario.comparisons {
+            Comparisons::ForcedByDifference => self.real_order(number, Number::from_float(0.0)) == Some(Ordering::Less),
+            // A zero has the sign with which it was computed, which the comparison of results ignores.
+            Comparisons::True | Comparisons::ForcedByOrder if self.invents_inputs() => number.float < 0.0,
+            Comparisons::True | Comparisons::ForcedByOrder => number.float.is_sign_negative(),
+        }
+    }
+
+    fn magnitude(&mut self, number: Number) -> Number {
+        if self.is_negative(number) { number.negated() } else { number }
+    }
+
+    fn numeric_function(&mut self, name: &str, arguments: &[&Data], kind: Option<u8>) -> Result<Option<Data>> {
+        let first = arguments[0].clone();
+        let own_kind = if let Type::Complex(kind) = first.type_() { kind } else { 4 };
+        let target = match name {
+            "real" => Type::Real(kind.unwrap_or(own_kind)),
+            "dble" => Type::Real(8),
+            "int" => Type::Integer(kind.unwrap_or(4)),
+            "cmplx" if arguments.len() == 1 => Type::Complex(kind.unwrap_or(4)),
+            "cmplx" | "complex" | "dprod" => {
+                let widest = if name == "dprod"
+                    || name == "complex" && arguments.iter().any(|part| part.type_() == Type::Real(8))
+                {
+                    8
+                } else {
+                    4
+                };
+                let kind = kind.unwrap_or(widest);
+                let (Data::Real(x, _), Data::Real(y, _)) =
+                    (self.convert(first, Type::Real(kind))?, self.convert(arguments[1].clone(), Type::Real(kind))?)
+                else {
+                    return Ok(None);
+                };
+                return Ok(Some(if name == "dprod" {
+                    Data::Real(x.apply(ArithmeticOperation::Multiply, y, 8), 8)
+                } else {
+                    Data::Complex([x, y], kind)
+                }));
+            }
+            _ => {
+                return Ok(match first {
+                    Data::Integer(_, own_kind) => self.integer_function(name, arguments, own_kind),
+                    Data::Real(_, own_kind) => self.real_intrinsic(name, arguments, own_kind, kind),
+                    Data::Complex(parts, own_kind) => self.complex_function(name, parts, own_kind),
+                    _ => None,
+                });
+            }
+        };
+        if matches!(target, Type::Real(1 | 2) | Type::Complex(1 | 2)) {
+            Ok(None)
+        } else {
+            self.convert(first, target).map(Some)
+        }
+    }
+
+    fn integer_function(&mut self, name: &str, arguments: &[&Data], kind: u8) -> Option<Data> {
+        let integers =
+            arguments.iter().map(|data| if let Data::Integer(integer, _) = data { Some(*integer) } else { None });
+        let integers: Vec<Integer> = integers.collect::<Option<_>>()?;
+        let values = Vec::from_iter(integers.iter().map(|integer| integer.value));
+        let width = 8 * i64::from(kind);
+        let bits = values[0] as u64 & (u64::MAX >> (64 - width));
+        let shift = |by: i64| match by {
+            _ if by.abs() >= width => 0,
+            0.. => (bits << by) as i64,
+            _ => (bits >> -by) as i64,
+        };
+        let value = match (name, &values[..]) {
+            ("char" | "achar", &[code]) => return Some(Data::Text([code as u8].into())),
+            ("btest", &[_, position @ 0..64]) => return Some(Data::Logical(bits >> position & 1 == 1)),
+            ("popcnt", _) => return Some(Data::integer(bits.count_ones().into())),
+            ("leadz", _) => return Some(Data::integer(i64::from(bits.leading_zeros()) - (64 - width))),
+            ("trailz", _) => return Some(Data::integer(i64::from(bits.trailing_zeros()).min(width))),
+            ("not", &[value]) => Some(!value),
+            ("ishft" | "shiftl" | "lshift", &[_, by @ -64..=64]) => Some(shift(by)),
+            ("shiftr", &[_, by @ 0..=64]) => Some(shift(-by)),
+            ("shifta" | "rshift", &[value, by @ 0..=64]) => Some(value >> by.min(63)),
+            ("ibset", &[value, position @ 0..64]) => Some(value | 1 << position),
+            ("ibclr", &[value, position @ 0..64]) => Some(value & !(1 << position)),
+            ("ibits", &[_, position @ 0..64, length @ 0..64]) => Some((bits >> position & ((1 << length) - 1)) as i64),
+            ("abs" | "mod" | "modulo" | "sign" | "dim" | "iand" | "ior" | "ieor", _) => {
+                intrinsics::function(name)?.evaluation?.evaluate_scalars(&values)
+            }
+            _ => return None,
+        };
+        if let ("mod" | "modulo", &[index, size]) = (name, &integers[..]) {
+            self.observe_tile_size(index, size);
+        }
+        let form = match integers[0].form {
+            form if name == "abs" && values[0] >= 0 => form.approximate(),
+            _ if integers.iter().all(|integer| integer.form == Form::CONSTANT) => Form::CONSTANT,
+            _ => Form::UNKNOWN,
+        };
+        Some(value.map_or(Data::Undefined(Type::Integer(kind)), |value| {
+            Data::Integer(Integer { value: wrap_to_kind(value.into(), kind) as i64, form }, kind)
+        }))
+    }
+
+    fn real_intrinsic(&mut self, name: &str, arguments: &[&Data], kind: u8, result_kind: Option<u8>) -> Option<Data> {
+        use ArithmeticOperation::{Multiply, Subtract};
+        if let ("scale", &[&Data::Real(x, _), Data::Integer(power, _)]) = (name, arguments) {
+            return Some(Data::Real(
+                x.apply(Multiply, Number::from_float(2_f64.powi(i32::try_from(power.value).ok()?)), kind),
+                kind,
+            ));
+        }
+        let numbers = arguments.iter().map(|data| if let Data::Real(number, _) = data { Some(*number) } else { None });
+        let numbers: smallvec::SmallVec<[Number; 2]> = numbers.collect::<Option<_>>()?;
+        let number = match (name, &numbers[..]) {
+            ("nint" | "floor" | "ceiling", &[x]) => return Some(to_integer(name, x.float, result_kind.unwrap_or(4))),
+            ("aint" | "anint", &[x]) => {
+                let kind = result_kind.unwrap_or(kind);
+                return Some(Data::Real(Number::from_float(round_to_kind(whole_number(name, x.float)?, kind)), kind));
+            }
+            ("isnan", &[x]) => return Some(Data::Logical(x.float.is_nan())),
+            ("abs", &[x]) => self.magnitude(x),
+            ("sign", &[x, sign]) => {
+                let magnitude = self.magnitude(x);
+                if self.is_negative(sign) { magnitude.negated() } else { magnitude }
+            }
+            ("dim", &[x, y]) if self.real_order(x, y) == Some(Ordering::Greater) => x.apply(Subtract, y, kind),
+            ("dim", _) => Number::from_float(0.0),
+            ("mod" | "modulo", &[x, y]) => {
+                let remainder = x.float % y.float;
+                let is_adjusted = name == "modulo" && remainder != 0.0 && (remainder < 0.0) != (y.float < 0.0);
+                let float = match remainder {
+                    _ if is_adjusted => round_to_kind(remainder + y.float, kind),
+                    0.0 if name == "modulo" => 0_f64.copysign(y.float),
+                    _ => remainder,
+                };
+                Number {
+                    float,
+                    exact: x.exact - Number::from_float(((x.float - float) / y.float).round()).exact * y.exact,
+                }
+            }
+            _ => self.mathematical_function(name, &numbers, kind)?,
+        };
+        Some(Data::Real(number, kind))
+    }
+
+    /// Evaluates a function such as SQRT. An invented argument outside its domain is mirrored into it, because NaN would
+    /// hide every difference in the values that are computed from it.
+    pub(super) fn mathematical_function(&mut self, name: &str, arguments: &[Number], kind: u8) -> Option<Number> {
+        let floats: smallvec::SmallVec<[f64; 2]> = arguments.iter().map(|argument| argument.float).collect();
+        let mut float = real_function(name, &floats, kind)?;
+        if let (&[x], true) = (&floats[..], float.is_nan() && self.invents_inputs()) {
+            let mirrored = [-x, 1.0 / x, -1.0 / x]
+                .into_iter()
+                .filter_map(|x| real_function(name, &[x], kind))
+                .find(|value| !value.is_nan());
+            self.execution.is_forced |= mirrored.is_some();
+            float = mirrored.unwrap_or(float);
+        }
+        Some(Number { float, exact: function_value(name, arguments) })
+    }
+
+    fn complex_function(&mut self, name: &str, [x, y]: [Number; 2], kind: u8) -> Option<Data> {
+        Some(match name {
+            "aimag" => Data::Real(y, kind),
+            "conjg" => Data::Complex([x, y.negated()], kind),
+            "abs" => Data::Real(self.mathematical_function("hypot", &[x, y], kind)?, kind),
+            "log" => {
+                let modulus = self.mathematical_function("hypot", &[x, y], kind)?;
+                Data::Complex(
+                    [
+                        self.mathematical_function("log", &[modulus], kind)?,
+                        self.mathematical_function("atan2", &[y, x], kind)?,
+                    ],
+                    kind,
+                )
+            }
+            "exp" => {
+                let modulus = self.mathematical_function("exp", &[x], kind)?;
+                let mut part = |function: &str| {
+                    Some(modulus.apply(
+                        ArithmeticOperation::Multiply,
+                        self.mathematical_function(function, &[y], kind)?,
+                        kind,
+                    ))
+                };
+                Data::Complex([part("cos")?, part("sin")?], kind)
+            }
+            _ => return None,
+        })
+    }
+}
+
+fn text_function(name: &str, arguments: &[&Data], kind: u8) -> Option<Data> {
+    let integer = |value: usize| Data::Integer(Integer { value: value as i64, form: Form::UNKNOWN }, kind);
+    let length = |text: &[u8]| text.iter().rposition(|&byte| byte != b' ').map_or(0, |last| last + 1);
+    Some(match (name, arguments) {
+        ("len_trim", [Data::Text(text)]) => integer(length(text)),
+        ("ichar" | "iachar", [Data::Text(text)]) => integer((*text.first()?).into()),
+        ("adjustl" | "adjustr", [Data::Text(text)]) => {
+            let mut adjusted = text.to_vec();
+            adjusted.rotate_left(if name == "adjustl" {
+                text.iter().take_while(|&&byte| byte == b' ').count()
+            } else {
+                length(text)
+            });
+            Data::Text(adjusted.into())
+        }
+        ("lge", [Data::Text(left), Data::Text(right)]) => Data::Logical(compare_strings(left, right).is_ge()),
+        ("lgt", [Data::Text(left), Data::Text(right)]) => Data::Logical(compare_strings(left, right).is_gt()),
+        ("lle", [Data::Text(left), Data::Text(right)]) => Data::Logical(compare_strings(left, right).is_le()),
+        ("llt", [Data::Text(left), Data::Text(right)]) => Data::Logical(compare_strings(left, right).is_lt()),
+        ("index" | "scan" | "verify", [Data::Text(text), Data::Text(pattern), back @ ..]) => {
+            let matches = |&start: &usize| match name {
+                "index" => text[start..].starts_with(pattern),
+                _ => text.get(start).is_some_and(|byte| pattern.contains(byte) == (name == "scan")),
+            };
+            let mut starts = (0..=text.len()).filter(matches);
+            let found = if matches!(back, [Data::Logical(true)]) { starts.next_back() } else { starts.next() };
+            integer(found.map_or(0, |start| start + 1))
+        }
+        _ => return None,
+    })
+}

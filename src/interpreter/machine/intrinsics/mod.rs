@@ -1,0 +1,224 @@
+//! The intrinsic procedures. This file binds their arguments, and has the inquiry functions and the subroutines.
+
+mod arrays;
+mod elemental;
+
+use camfort_source::Span;
+use camfort_syntax::intrinsics::{self, IntrinsicClass, largest_integer};
+
+use super::calls::{Actual, Callee};
+use super::memory::{Slot, Status, Storage};
+use super::references::Referent;
+use super::{Machine, Result};
+use crate::trace::Trace;
+use crate::value::{Data, Integer, Number, Operand, Type, Value};
+
+impl<'p> Machine<'p> {
+    /// Calls an intrinsic procedure by its generic or specific name. `span` is that of the arguments.
+    pub(super) fn call_intrinsic(
+        &mut self,
+        name: &str,
+        actuals: Vec<Actual<'p>>,
+        is_function: bool,
+        span: Span,
+    ) -> Result<Option<Referent<'p>>> {
+        let row = if is_function { intrinsics::function(name) } else { None };
+        let Some(row) = row
+            .filter(|row| row.class != IntrinsicClass::Impure && !matches!(row.name, "command_argument_count" | "loc"))
+        else {
+            return self.call_impure_intrinsic(name, actuals, is_function);
+        };
+        let mut arguments = vec![None; row.arguments.len().max(actuals.len())];
+        for (index, actual) in actuals.into_iter().enumerate() {
+            let mut position = actual.keyword.and_then(|keyword| row.position(keyword)).unwrap_or(index);
+            // In `sum(a, mask)`, the mask stands in the place of DIM.
+            let is_mask = matches!(self.describe(&actual.referent), Some((Type::Logical, _)));
+            if is_mask && row.position("dim") == Some(position) {
+                position = row.position("mask").unwrap_or(position);
+            }
+            arguments[position] =
+                Some(actual.referent).filter(|referent| row.name == "present" || self.is_present(referent));
+        }
+        if row.arguments.iter().zip(&arguments).any(|(dummy, argument)| !dummy.is_optional && argument.is_none()) {
+            return self.fault(format!("an argument of {} is missing", name.to_uppercase()));
+        }
+        let kind = match row.position("kind").and_then(|position| arguments[position].take()) {
+            Some(kind) => {
+                let kind = self.value_of(kind)?.element(0);
+                let kind = self.as_integer(&kind)?.value;
+                Some(if matches!(kind, 1 | 2 | 4 | 8) {
+                    kind as u8
+                } else {
+                    return self.not_modelled(format!("the kind {kind}"));
+                })
+            }
+            None => (name == "dcmplx").then_some(8),
+        };
+        if row.name == "null" {
+            return self
+                .add_slot(Slot::empty(Type::Unknown, 0, Storage::Pointer))
+                .map(|slot| Some(Referent::Whole(slot)));
+        }
+        let value = if row.is_inquiry() {
+            self.inquire(row.name, &arguments, kind.unwrap_or(4))?
+        } else {
+            let values =
+                arguments.into_iter().map(|argument| argument.map(|argument| self.value_of(argument)).transpose());
+            let values = values.collect::<Result<Vec<_>>>()?;
+            self.operation_span = span;
+            match row.class {
+                IntrinsicClass::Elemental => self.elemental_intrinsic(row.name, &values, kind)?,
+                _ => self.transform(row, &values, kind.unwrap_or(4))?,
+            }
+        };
+        Ok(Some(Referent::Value(value)))
+    }
+
+    fn call_impure_intrinsic(
+        &mut self,
+        name: &str,
+        actuals: Vec<Actual<'p>>,
+        is_function: bool,
+    ) -> Result<Option<Referent<'p>>> {
+        match (name, &actuals[..]) {
+            ("move_alloc", [first, second]) => {
+                let (from, to) = if first.keyword == Some("to") { (second, first) } else { (first, second) };
+                let (&Referent::Whole(from), &Referent::Whole(to)) = (&from.referent, &to.referent) else {
+                    return self.not_modelled("this MOVE_ALLOC");
+                };
+                let Slot { view, allocation, .. } = self.memory.slots[from].clone();
+                self.associate(to, view.filter(|_| allocation.holds), allocation.trace);
+                self.associate(from, None, Trace::NONE);
+                Ok(None)
+            }
+            ("abort" | "exit", _) => self.stop(name == "abort" || !actuals.is_empty(), None).map(|()| None),
+            ("mvbits" | "c_f_pointer" | "c_f_procpointer" | "move_alloc", _) => self.not_modelled(name.to_uppercase()),
+            _ => {
+                let is_real = intrinsics::procedure(name).is_some_and(|row| row.result == intrinsics::ResultType::Real);
+                let result_type = if is_real {
+                    Type::Real(4)
+                } else if name.starts_with("c_") {
+                    Type::Unknown
+                } else {
+                    Type::Integer(4)
+                };
+                self.invoke(
+                    &Callee { takes_sequences: false, result_type, ..Callee::unknown(name) },
+                    actuals,
+                    is_function,
+                )
+            }
+        }
+    }
+
+    fn query(&mut self, status: Status) -> Operand {
+        status.input.into_iter().for_each(|input| self.inputs.observe_query(input));
+        Operand::Scalar(Value { data: Data::Logical(status.holds), trace: status.trace })
+    }
+
+    fn inquire(&mut self, name: &str, arguments: &[Option<Referent<'p>>], kind: u8) -> Result<Operand> {
+        let [Some(subject), rest @ ..] = arguments else { return self.not_modelled(name.to_uppercase()) };
+        let (second, slot) = (
+            rest.first().cloned().flatten(),
+            if let Referent::Whole(id) = subject { Some(self.memory.slots[*id].clone()) } else { None },
+        );
+        match (name, slot, second) {
+            ("present", Some(slot), _) => Ok(self.query(slot.presence)),
+            ("allocated" | "associated", Some(slot), None) => Ok(self.query(slot.allocation)),
+            ("associated", Some(slot), Some(target))
+                if slot.procedure.is_none() && self.describe(&target).is_some() =>
+            {
+                let is_null = matches!(target, Referent::Whole(target) if !self.memory.slots[target].allocation.holds);
+                let mut status = Status { holds: false, ..slot.allocation };
+                if let Some(own) = slot.view.filter(|_| slot.allocation.holds && !is_null) {
+                    let other = self.view_of(&target)?;
+                    self.spend(own.length())?;
+                    status.holds = own.length() == other.length()
+                        && own.length() > 0
+                        && (0..own.length()).all(|index| own.address(index) == other.address(index));
+                }
+                Ok(self.query(status))
+            }
+            ("size" | "shape" | "lbound" | "ubound", _, dimension) => {
+                self.inquire_bounds(name, subject, dimension, kind)
+            }
+            ("is_contiguous", ..) => Ok(Data::Logical(self.view_of(subject)?.is_contiguous()).into()),
+            _ => {
+                let answer = self.describe(subject).and_then(|(type_, rank)| inquire_type(name, type_, rank, kind));
+                answer.map_or_else(
+                    || self.not_modelled(format!("{} of this argument", name.to_uppercase())),
+                    |data| Ok(data.into()),
+                )
+            }
+        }
+    }
+
+    fn inquire_bounds(
+        &mut self,
+        name: &str,
+        array: &Referent<'p>,
+        dimension: Option<Referent<'p>>,
+        kind: u8,
+    ) -> Result<Operand> {
+        let view = self.view_of(array)?;
+        let integer = |integer: Integer| Value::from(Data::Integer(integer, kind));
+        let answers = match name {
+            "size" if dimension.is_none() => return Ok(Operand::Scalar(integer(self.size(&view)))),
+            "size" | "shape" => self.shape(&view),
+            _ => {
+                let bound = |own: &super::memory::Dimension| match (name, own.length()) {
+                    (_, 0) => Integer::constant((name == "lbound").into()),
+                    ("lbound", _) => own.lower,
+                    _ => own.upper,
+                };
+                view.dimensions.iter().map(bound).collect()
+            }
+        };
+        let Some(dimension) = dimension else {
+            return Ok(Operand::vector(answers.into_iter().map(integer).collect(), Type::Integer(kind)));
+        };
+        let dimension = self.value_of(dimension)?;
+        Ok(Operand::Scalar(integer(answers[self.dimension_index(&dimension, answers.len())?])))
+    }
+
+    /// Converts a DIM argument to an index from 0.
+    fn dimension_index(&mut self, dimension: &Operand, rank: usize) -> Result<usize> {
+        let dimension = self.as_integer(&dimension.element(0))?;
+        let message = || format!("DIM is {} for an array of rank {rank}", dimension.value);
+        let is_valid = self.require_order(Integer::constant(1), dimension, message)?
+            && self.require_order(dimension, Integer::constant(rank as i64), message)?;
+        if is_valid { Ok(dimension.value as usize - 1) } else { self.fault(message()) }
+    }
+}
+
+/// Evaluates an inquiry function that depends only on a type and a rank.
+fn inquire_type(name: &str, type_: Type, rank: usize, result_kind: u8) -> Option<Data> {
+    let by_precision = |kind: u8, single: i64, double: i64| Data::integer(if kind == 4 { single } else { double });
+    let real = |kind: u8, single: f32, double: f64| {
+        Data::Real(Number::from_float(if kind == 4 { single.into() } else { double }), kind)
+    };
+    Some(match (name, type_) {
+        ("rank", _) => Data::integer(rank as i64),
+        ("len", Type::Character(length)) if length != super::memory::UNKNOWN_LENGTH => {
+            Data::Integer(Integer::constant(length.into()), result_kind)
+        }
+        ("new_line", _) => Data::Text(b"\n"[..].into()),
+        ("kind", Type::Integer(kind) | Type::Real(kind) | Type::Complex(kind)) => Data::integer(kind.into()),
+        ("kind", Type::Character(_)) => Data::integer(1),
+        ("storage_size", Type::Integer(kind) | Type::Real(kind)) => Data::integer(8 * i64::from(kind)),
+        ("bit_size", Type::Integer(kind)) => Data::Integer(Integer::constant(8 * i64::from(kind)), kind),
+        ("digits", Type::Integer(kind)) => Data::integer(8 * i64::from(kind) - 1),
+        ("huge", Type::Integer(kind)) => Data::Integer(Integer::constant(largest_integer(kind) as i64), kind),
+        ("range", Type::Integer(kind)) => Data::integer(largest_integer(kind).ilog10().into()),
+        ("radix", _) => Data::integer(2),
+        ("huge", Type::Real(kind)) => real(kind, f32::MAX, f64::MAX),
+        ("tiny", Type::Real(kind)) => real(kind, f32::MIN_POSITIVE, f64::MIN_POSITIVE),
+        ("epsilon", Type::Real(kind)) => real(kind, f32::EPSILON, f64::EPSILON),
+        ("digits", Type::Real(kind)) => by_precision(kind, 24, 53),
+        ("maxexponent", Type::Real(kind)) => by_precision(kind, 128, 1024),
+        ("minexponent", Type::Real(kind)) => by_precision(kind, -125, -1021),
+        ("precision", Type::Real(kind) | Type::Complex(kind)) => by_precision(kind, 6, 15),
+        ("range", Type::Real(kind) | Type::Complex(kind)) => by_precision(kind, 37, 307),
+        _ => return None,
+    })
+}

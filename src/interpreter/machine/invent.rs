@@ -1,0 +1,544 @@
+//! Invents the arguments and the module, COMMON and saved variables of a procedure.
+
+use std::rc::Rc;
+
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
+use camfort_syntax::*;
+
+use super::calls::Callee;
+use super::memory::{Region, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
+use super::observe::Root;
+use super::variables::DeclaredBounds;
+use super::{Arguments, Frame, Layout, Machine, Result};
+use crate::exact::{Exact, hash_text, mix};
+use crate::execution::{Element, HaltKind, Input};
+use crate::inputs::{Assumption, InputId, InputKind};
+use crate::program::{Declaration, Entity, Located, ProgramUnit, global_variable_count};
+use crate::trace::{Step, Trace};
+use crate::value::{Data, Fingerprint, Integer, Number, Operand, Type, Value};
+
+/// The length of an invented string whose declaration gives none.
+const STRING_LENGTH: u32 = 16;
+
+/// The name of a variable or a component, with the hashes from which its values are invented.
+#[derive(Clone, Debug)]
+pub(super) struct Source {
+    pub(super) name: Rc<str>,
+    /// The hash of the name without any subscripts.
+    pub(super) variable: u64,
+    /// The hash of the name with the subscripts of the objects that contain it.
+    pub(super) key: u64,
+    pub(super) unshared: Option<u64>,
+    pub(super) layout: Option<Rc<Layout>>,
+    /// The hash and origin of the call that produced the values, if they are not inputs.
+    pub(super) salt: Option<(Fingerprint, Trace)>,
+    /// Whether the variable has INTENT(OUT), so that its values on entry mean nothing.
+    pub(super) is_undefined: bool,
+}
+
+impl Source {
+    pub(super) fn new(name: &str, key: u64) -> Source {
+        Source { name: name.into(), variable: key, key, unshared: None, layout: None, salt: None, is_undefined: false }
+    }
+
+    pub(super) fn component(&self, name: &str, is_shared: bool, layout: Option<Rc<Layout>>) -> Source {
+        let hash = hash_text(name);
+        let variable = mix(self.variable, hash);
+        let unshared = if is_shared { self.unshared } else { Some(variable) };
+        Source {
+            name: format!("{}%{name}", self.name).into(),
+            variable,
+            key: mix(self.key, hash),
+            unshared,
+            layout,
+            ..*self
+        }
+    }
+
+    /// Returns the name of a property of the variable, such as `size(a,1)`.
+    pub(super) fn property(&self, function: &str, dimension: Option<usize>) -> Source {
+        let hash = mix(hash_text(function), dimension.map_or(0, |dimension| self.shared_position(dimension) as u64));
+        let dimension = dimension.map_or_else(String::new, |dimension| format!(",{}", dimension + 1));
+        let name = format!("{function}({}{dimension})", self.name).into();
+        Source { name, variable: mix(self.variable, hash), key: mix(self.key, hash), layout: None, salt: None, ..*self }
+    }
+
+    /// Returns the position of a dimension in the order that both versions share.
+    fn shared_position(&self, dimension: usize) -> usize {
+        let position =
+            self.layout.as_ref().and_then(|layout| layout.dimensions.iter().position(|own| own.0 == dimension));
+        position.unwrap_or(dimension)
+    }
+
+    pub(super) fn is_shifted(&self, dimension: usize) -> bool {
+        self.layout.as_ref().is_some_and(|layout| layout.dimensions.contains(&(dimension, true)))
+    }
+
+    /// Names the element with this index in array element order.
+    pub(super) fn element(&self, view: &View, index: usize) -> Element {
+        let subscripts = view.subscripts(index);
+        let mut key = self.key;
+        for position in 0..subscripts.len() {
+            let shared = self.layout.as_ref().and_then(|layout| layout.dimensions.get(position).copied());
+            let (dimension, is_shifted) = shared.filter(|own| own.0 < subscripts.len()).unwrap_or((position, false));
+            let origin = if is_shifted { view.dimensions[dimension].lower.value - 1 } else { 0 };
+            key = mix(key, (subscripts[dimension] - origin) as u64);
+        }
+        Element { key, variable: Rc::clone(&self.name), subscripts, unshared: self.unshared }
+    }
+
+    pub(super) fn scalar(&self) -> Element {
+        self.element(&View::contiguous(0, Type::Unknown, &[]), 0)
+    }
+
+    /// Returns the name of the object in one element of an array.
+    pub(super) fn object(&self, element: &Element) -> Source {
+        Source { name: element.to_string().into(), key: element.key, layout: None, ..*self }
+    }
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn run_with_invented_arguments(&mut self, procedure: ProgramUnit<'p>, call: u64) -> Result<()> {
+        self.nested(|machine| {
+            machine.enter(Frame {
+                unit: Some(procedure.id),
+                arguments: Arguments::Invented,
+                ..Frame::without_unit(procedure.file)
+            });
+            machine.check_assumptions()?;
+            machine.create_automatic_variables(procedure.scope());
+            machine.run_statements(procedure)?;
+            if let Some(result) = procedure.result() {
+                let slot = machine.slot_of(result.id)?;
+                machine.roots.push(Root {
+                    source: Source::new(result.name(), hash_text("result")),
+                    slot,
+                    storage: None,
+                    is_argument: true,
+                });
+            }
+            machine.observe_roots(call)
+        })
+    }
+
+    pub(super) fn invent_argument(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
+        let symbol = entity.symbol();
+        // Arguments correspond by position, so that they can be renamed.
+        let position = self.entry.dummies().iter().position(|dummy| dummy.is_some_and(|dummy| dummy.id == entity.id));
+        let mut source = Source::new(
+            entity.name(),
+            mix(hash_text("argument"), position.map_or(hash_text(entity.name()), |position| position as u64)),
+        );
+        source.is_undefined = symbol.intent == Some(Intent::Out);
+        source.layout = self.layout_of(entity);
+        let has_assumed_shape = |shape: &ArraySpec| matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_)));
+        if let Some(shape) =
+            declaration.shape.filter(|shape| has_assumed_shape(shape) && !symbol.is_allocatable && !symbol.is_pointer)
+        {
+            // The caller's elements are the same whichever lower bounds the procedure gives them.
+            let order = |position: usize| {
+                source.layout.as_ref().and_then(|layout| layout.dimensions.get(position)).map_or(position, |own| own.0)
+            };
+            source.layout = Some(Rc::new(Layout {
+                dimensions: (0..shape.dimensions.len()).map(|position| (order(position), true)).collect(),
+            }));
+        }
+        let mut slot = self.entity_slot(entity, declaration)?;
+        slot = if matches!(symbol.kind, SymbolKind::Variable) {
+            let mut bounds = self.declared_bounds(declaration)?;
+            if let Some(last) = bounds.len().checked_sub(1).filter(|&last| symbol.is_placeholder_bound(last)) {
+                bounds[last].1 = None;
+            }
+            self.invent_with_bounds(slot, bounds, source.clone())?
+        } else {
+            self.procedure_pointer(Some(&source))
+        };
+        if symbol.is_optional {
+            slot.presence = self.invent_status(&source.property("present", None));
+        }
+        let slot = self.add_slot(slot)?;
+        if !symbol.is_value {
+            self.roots.push(Root { source, slot, storage: None, is_argument: true });
+        }
+        Ok(slot)
+    }
+
+    fn layout_of(&self, entity: Entity<'p>) -> Option<Rc<Layout>> {
+        self.environment?.layout(&entity.qualified_name()).map(Rc::new)
+    }
+
+    /// Invents a module variable or a saved variable.
+    pub(super) fn invent_static(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
+        let (is_shared, is_local) =
+            (self.environment.is_some_and(|other| other.shares_variable(entity)), !entity.symbol().use_associated);
+        let is_constant = declaration.is_initialised()
+            && match entity.owner() {
+                Some(owner) if is_local => !self.program.effects(owner).changed_locals.contains(&entity.id),
+                _ => !is_shared && self.program.is_never_assigned(entity),
+            };
+        // A saved variable of only one version starts as the program starts it, and a second call then tests it.
+        if is_constant || is_local && !is_shared {
+            self.execution.has_own_state |= !is_constant;
+            let slot = self.entity_slot(entity, declaration)?;
+            let slot = self.with_initial_value(slot, declaration)?;
+            return self.add_slot(slot);
+        }
+        // A variable that moved to another module is recognised by its own name.
+        let key = hash_text(if is_shared { entity.qualified_name() } else { entity.name().to_owned() });
+        let source = Source { unshared: (!is_shared).then_some(key), ..Source::new(entity.name(), key) };
+        let slot = self.invent_root(entity, declaration, source)?;
+        if is_local
+            && self.inputs.scenario.is_first_call
+            && let Some((region, _)) = self.memory.slots[slot].input
+        {
+            self.memory.regions[region].is_initialised = true;
+            let view = Rc::clone(&self.memory.regions[region].view);
+            self.initial_value(declaration)?.map_or(Ok(()), |initial| self.initialise_all(&view, &initial))?;
+        }
+        Ok(slot)
+    }
+
+    pub(super) fn invent_common_member(
+        &mut self,
+        entity: Entity<'p>,
+        declaration: &Declaration<'p>,
+        offset: i64,
+    ) -> Result<SlotId> {
+        // A block in a header changes for all its users at once. One in a procedure must keep matching the others.
+        let is_in_header = declaration
+            .common
+            .is_some_and(|(id, _)| !self.file.tree.source.texts.is_in_root(self.file.tree.statements[id].span));
+        let key =
+            if is_in_header { hash_text(entity.qualified_name()) } else { mix(entity.storage_key(), offset as u64) };
+        self.invent_root(entity, declaration, Source::new(entity.name(), key))
+    }
+
+    fn invent_root(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>, mut source: Source) -> Result<SlotId> {
+        let storage = entity.storage_key();
+        source.layout = self.layout_of(entity);
+        source.salt = self.salts.get(&storage).copied();
+        let mut slot = self.entity_slot(entity, declaration)?;
+        if matches!(entity.symbol().kind, SymbolKind::Variable) {
+            let allocation = (slot.storage != Storage::Fixed).then(|| self.program.allocation(entity)).flatten();
+            slot = self.invent_variable(slot, declaration, allocation, source.clone())?;
+            if slot.rank == 0 && source.salt.is_none() && matches!(slot.declared_type, Type::Integer(_) | Type::Real(_))
+            {
+                self.apply_only_definition(entity, &slot, &source)?;
+            }
+        } else {
+            slot = self.procedure_pointer(Some(&source));
+        }
+        let slot = self.add_slot(slot)?;
+        self.roots.push(Root { source, slot, storage: Some(storage), is_argument: false });
+        Ok(slot)
+    }
+
+    /// Invents a name without a declaration: a constant of a library, or else a value that can only be passed on.
+    pub(super) fn invent_undeclared(&mut self, entity: Entity<'p>) -> Result<Slot<'p>> {
+        if !self.invents_inputs() {
+            return self.not_modelled(format!("'{}', whose declaration is missing,", entity.name()));
+        }
+        let slot = Slot::empty(undeclared_type(entity.name()), 0, Storage::Fixed);
+        self.invent_with_bounds(slot, Vec::new(), Source::new(entity.name(), hash_text(entity.name())))
+    }
+
+    /// Returns a procedure pointer, which has an unknown target if it is an input.
+    pub(super) fn procedure_pointer(&mut self, source: Option<&Source>) -> Slot<'p> {
+        let mut slot = Slot::empty(Type::Unknown, 0, Storage::Pointer);
+        if let Some(source) = source {
+            slot.allocation = self.invent_status(&source.property("associated", None));
+            slot.procedure = Some(Box::new(Callee::unknown(&source.name)));
+        }
+        slot
+    }
+
+    /// Invents a variable. `allocation` has the bounds with which the program allocates it.
+    pub(super) fn invent_variable(
+        &mut self,
+        slot: Slot<'p>,
+        declaration: &Declaration<'p>,
+        allocation: Option<Located<'p, ArgumentList>>,
+        source: Source,
+    ) -> Result<Slot<'p>> {
+        let mut bounds = self.declared_bounds(declaration)?;
+        if let Some((file, statement, list)) = allocation.filter(|(_, _, list)| list.items.len() == bounds.len()) {
+            for (item, bounds) in list.items.iter().zip(&mut bounds) {
+                let (lower, upper) = match &item.value {
+                    ArgumentValue::Section(range) => (range.lower.as_deref(), range.upper.as_deref()),
+                    _ => (None, item.expression()),
+                };
+                // A bound that needs the allocating procedure's own variables is invented.
+                let mut evaluate = |bound: Option<&'p Expression>| {
+                    let bound = bound.filter(|bound| global_variable_count(file, statement, bound).is_some())?;
+                    self.as_definition(&source, |machine| machine.at(file, statement, |machine| machine.integer(bound)))
+                };
+                *bounds = (if lower.is_some() { evaluate(lower) } else { Some(Integer::constant(1)) }, evaluate(upper));
+                if let (Some(lower), Some(upper)) = *bounds {
+                    self.observe_range(lower, upper, false);
+                }
+            }
+        }
+        self.invent_with_bounds(slot, bounds, source)
+    }
+
+    pub(super) fn invent_with_bounds(
+        &mut self,
+        mut slot: Slot<'p>,
+        declared: Vec<DeclaredBounds>,
+        source: Source,
+    ) -> Result<Slot<'p>> {
+        let mut bounds = Vec::new();
+        for (dimension, (lower, upper)) in declared.into_iter().enumerate() {
+            let lower = match lower {
+                None if slot.storage != Storage::Fixed => {
+                    self.invent_integer(&source.property("lbound", Some(dimension)), InputKind::LowerBound)
+                }
+                _ => lower.unwrap_or(Integer::constant(1)),
+            };
+            let upper = upper.unwrap_or_else(|| {
+                let (kind, is_extent) =
+                    (InputKind::UpperBound(source.shared_position(dimension) as u8), source.is_shifted(dimension));
+                let bound = self
+                    .invent_integer(&source.property(if is_extent { "size" } else { "ubound" }, Some(dimension)), kind);
+                let form = self.forms.combination((bound.form, 1), (lower.form, is_extent.into()));
+                Integer {
+                    value: if is_extent { bound.value.saturating_add(lower.value) - 1 } else { bound.value },
+                    form,
+                }
+            });
+            bounds.push((lower, upper));
+        }
+        let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
+            Type::Character(STRING_LENGTH)
+        } else {
+            slot.declared_type
+        };
+        let view = self.new_view(type_, &bounds)?;
+        if slot.storage != Storage::Fixed {
+            let function = if slot.storage == Storage::Pointer { "associated" } else { "allocated" };
+            slot.allocation = self.invent_status(&source.property(function, None));
+        }
+        slot.input = Some((self.memory.regions.len(), slot.allocation.holds));
+        self.execution.unshared.extend(source.unshared);
+        let region = Region {
+            view: Rc::clone(&view),
+            length: view.length(),
+            source: source.clone(),
+            is_written: false,
+            is_initialised: false,
+        };
+        self.memory.regions.push(region);
+        self.apply_assumed_definition(&view, &source)?;
+        slot.view = Some(view);
+        Ok(slot)
+    }
+
+    fn record_input(&mut self, element: Element, data: Data, id: Option<InputId>) -> Trace {
+        self.execution.inputs.push(Input { element, data, id });
+        self.execution.traces.add(Step::Input(self.execution.inputs.len() as u32 - 1), [Trace::NONE; 2])
+    }
+
+    fn invent_integer(&mut self, source: &Source, kind: InputKind) -> Integer {
+        let id = self.inputs.input(source.variable, source.key, kind);
+        Integer { value: self.inputs.value(id), form: self.forms.input(id) }
+    }
+
+    fn invent_status(&mut self, source: &Source) -> Status {
+        let id = self.inputs.input(source.variable, source.key, InputKind::Status);
+        let holds = self.inputs.value(id) > 0;
+        Status { holds, input: Some(id), trace: self.record_input(source.scalar(), Data::Logical(holds), Some(id)) }
+    }
+
+    pub(super) fn invent_element(&mut self, region: usize, address: usize) -> Result<Value> {
+        let Region { view, source, .. } = &self.memory.regions[region];
+        let (element, type_, source) =
+            (source.element(view, address - view.offset as usize), view.type_, source.clone());
+        self.invent_value(&source, element, type_)
+    }
+
+    pub(super) fn invent_value(&mut self, source: &Source, element: Element, type_: Type) -> Result<Value> {
+        if let Type::Derived(key) = type_ {
+            return Ok(Data::Record(self.new_record(key, Some(source.object(&element)))?, key).into());
+        }
+        let (data, id) = self.invent_data(source, &element, type_);
+        let trace = match source.salt {
+            Some((_, call)) if id.is_none() => call,
+            salt => {
+                let input = self.record_input(element, data.clone(), id);
+                self.join(input, salt.map_or(Trace::NONE, |(_, call)| call))
+            }
+        };
+        Ok(Value { data, trace })
+    }
+
+    /// Returns the value of an input that is not a record, and its id unless it is a real.
+    pub(super) fn invent_data(&mut self, source: &Source, element: &Element, type_: Type) -> (Data, Option<InputId>) {
+        let salt = source.salt.map(|(salt, _)| salt);
+        let real = |part: u64, kind: u8| {
+            let key = mix(element.key, salt.map_or(part, |salt| mix(salt.exact, part)));
+            let number = self.inputs.real(source.variable, key, !element.subscripts.is_empty());
+            let Some(salt) = salt else { return number.rounded(kind) };
+            // Arguments that differ by rounding give results that differ by rounding.
+            let epsilon = if kind == 4 { f32::EPSILON.into() } else { f64::EPSILON };
+            let float = number.float * (1.0 + (mix(salt.bits, key) % 64) as f64 * epsilon);
+            Number { float, exact: if float == 0.0 { number.exact } else { Exact::from_hash(key) } }.rounded(kind)
+        };
+        let kind = match type_ {
+            Type::Real(kind) => return (Data::Real(real(0, kind), kind), None),
+            Type::Complex(kind) => return (Data::Complex([real(0, kind), real(1, kind)], kind), None),
+            Type::Derived(_) | Type::Unknown => {
+                return (Data::Token(mix(element.key, salt.map_or(0, |salt| salt.exact))), None);
+            }
+            Type::Integer(_) => InputKind::Integer,
+            Type::Logical => InputKind::Logical,
+            Type::Character(_) => InputKind::Text,
+        };
+        let id = self.inputs.input(source.variable, element.key, kind);
+        let data = match type_ {
+            Type::Integer(kind) => {
+                Data::Integer(Integer { value: self.inputs.value(id), form: self.forms.input(id) }, kind)
+            }
+            Type::Character(length) => {
+                let letters = || (0..4).map(|position| b'a' + (mix(element.key, position) % 26) as u8).collect();
+                let mut text = self.inputs.text(id).map_or_else(letters, |text| text.to_vec());
+                text.resize(length as usize, b' ');
+                Data::Text(text.into())
+            }
+            _ => Data::Logical(self.inputs.value(id) > 0),
+        };
+        (data, Some(id))
+    }
+
+    /// Evaluates a relation between inputs. Returns `None` if it is circular or cannot be evaluated.
+    fn as_definition<T>(&mut self, source: &Source, evaluate: impl FnOnce(&mut Self) -> Result<T>) -> Option<T> {
+        self.defining.push(Rc::clone(&source.name));
+        let result = self.nested(evaluate);
+        self.defining.pop();
+        result.ok()
+    }
+
+    /// Gives a scalar the value of its only assignment in the program, unless the tested procedure may execute that.
+    fn apply_only_definition(&mut self, entity: Entity<'p>, slot: &Slot<'p>, source: &Source) -> Result<()> {
+        let Some(view) = slot.view.as_ref().filter(|view| self.memory.cell(view.address(0)).is_none()) else {
+            return Ok(());
+        };
+        let Some((file, statement, value)) = self.program.only_definition(entity) else { return Ok(()) };
+        let is_running = |id| (file.id, id) == self.entry.key() || self.callees.contains(&(file.id, id));
+        if file.tree.unit_of[statement].is_some_and(is_running) {
+            return Ok(());
+        }
+        let result =
+            self.as_definition(source, |machine| machine.at(file, statement, |machine| machine.evaluate(value)));
+        // A quotient of sizes, such as the points for each process, would make the grid vanish.
+        let is_linear = |value: &Operand| match &value.element(0).data {
+            Data::Integer(integer, _) => integer.form.has_terms(),
+            data => data.is_usable(),
+        };
+        result.filter(is_linear).map_or(Ok(()), |value| self.initialise_all(view, &value))
+    }
+
+    fn apply_assumed_definition(&mut self, view: &View, source: &Source) -> Result<()> {
+        for assumption in self.assumptions {
+            let Some((statement, value)) = assumption.definition(&source.name) else { continue };
+            let evaluate =
+                |machine: &mut Self| machine.in_assumption(assumption, statement, |machine| machine.evaluate(value));
+            if !self.defining.contains(&source.name)
+                && let Some(value) = self.as_definition(source, evaluate)
+            {
+                let shape = self.shape(view);
+                self.require_conformance(&shape, value.shape())?;
+                return self.initialise_all(view, &value);
+            }
+        }
+        Ok(())
+    }
+
+    /// Runs `action` with the names of an assumption bound to the variables that the tested procedure can see.
+    fn in_assumption<T>(
+        &mut self,
+        assumption: &'p Assumption,
+        statement: StatementId,
+        action: impl FnOnce(&mut Self) -> Result<T>,
+    ) -> Result<T> {
+        self.nested(|machine| {
+            let mut frame = Frame::without_unit(&assumption.file);
+            let entry = machine.entry;
+            (machine.frame, machine.file) = (1, entry.file);
+            for (symbol, id) in assumption.file.names.symbols().zip(0..) {
+                let name = assumption.file.text(symbol.name);
+                let entity = machine.program.entity_named(entry.file, entry.scope(), name);
+                let is_input = |entity: &Entity<'_>| {
+                    let symbol = entity.symbol();
+                    symbol.is_dummy
+                        || symbol.use_associated
+                        || symbol.in_common
+                        || matches!(symbol.kind, SymbolKind::Parameter(_))
+                };
+                // A name that cannot be bound makes the evaluation fail, if it is needed.
+                let slot = match entity.filter(is_input) {
+                    Some(entity) if entity.file.id == entry.file.id => machine.slot_of(entity.id).ok(),
+                    Some(entity) => machine.static_slot(entity).ok(),
+                    None => None,
+                };
+                frame.slots.extend(slot.map(|slot| (camfort_semantics::names::SymbolId::from_usize(id), slot)));
+            }
+            machine.enter(frame);
+            machine.statement = statement;
+            action(machine)
+        })
+    }
+
+    /// Ends the run, or records a violation, if the inputs do not satisfy an assumption about them.
+    fn check_assumptions(&mut self) -> Result<()> {
+        for (index, assumption) in self.assumptions.iter().enumerate() {
+            let (statement, conjuncts) = assumption.conjuncts();
+            for conjunct in conjuncts {
+                let site = self.site();
+                let known_violations = self.execution.violations.len();
+                let holds = self.in_assumption(assumption, statement, |machine| machine.assume(conjunct));
+                self.execution.violations[known_violations..].iter_mut().for_each(|violation| violation.site = site);
+                if let Ok(Some(trace)) = holds {
+                    return Err(self.halt(HaltKind::Excluded(index, trace)));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the origin of a condition if it is false. A comparison of integers then also gives a constraint.
+    fn assume(&mut self, condition: &'p Expression) -> Result<Option<Trace>> {
+        let values = self.evaluate(condition)?;
+        let Some(failure) = values.elements().iter().find(|value| matches!(value.data, Data::Logical(false))) else {
+            return Ok(None);
+        };
+        if let ExpressionKind::Binary(chain) = &condition.kind
+            && let [(operator, right)] = &chain.rest[..]
+            && let (Data::Integer(left, _), Data::Integer(right, _)) =
+                (self.evaluate(&chain.first)?.element(0).data, self.evaluate(right)?.element(0).data)
+        {
+            let orders = match operator {
+                BinaryOperator::Less => vec![(left.plus(1), right)],
+                BinaryOperator::LessEqual => vec![(left, right)],
+                BinaryOperator::Greater => vec![(right.plus(1), left)],
+                BinaryOperator::GreaterEqual => vec![(right, left)],
+                BinaryOperator::Equal => vec![(left, right), (right, left)],
+                _ => Vec::new(),
+            };
+            for (low, high) in orders {
+                self.require_order(low, high, || "an assumption does not hold".to_owned())?;
+            }
+        }
+        Ok(Some(failure.trace))
+    }
+}
+
+/// Returns the type of a variable or function without a declaration. The handles and codes of MPI and NetCDF are integers.
+pub(super) fn undeclared_type(name: &str) -> Type {
+    match name {
+        "mpi_wtime" | "omp_get_wtime" => Type::Real(8),
+        "nf90_strerror" | "nf_strerror" => Type::Character(STRING_LENGTH),
+        _ if MPI_PREFIXES.iter().chain(NETCDF_PREFIXES).any(|prefix| name.starts_with(prefix)) => Type::Integer(4),
+        _ => Type::Unknown,
+    }
+}

@@ -1,0 +1,291 @@
+//! The iterations of DO loops, implied DO loops and concurrent headers.
+
+use std::rc::Rc;
+
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::*;
+
+use super::memory::{Slot, SlotId, View};
+use super::references::Referent;
+use super::{Machine, Result};
+use crate::inputs::Form;
+use crate::trace::Trace;
+use crate::value::{Data, Integer, Type, Value};
+
+/// One value for each index of a FORALL or DO CONCURRENT, with the address of the index.
+pub(super) type Indices = Vec<(usize, Value)>;
+
+/// The meanings that names had before a construct gave them new ones.
+pub(super) type Hidden = Vec<(SymbolId, Option<SlotId>)>;
+
+/// The values of a loop variable.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Counter {
+    first: Integer,
+    last: Integer,
+    step: i64,
+    count: i64,
+    done: i64,
+}
+
+impl Counter {
+    /// Returns the value after the last iteration.
+    pub(super) fn end(&self) -> Integer {
+        if self.count == 0 { self.first } else { self.last.plus(self.step) }
+    }
+}
+
+impl Iterator for Counter {
+    type Item = Integer;
+
+    /// Only the first and the last value have a form, because they are the ones that can be out of bounds furthest.
+    fn next(&mut self) -> Option<Integer> {
+        self.done += 1;
+        match self.done {
+            done if done > self.count => None,
+            1 => Some(self.first),
+            done if done == self.count => Some(self.last),
+            done => Some(Integer { value: self.first.value + (done - 1) * self.step, form: Form::UNKNOWN }),
+        }
+    }
+}
+
+/// The state of a running DO construct.
+pub(super) enum Iteration<'p> {
+    Counted(Rc<View>, Counter),
+    While(Option<&'p Expression>),
+    Concurrent(&'p ConcurrentHeader, std::vec::IntoIter<Indices>, Hidden),
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn observe_range(&mut self, lower: Integer, upper: Integer, is_loop: bool) {
+        self.inputs.observe_range(self.forms.terms(lower.form), self.forms.terms(upper.form), is_loop);
+    }
+
+    /// Returns the number of values from `first` to `limit`, and the last of them. `is_stated` is false for `:` alone.
+    pub(super) fn iterations(
+        &mut self,
+        first: Integer,
+        limit: Integer,
+        step: Integer,
+        is_stated: bool,
+    ) -> Result<(Integer, Integer)> {
+        if step.value == 0 {
+            return self.fault("a step or stride is 0");
+        }
+        let (lower, upper) = if step.value > 0 { (first, limit) } else { (limit, first) };
+        self.observe_range(lower, upper, true);
+        let extent = self.forms.difference(upper, lower).plus(1);
+        if is_stated && extent.value < 2 && extent.form.is_exact {
+            let two_iterations =
+                self.inputs.increase(self.forms.terms(extent.form), 2_i64.saturating_sub(extent.value), true);
+            self.inputs.observe_short_loop(two_iterations);
+        }
+        if step.value.unsigned_abs() == 1 {
+            return Ok((self.forms.extent(lower, upper), limit));
+        }
+        self.observe_tile_size(extent, Integer { value: step.value.saturating_abs(), ..step });
+        let count = (extent.value.max(0) as u64).div_ceil(step.value.unsigned_abs()) as i64;
+        let last = Integer {
+            value: first.value.saturating_add((count - 1).saturating_mul(step.value)),
+            form: limit.form.approximate(),
+        };
+        Ok((Integer { value: count, form: extent.form.approximate() }, last))
+    }
+
+    fn counter(
+        &mut self,
+        lower: &'p Expression,
+        upper: &'p Expression,
+        step: Option<&'p Expression>,
+    ) -> Result<Counter> {
+        let (first, limit) = (self.integer(lower)?, self.integer(upper)?);
+        let step = step.map_or(Ok(Integer::constant(1)), |step| self.integer(step))?;
+        let (count, last) = self.iterations(first, limit, step, true)?;
+        Ok(Counter { first, last, step: step.value, count: count.value, done: 0 })
+    }
+
+    /// Records whether the loop of the present statement runs, given the selectors of its bounds.
+    fn record_loop(&mut self, runs: bool) {
+        let bounds =
+            self.selectors.clone().into_iter().fold(Trace::NONE, |joined, selector| self.join(joined, selector));
+        self.record_decision(runs, bounds);
+    }
+
+    pub(super) fn start_loop(&mut self, control: &'p DoControl) -> Result<Iteration<'p>> {
+        Ok(match control {
+            DoControl::Forever => Iteration::While(None),
+            DoControl::While(condition) => Iteration::While(Some(condition)),
+            DoControl::Counted { variable, lower, upper, step } => {
+                let counter = self.counter(lower, upper, step.as_deref())?;
+                self.record_loop(counter.count > 0);
+                let variable = self.refer(&variable.parts)?;
+                Iteration::Counted(self.view_of(&variable)?, counter)
+            }
+            DoControl::Concurrent(header) => {
+                let (mut hidden, mut all_indices) = self.concurrent_indices(header, &[Vec::new()])?;
+                // The order of a reduction changes its rounding, which says nothing about the refactoring.
+                if self.inputs.scenario.reverses_concurrent_loops
+                    && header.locality.iter().all(|locality| locality.operation.is_none())
+                {
+                    self.execution.has_reversed_loop = true;
+                    all_indices.reverse();
+                }
+                for (symbol, _) in self.private_variables(header) {
+                    hidden.push((symbol, Some(self.slot_of(symbol)?)));
+                }
+                Iteration::Concurrent(header, all_indices.into_iter(), hidden)
+            }
+        })
+    }
+
+    /// Returns the LOCAL and LOCAL_INIT variables of a DO CONCURRENT, each with whether it is initialised.
+    fn private_variables(&self, header: &ConcurrentHeader) -> Vec<(SymbolId, bool)> {
+        let mut variables = Vec::new();
+        for locality in &header.locality {
+            if let keyword @ ("local" | "local_init") = self.file.text(locality.keyword.name) {
+                let symbols =
+                    locality.names.iter().filter_map(|name| self.file.names.symbol_at(self.statement, name.name));
+                variables.extend(symbols.map(|symbol| (symbol, keyword == "local_init")));
+            }
+        }
+        variables
+    }
+
+    /// Starts the next iteration of the loop of the present statement. Returns false if there is none.
+    pub(super) fn next_iteration(&mut self, iteration: &mut Iteration<'p>) -> Result<bool> {
+        self.spend(1)?;
+        match iteration {
+            Iteration::Counted(variable, counter) => {
+                let next = counter.next();
+                self.store(variable, 0, Data::Integer(next.unwrap_or(counter.end()), 8).into())?;
+                Ok(next.is_some())
+            }
+            Iteration::While(None) => Ok(true),
+            Iteration::While(Some(condition)) => {
+                let (holds, trace) = self.condition(condition)?;
+                self.control = self.decide(holds, trace);
+                Ok(holds)
+            }
+            Iteration::Concurrent(header, remaining, hidden) => {
+                let Some(indices) = remaining.next() else { return Ok(false) };
+                self.set_indices(&indices);
+                for (symbol, is_initialised) in self.private_variables(header) {
+                    let Some(&(_, Some(outer))) = hidden.iter().rfind(|(own, _)| *own == symbol) else { continue };
+                    let outer = self.view_of(&Referent::Whole(outer))?;
+                    let view = self.new_view(
+                        outer.type_,
+                        &Vec::from_iter(outer.dimensions.iter().map(|own| (own.lower, own.upper))),
+                    )?;
+                    if is_initialised {
+                        let value = self.load_all(&outer)?;
+                        self.initialise_all(&view, &value)?;
+                    }
+                    self.bind(symbol, Slot::fixed(view))?;
+                }
+                Ok(true)
+            }
+        }
+    }
+
+    /// Gives a name a new meaning, and returns the previous one.
+    pub(super) fn bind(&mut self, symbol: SymbolId, slot: Slot<'p>) -> Result<(SymbolId, Option<SlotId>)> {
+        let slot = self.add_slot(slot)?;
+        Ok((symbol, self.frames[self.frame].slots.insert(symbol, slot)))
+    }
+
+    pub(super) fn restore(&mut self, hidden: Hidden) {
+        let slots = &mut self.frames[self.frame].slots;
+        for (symbol, previous) in hidden.into_iter().rev() {
+            slots.remove(&symbol);
+            slots.extend(previous.map(|slot| (symbol, slot)));
+        }
+    }
+
+    /// Creates an index that is local to its construct. Returns its address and kind.
+    fn bind_index(&mut self, name: Name, hidden: &mut Hidden) -> Result<(usize, u8)> {
+        let Some(symbol) = self.file.names.symbol_at(self.statement, name) else {
+            return self.not_modelled("this index");
+        };
+        let kind =
+            self.file.names.symbol(symbol).type_.filter(|type_| type_.is_integer()).and_then(|type_| type_.bytes());
+        let kind = if kind == Some(8) { 8 } else { 4 };
+        let view = self.new_view(Type::Integer(kind), &[])?;
+        hidden.push(self.bind(symbol, Slot::fixed(Rc::clone(&view)))?);
+        Ok((view.address(0), kind))
+    }
+
+    pub(super) fn set_indices(&mut self, indices: &Indices) {
+        indices.iter().for_each(|(address, value)| self.initialise(*address, value.clone()));
+    }
+
+    /// Binds the indices of a header, and returns their values for each of the `outer` values. The first varies fastest.
+    pub(super) fn concurrent_indices(
+        &mut self,
+        header: &'p ConcurrentHeader,
+        outer: &[Indices],
+    ) -> Result<(Hidden, Vec<Indices>)> {
+        let (mut hidden, mut all_indices) = (Hidden::new(), Vec::new());
+        let variables = header
+            .controls
+            .iter()
+            .map(|control| self.bind_index(control.variable.name, &mut hidden))
+            .collect::<Result<Vec<_>>>()?;
+        for outer_indices in outer {
+            self.set_indices(outer_indices);
+            let mut combinations = vec![outer_indices.clone()];
+            for (control, &(address, kind)) in header.controls.iter().zip(&variables).rev() {
+                let counter = self.counter(&control.lower, &control.upper, control.step.as_ref())?;
+                self.spend((counter.count as usize).saturating_mul(4 * combinations.len()))?;
+                let trace = self.statement_trace(Trace::NONE);
+                let extend = |indices: Indices| {
+                    counter.map(move |index| {
+                        [&indices[..], &[(address, Value { data: Data::Integer(index, kind), trace })]].concat()
+                    })
+                };
+                combinations = combinations.into_iter().flat_map(extend).collect();
+            }
+            if header.mask.is_none() || combinations.is_empty() {
+                self.record_loop(!combinations.is_empty());
+            }
+            for mut indices in combinations {
+                if let Some(mask) = &header.mask {
+                    self.set_indices(&indices);
+                    self.selectors.clear();
+                    let (holds, trace) = self.condition(mask)?;
+                    let decision = self.decide(holds, trace);
+                    if !holds {
+                        continue;
+                    }
+                    indices.iter_mut().for_each(|(_, index)| index.trace = self.join(index.trace, decision));
+                }
+                all_indices.push(indices);
+            }
+        }
+        Ok((hidden, all_indices))
+    }
+
+    /// Visits the items of a list, with its implied DO loops unrolled.
+    pub(super) fn for_each_item(
+        &mut self,
+        items: &'p [Expression],
+        visit: &mut dyn FnMut(&mut Self, &'p Expression) -> Result<()>,
+    ) -> Result<()> {
+        for item in items {
+            let ExpressionKind::ImpliedDo(implied) = &item.kind else {
+                visit(self, item)?;
+                continue;
+            };
+            let (counter, mut hidden) =
+                (self.counter(&implied.lower, &implied.upper, implied.step.as_ref())?, Hidden::new());
+            let (address, kind) = self.bind_index(implied.variable.name, &mut hidden)?;
+            for index in counter {
+                self.spend(1)?;
+                self.initialise(address, Data::Integer(index, kind).into());
+                self.for_each_item(&implied.items, visit)?;
+            }
+            self.restore(hidden);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,152 @@
+//! Collects the values that code outside the procedure can see.
+
+use rustc_hash::FxHashSet;
+
+use super::invent::Source;
+use super::memory::{SlotId, Storage, View};
+use super::{Machine, Result};
+use crate::exact::mix;
+use crate::execution::Output;
+use crate::trace::Trace;
+use crate::value::{Data, RecordId, Type, Value};
+
+/// A variable that outlives the procedure.
+#[derive(Clone, Debug)]
+pub(super) struct Root {
+    pub(super) source: Source,
+    pub(super) slot: SlotId,
+    /// The [storage key](crate::program::Entity::storage_key) of a variable that other procedures can name.
+    pub(super) storage: Option<u64>,
+    pub(super) is_argument: bool,
+}
+
+/// A list of values in the making.
+#[derive(Default)]
+pub(super) struct Observation {
+    pub(super) outputs: Vec<Output>,
+    /// The objects that were visited, because pointers may form a cycle.
+    visited: FxHashSet<RecordId>,
+}
+
+impl Observation {
+    pub(super) fn add(&mut self, source: &Source, data: Data, trace: Trace, initial: Option<Data>) {
+        self.outputs.push(Output { element: source.scalar(), value: Value { data, trace }, initial });
+    }
+}
+
+impl Machine<'_> {
+    /// Records the outputs of one call of the tested procedure.
+    pub(super) fn observe_roots(&mut self, call: u64) -> Result<()> {
+        let mut observation = Observation::default();
+        for Root { source, slot, .. } in self.roots.clone() {
+            self.observe_slot(slot, &source, &mut observation)?;
+        }
+        observation.outputs.iter_mut().for_each(|output| output.element.key = mix(output.element.key, call));
+        self.execution.outputs.append(&mut observation.outputs);
+        self.roots.retain(|root| !root.is_argument);
+        Ok(())
+    }
+
+    /// Returns whether a slot certainly still holds its input.
+    pub(super) fn is_untouched(&self, slot: SlotId) -> bool {
+        let slot = &self.memory.slots[slot];
+        let is_written = slot.input.map_or(slot.view.is_some(), |(region, _)| self.memory.regions[region].is_written);
+        !slot.is_reassociated && !is_written && !matches!(slot.declared_type, Type::Derived(_))
+    }
+
+    /// Adds the parts of a variable that are not its inputs any more.
+    pub(super) fn observe_slot(&mut self, id: SlotId, source: &Source, observation: &mut Observation) -> Result<()> {
+        let slot = self.memory.slots[id].clone();
+        let input = slot.input.filter(|_| !slot.is_reassociated);
+        if let Some((region, _)) = input {
+            return self.observe_input(region, source, observation);
+        }
+        let trace = slot.allocation.trace;
+        if slot.is_reassociated {
+            let status =
+                source.property(if slot.storage == Storage::Pointer { "associated" } else { "allocated" }, None);
+            let was_allocated = slot.input.is_some_and(|(_, was_allocated)| was_allocated);
+            observation.add(&status, Data::Logical(slot.allocation.holds), trace, Some(Data::Logical(was_allocated)));
+            if let Some(callee) = &slot.procedure {
+                observation.add(source, Data::Text(callee.name.as_bytes().into()), trace, None);
+            }
+        }
+        let Some(view) = slot.view.filter(|_| slot.allocation.holds) else { return Ok(()) };
+        for (position, dimension) in view.dimensions.iter().enumerate().filter(|_| slot.is_reassociated) {
+            let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value };
+            let bounds = format!("{lower}:{}", lower + dimension.length() - 1);
+            observation.add(
+                &source.property("bounds", Some(position)),
+                Data::Text(bounds.as_bytes().into()),
+                trace,
+                None,
+            );
+        }
+        self.observe_view(&view, source, observation)
+    }
+
+    fn observe_input(&mut self, region: usize, source: &Source, observation: &mut Observation) -> Result<()> {
+        let (view, own_source) = (self.memory.regions[region].view.clone(), self.memory.regions[region].source.clone());
+        for address in self.memory.filled_addresses(region) {
+            let Some(cell) = self.memory.cell(address).cloned() else { continue };
+            let index = address - view.offset as usize;
+            if let Data::Record(record, _) = cell.value.data {
+                self.observe_record(record, &source.object(&source.element(&view, index)), observation)?;
+            } else if cell.is_written {
+                self.spend(1)?;
+                let initial = match own_source.is_undefined {
+                    true => Data::Undefined(view.type_),
+                    false => self.invent_data(&own_source, &own_source.element(&view, index), view.type_).0,
+                };
+                observation.outputs.push(Output {
+                    element: source.element(&view, index),
+                    value: cell.value,
+                    initial: Some(initial),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds all elements of a view.
+    pub(super) fn observe_view(&mut self, view: &View, source: &Source, observation: &mut Observation) -> Result<()> {
+        self.spend(view.length())?;
+        for index in 0..view.length() {
+            let (element, value) = (source.element(view, index), self.load(view, index)?);
+            let Data::Record(record, _) = value.data else {
+                observation.outputs.push(Output { element, value, initial: None });
+                continue;
+            };
+            let object = source.object(&element);
+            // An input object is identified by its name, and only its changes are listed.
+            if let Some(input) = &self.memory.records[record].source {
+                let (salt, trace) = input.salt.unwrap_or_default();
+                observation.add(&object, Data::Token(mix(input.key, salt.exact)), trace, None);
+            }
+            self.observe_record(record, &object, observation)?;
+        }
+        Ok(())
+    }
+
+    fn observe_record(&mut self, record: RecordId, source: &Source, observation: &mut Observation) -> Result<()> {
+        if !observation.visited.insert(record) {
+            return Ok(());
+        }
+        let (type_, is_input) =
+            (self.memory.records[record].type_.clone(), self.memory.records[record].source.is_some());
+        self.nested(|machine| {
+            for position in 0..type_.components.len() {
+                let slot = match machine.memory.records[record].slots[position] {
+                    Some(slot) => slot,
+                    None if is_input => continue,
+                    None => machine.component(record, position)?,
+                };
+                if !machine.is_untouched(slot) {
+                    let component = machine.component_source(source, &type_, position);
+                    machine.observe_slot(slot, &component, observation)?;
+                }
+            }
+            Ok(())
+        })
+    }
+}

@@ -1,0 +1,402 @@
+//! Stands in for a call that is not inlined: records what the callee can read, and fills what it may write with hashes
+//! of that.
+//!
+//! The second version's call gets the hash of the first version's call that it agrees with. Hashing its own arguments
+//! would not do, because it may define elements that were undefined before.
+
+use std::rc::Rc;
+
+use camfort_syntax::Intent;
+use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::calls::{Actual, Callee, Dummy};
+use super::invent::Source;
+use super::memory::{Slot, SlotId, Status, Storage, View};
+use super::observe::Observation;
+use super::references::Referent;
+use super::{Layout, Machine, Result};
+use crate::exact::{hash_text, mix};
+use crate::execution::{Agreement, Call, Output, OutputPair};
+use crate::program::Effects;
+use crate::trace::{Step, Trace};
+use crate::value::{Data, Fingerprint, RecordId, Type};
+
+/// The maximum number of calls of the first version with which one call is compared element by element.
+const MAX_CANDIDATES: usize = 40;
+
+/// The state for pairing the calls of two runs.
+pub(super) struct CallLog<'p> {
+    earlier: Option<&'p [Call]>,
+    /// The earlier calls by callee, and by the hash of their arguments.
+    candidates: FxHashMap<u64, Vec<usize>>,
+    taken: FxHashSet<usize>,
+    /// The number of times that each hash has occurred in this run.
+    counts: FxHashMap<u64, u64>,
+    labels: FxHashMap<u64, u64>,
+}
+
+impl<'p> CallLog<'p> {
+    pub(super) fn new(earlier: Option<&'p [Call]>) -> Self {
+        let mut candidates: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
+        for (index, call) in earlier.into_iter().flatten().enumerate() {
+            for hash in [hash_text(&*call.name), digest(&call.name, &call.arguments, |_| true).exact] {
+                candidates.entry(hash).or_default().push(index);
+            }
+        }
+        CallLog {
+            earlier,
+            candidates,
+            taken: FxHashSet::default(),
+            counts: FxHashMap::default(),
+            labels: FxHashMap::default(),
+        }
+    }
+
+    fn next_count(&mut self, hash: u64) -> u64 {
+        let count = self.counts.entry(hash).or_default();
+        std::mem::replace(count, *count + 1)
+    }
+
+    /// Returns the earlier call that a call repeats, and how well their arguments agree.
+    fn counterpart(&self, name: &str, hash: u64, arguments: &[Output]) -> Option<(usize, Agreement)> {
+        let earlier = self.earlier?;
+        let unused =
+            |hash: u64| self.candidates.get(&hash).into_iter().flatten().filter(|index| !self.taken.contains(index));
+        unused(hash).take(1).chain(unused(hash_text(name)).take(MAX_CANDIDATES)).find_map(|&index| {
+            let pairs = OutputPair::all(&earlier[index].arguments, arguments);
+            let agreement = pairs.iter().map(OutputPair::agreement).max().unwrap_or(Agreement::Same);
+            (agreement <= Agreement::Rounding).then_some((index, agreement))
+        })
+    }
+
+    /// Returns whether the first version makes no call that has the same callee and strings.
+    fn is_foreign(&self, name: &str, arguments: &[Output]) -> bool {
+        let strings = |arguments| digest(name, arguments, |data| matches!(data, Data::Text(_)));
+        let namesakes = self.candidates.get(&hash_text(name)).into_iter().flatten().take(MAX_CANDIDATES);
+        self.earlier.is_some_and(|earlier| {
+            !namesakes.into_iter().any(|&index| strings(&earlier[index].arguments) == strings(arguments))
+        })
+    }
+}
+
+/// Hashes the selected values, in any order. A value that equals its input does not count.
+fn digest(name: &str, values: &[Output], is_selected: impl Fn(&Data) -> bool) -> Fingerprint {
+    let mut sum = Fingerprint::uniform(hash_text(name));
+    for Output { element, value, initial } in values {
+        let fingerprint = value.data.fingerprint();
+        if is_selected(&value.data) && initial.as_ref().is_none_or(|initial| initial.fingerprint() != fingerprint) {
+            let term = Fingerprint::uniform(element.key).mixed(fingerprint);
+            sum = Fingerprint { exact: sum.exact.wrapping_add(term.exact), bits: sum.bits.wrapping_add(term.bits) };
+        }
+    }
+    sum
+}
+
+impl<'p> Machine<'p> {
+    /// Makes a call without executing the callee. `result` is an empty slot for the result of a function.
+    pub(super) fn call_opaque(
+        &mut self,
+        callee: &Callee<'p>,
+        actuals: &[Actual<'p>],
+        result: Option<Slot<'p>>,
+    ) -> Result<Option<Referent<'p>>> {
+        if !self.invents_inputs() {
+            return self.not_modelled(format!("the procedure '{}'", callee.name));
+        }
+        let effects = callee.body.map(|body| self.program.effects(body));
+        let (dummies, library) = (callee.dummies(effects.as_deref()), library_procedure(&callee.name));
+        let mut observation = Observation::default();
+        let mut targets = Vec::new();
+        for (index, actual) in actuals.iter().enumerate() {
+            let position =
+                actual.keyword.map_or(Some(index), |keyword| dummies.iter().position(|dummy| dummy.name == keyword));
+            let dummy = position.and_then(|position| dummies.get(position));
+            let name = dummy
+                .map(|dummy| dummy.name)
+                .or(actual.keyword)
+                .map_or_else(|| format!("argument {}", index + 1), str::to_owned);
+            let source = Source::new(&name, position.map_or(hash_text(&name), |position| position as u64));
+            let takes_sequence = dummy.map_or(callee.takes_sequences, |dummy| dummy.is_array);
+            let view = self.observe_argument(&actual.referent, takes_sequence, &source, &mut observation)?;
+            let may_change = match (dummy, library) {
+                (Some(dummy), _) => dummy.may_change,
+                (None, Some(LibraryProcedure::ChangesOnly(positions))) => positions.contains(&index),
+                (None, _) => result.is_none() || library.is_some(),
+            };
+            if may_change && actual.is_definable {
+                targets.push((&actual.referent, view, source, dummy.copied()));
+            }
+        }
+        let is_known = effects
+            .as_ref()
+            .map_or(library.is_some() || !callee.takes_sequences || callee.is_pure(), |effects| !effects.is_incomplete);
+        let context = self.observe_variables(effects.as_deref(), is_known, &mut observation)?;
+        let changes_state =
+            effects.as_ref().map_or(!callee.is_pure(), |effects| effects.is_impure || !effects.changed.is_empty());
+        // A function is called for its result, and may be moved out of a loop even if it logs or caches something.
+        let has_side_effects = if result.is_some() {
+            effects.is_none() && changes_state
+        } else {
+            changes_state || !is_known || targets.is_empty()
+        };
+        let call = self.record_call(&callee.name, observation.outputs, context, has_side_effects);
+        for (referent, view, source, dummy) in targets {
+            self.change_argument(referent, view, &call.result(&source), dummy)?;
+        }
+        for &storage in effects.iter().flat_map(|effects| &effects.changed).filter(|_| result.is_none()) {
+            self.salts.insert(storage, call.salt);
+            for root in self.roots.clone().into_iter().filter(|root| root.storage == Some(storage)) {
+                self.change_slot(root.slot, call.salt, &root.source, &mut FxHashSet::default())?;
+            }
+        }
+        let Some(slot) = result else { return Ok(None) };
+        let (source, bounds) = (call.result(&Source::new("", u64::MAX)), vec![(None, None); slot.rank]);
+        let slot = self.invent_with_bounds(slot, bounds, source)?;
+        self.add_slot(slot).map(|slot| Some(Referent::Whole(slot)))
+    }
+
+    /// Adds the values that a callee can read through an argument, and returns the cells that it can reach.
+    pub(super) fn observe_argument(
+        &mut self,
+        referent: &Referent<'p>,
+        takes_sequence: bool,
+        source: &Source,
+        observation: &mut Observation,
+    ) -> Result<Option<Rc<View>>> {
+        let procedure = match referent {
+            Referent::Procedure(callee) => Some(&**callee),
+            Referent::Whole(slot) => self.memory.slots[*slot].procedure.as_deref(),
+            Referent::Part(_) | Referent::Value(_) => None,
+        };
+        if let Some(callee) = procedure {
+            observation.add(source, Data::Text(callee.name.as_bytes().into()), Trace::NONE, None);
+            return Ok(None);
+        }
+        if let Referent::Whole(slot) = referent {
+            let Slot { presence, allocation, .. } = self.memory.slots[*slot];
+            if !presence.holds || !allocation.holds {
+                return Ok(None);
+            }
+        }
+        let mut view = self.view_of(referent)?;
+        if takes_sequence && view.parent.is_some() {
+            view = self.rest_of_array(&view);
+        }
+        // The callee sees positions, and not the caller's subscripts. A sequence has no shape either.
+        let flat = view.is_contiguous().then(|| {
+            let bounds = [(crate::value::Integer::constant(1), crate::value::Integer::constant(view.length() as i64))];
+            View { dimensions: View::contiguous(0, view.type_, &bounds).dimensions, ..View::clone(&view) }
+        });
+        let layout = Layout { dimensions: (0..view.dimensions.len()).map(|dimension| (dimension, true)).collect() };
+        let source = Source { layout: Some(Rc::new(layout)), ..source.clone() };
+        let start = observation.outputs.len();
+        self.observe_view(
+            flat.as_ref().filter(|_| view.assumed_size.is_some()).unwrap_or(&view),
+            &source,
+            observation,
+        )?;
+        if !matches!(view.type_, Type::Derived(_)) && !view.dimensions.is_empty() {
+            observation.outputs[start..]
+                .iter_mut()
+                .zip(0..)
+                .for_each(|(output, index)| output.element.key = mix(source.key, index));
+        }
+        Ok(Some(view))
+    }
+
+    /// Adds the changed variables that a callee mentions. Unless `is_known`, returns a hash of all other changed ones.
+    fn observe_variables(
+        &mut self,
+        effects: Option<&Effects>,
+        is_known: bool,
+        observation: &mut Observation,
+    ) -> Result<Option<u64>> {
+        let mut others = Observation::default();
+        let is_mentioned = |storage: u64| effects.is_some_and(|effects| effects.mentioned.contains(&storage));
+        for index in 0..self.roots.len() {
+            let root = &self.roots[index];
+            let Some(storage) =
+                root.storage.filter(|&storage| is_mentioned(storage) || !is_known && root.source.unshared.is_none())
+            else {
+                continue;
+            };
+            let (slot, source) = (root.slot, root.source.clone());
+            if !self.is_untouched(slot) {
+                self.observe_slot(slot, &source, if is_mentioned(storage) { observation } else { &mut others })?;
+            }
+        }
+        for (&storage, &(salt, trace)) in self.salts.iter().filter(|&(&storage, _)| is_mentioned(storage)) {
+            observation.add(
+                &Source::new("a variable that an earlier call changed", storage),
+                Data::Token(salt.exact),
+                trace,
+                None,
+            );
+        }
+        Ok((!is_known).then(|| digest("", &others.outputs, Data::is_usable).exact))
+    }
+
+    /// Records a call, and returns the hashes for its results.
+    pub(super) fn record_call(
+        &mut self,
+        name: &str,
+        arguments: Vec<Output>,
+        context: Option<u64>,
+        has_side_effects: bool,
+    ) -> CallResults {
+        let hash = digest(name, &arguments, |_| true);
+        let counterpart = self.calls.counterpart(name, hash.exact, &arguments);
+        let (salt, label) = match counterpart.zip(self.calls.earlier) {
+            Some(((index, agreement), earlier)) => {
+                self.calls.taken.extend(has_side_effects.then_some(index));
+                let Call { salt, label, .. } = earlier[index];
+                (if agreement == Agreement::Same { salt } else { Fingerprint { bits: hash.bits, ..salt } }, label)
+            }
+            None if self.calls.earlier.is_some() => (hash.mixed(Fingerprint::uniform(u64::MAX)), hash.exact),
+            None => {
+                // A procedure with a state gives other results when it is called again.
+                let salt = hash.mixed(Fingerprint::uniform(if has_side_effects {
+                    self.calls.next_count(hash.exact)
+                } else {
+                    0
+                }));
+                let stable = digest(name, &arguments, |data| matches!(data, Data::Text(_))).exact;
+                let label = self.calls.labels.get(&salt.exact).copied();
+                let label = label.unwrap_or_else(|| mix(stable, self.calls.next_count(mix(stable, 0))));
+                (salt, *self.calls.labels.entry(salt.exact).or_insert(label))
+            }
+        };
+        let operands = arguments.iter().fold(Trace::NONE, |joined, output| self.join(joined, output.value.trace));
+        let (site, context_trace) = (self.site(), self.context());
+        let is_foreign = counterpart.is_none() && self.calls.is_foreign(name, &arguments);
+        let step = if is_foreign { Step::UnmatchedCall(site) } else { Step::Statement(site) };
+        let trace = self.execution.traces.add(step, [operands, context_trace]);
+        let counterpart = counterpart.map(|(index, _)| index);
+        self.execution.calls.push(Call {
+            name: name.into(),
+            site,
+            arguments,
+            context,
+            has_side_effects,
+            counterpart,
+            trace,
+            salt,
+            label,
+        });
+        CallResults { name: name.into(), salt: (salt, trace), label }
+    }
+
+    /// Gives an argument the values that a callee may leave in it.
+    pub(super) fn change_argument(
+        &mut self,
+        referent: &Referent<'p>,
+        view: Option<Rc<View>>,
+        source: &Source,
+        dummy: Option<Dummy<'p>>,
+    ) -> Result<()> {
+        let Some(view) = view else {
+            // The callee may allocate an argument that is not allocated.
+            if let Referent::Whole(id) = *referent
+                && let slot = self.memory.slots[id].clone()
+                && slot.presence.holds
+                && slot.storage != Storage::Fixed
+                && slot.procedure.is_none()
+                && dummy.is_none_or(|dummy| dummy.may_be_allocated)
+            {
+                let bounds = vec![(None, None); slot.rank];
+                let slot = self.invent_with_bounds(slot, bounds, source.clone())?;
+                self.memory.slots[id] = Slot { allocation: Status::known(true), is_reassociated: false, ..slot };
+            }
+            return Ok(());
+        };
+        let is_replaced = dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out));
+        self.change_view(&view, source, is_replaced, &mut FxHashSet::default())
+    }
+
+    /// Fills the reals of a view. Other values are usually sizes and switches, so they are kept unless they are
+    /// undefined or `is_replaced`.
+    fn change_view(
+        &mut self,
+        view: &View,
+        source: &Source,
+        is_replaced: bool,
+        visited: &mut FxHashSet<RecordId>,
+    ) -> Result<()> {
+        self.spend(view.length())?;
+        for index in 0..view.length() {
+            let mut element = source.element(view, index);
+            element.key = mix(source.key, index as u64);
+            match self.load(view, index)?.data {
+                Data::Record(record, _) => self.change_record(record, &source.object(&element), visited)?,
+                Data::Integer(..) | Data::Logical(_) | Data::Text(_) if !is_replaced => {}
+                _ => {
+                    let value = self.invent_value(source, element, view.type_)?;
+                    self.store(view, index, value)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn change_record(&mut self, record: RecordId, source: &Source, visited: &mut FxHashSet<RecordId>) -> Result<()> {
+        let Some(salt) = source.salt.filter(|_| visited.insert(record)) else { return Ok(()) };
+        let type_ = Rc::clone(&self.memory.records[record].type_);
+        self.memory.records[record].source.iter_mut().for_each(|input| input.salt = Some(salt));
+        self.nested(|machine| {
+            for position in 0..type_.components.len() {
+                if let Some(slot) = machine.memory.records[record].slots[position] {
+                    let component = machine.component_source(source, &type_, position);
+                    machine.change_slot(slot, salt, &component, visited)?;
+                }
+            }
+            Ok(())
+        })
+    }
+
+    /// Changes a variable or component. An input gets a new salt, because the other version may not have used it yet.
+    fn change_slot(
+        &mut self,
+        id: SlotId,
+        salt: (Fingerprint, Trace),
+        source: &Source,
+        visited: &mut FxHashSet<RecordId>,
+    ) -> Result<()> {
+        let (slot, source) = (self.memory.slots[id].clone(), Source { salt: Some(salt), ..source.clone() });
+        let Some((region, _)) = slot.input.filter(|_| !slot.is_reassociated) else {
+            return slot
+                .view
+                .filter(|_| slot.allocation.holds)
+                .map_or(Ok(()), |view| self.change_view(&view, &source, false, visited));
+        };
+        self.memory.regions[region].source.salt = Some(salt);
+        for address in self.memory.filled_addresses(region) {
+            match self.memory.cell(address).map(|cell| &cell.value.data) {
+                Some(&Data::Record(record, _)) => self.change_record(record, &source, visited)?,
+                Some(Data::Integer(..) | Data::Logical(_) | Data::Text(_)) | None => {}
+                Some(_) => *self.memory.cell_mut(address) = None,
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The hashes from which the results of one call are invented.
+pub(super) struct CallResults {
+    name: Rc<str>,
+    salt: (Fingerprint, Trace),
+    label: u64,
+}
+
+impl CallResults {
+    /// Names the value that the call leaves in an argument, or its result if the argument has no name.
+    pub(super) fn result(&self, argument: &Source) -> Source {
+        let name = if argument.name.is_empty() {
+            format!("{}(…)", self.name)
+        } else {
+            format!("{} of {}", argument.name, self.name)
+        };
+        let variable = mix(hash_text(&*self.name), argument.key);
+        Source { variable, salt: Some(self.salt), ..Source::new(&name, mix(variable, self.label)) }
+    }
+}

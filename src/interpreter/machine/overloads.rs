@@ -1,0 +1,283 @@
+//! Chooses the specific procedure of a generic name, a defined operation or a type-bound call.
+
+use camfort_semantics::names::{BaseType, InterfaceDummy, OperatorName, ProcedureInterface, SpecificName, SymbolKind};
+use camfort_syntax::*;
+
+use super::calls::{Actual, Callee};
+use super::references::Referent;
+use super::{Machine, Result};
+use crate::program::{DerivedType, Entity, File, TypeKey};
+use crate::value::{Operand, Type};
+
+/// The dummy argument that receives the object of a type-bound call.
+#[derive(Clone, Copy)]
+enum Passing<'p> {
+    First,
+    Named(&'p str),
+    Nothing,
+}
+
+impl<'p> Passing<'p> {
+    fn new(attributes: &'p [Attribute], file: &'p File) -> Self {
+        let stated = attributes.iter().find_map(|attribute| match attribute {
+            Attribute::NoPass => Some(Passing::Nothing),
+            Attribute::Pass(Some(name)) => Some(Passing::Named(file.text(name.name))),
+            _ => None,
+        });
+        stated.unwrap_or(Passing::First)
+    }
+
+    fn arguments(self, callee: &Callee<'p>, object: &Referent<'p>, others: &[Actual<'p>]) -> Vec<Actual<'p>> {
+        let (mut actuals, object) = (others.to_vec(), Actual::positional(object.clone()));
+        match self {
+            Passing::First => actuals.insert(0, object),
+            Passing::Named(name) => {
+                let position = callee.dummies(None).iter().position(|dummy| dummy.name == name).unwrap_or(0);
+                let positional = actuals.iter().take_while(|actual| actual.keyword.is_none()).count();
+                actuals.insert(position.min(positional), Actual { keyword: Some(name), ..object });
+            }
+            Passing::Nothing => {}
+        }
+        actuals
+    }
+}
+
+impl<'p> Machine<'p> {
+    /// Calls the procedure, generic name, intrinsic procedure or structure constructor that a symbol denotes.
+    pub(super) fn call_by_name(
+        &mut self,
+        entity: Entity<'p>,
+        list: Option<&'p ArgumentList>,
+        is_function: bool,
+    ) -> Result<Option<Referent<'p>>> {
+        let (actuals, name, kind) = (self.actuals(list)?, entity.name(), &entity.symbol().kind);
+        let span = list.map_or(self.file.tree.statements[self.statement].span, |list| list.span);
+        let is_overloaded = matches!(kind, SymbolKind::Generic { .. } | SymbolKind::DerivedType);
+        if is_overloaded {
+            if let Some(callee) = self.specific(name, &actuals) {
+                return self.invoke(&callee, actuals, is_function);
+            }
+            if let Some(type_) = self.program.derived_type(self.file, self.scope(), name) {
+                return self.construct(type_.key(), actuals).map(Some);
+            }
+        }
+        if matches!(kind, SymbolKind::Intrinsic) || is_overloaded && intrinsics::procedure(name).is_some() {
+            return self.call_intrinsic(name, actuals, is_function, span);
+        }
+        let callee = if is_overloaded { Callee::unknown(name) } else { self.callee(entity)? };
+        match intrinsics::procedure(&callee.name) {
+            // An intrinsic procedure was passed as an argument, or is an extension that the program does not define.
+            Some(_) if callee.body.is_none() && callee.interface.is_none() => {
+                self.call_intrinsic(&callee.name, actuals, is_function, span)
+            }
+            _ => self.invoke(&callee, actuals, is_function),
+        }
+    }
+
+    /// Returns the specific procedure of a generic name that accepts these arguments.
+    fn specific(&mut self, generic: &str, actuals: &[Actual<'p>]) -> Option<Callee<'p>> {
+        let (file, scope) = (self.file, self.scope());
+        let specifics = file.names.specifics(&file.tree, scope, generic).procedures;
+        let accepts = |machine: &mut Self, interface: Option<&'p ProcedureInterface>, elementally: bool| {
+            interface.is_some_and(|interface| machine.accepts(file, interface, actuals, elementally))
+        };
+        let chosen = [false, true]
+            .into_iter()
+            .find_map(|elementally| specifics.iter().find(|specific| accepts(self, specific.interface, elementally)))?;
+        let callee = match chosen.name {
+            SpecificName::Symbol(id) => {
+                self.callee_in_scope(file, file.names.symbol(id).scope, Entity { file, id }.name())
+            }
+            SpecificName::InModule(origin) => match self.program.exporter(file, origin) {
+                Some(module) => self.callee_in_scope(module.file, module.scope(), origin.name),
+                None => Callee::unknown(origin.name),
+            },
+            SpecificName::External(name) => Callee { body: self.program.external(file, name), ..Callee::unknown(name) },
+        };
+        Some(self.with_interface(callee, file, chosen.interface))
+    }
+
+    fn with_interface(
+        &self,
+        callee: Callee<'p>,
+        file: &'p File,
+        interface: Option<&'p ProcedureInterface>,
+    ) -> Callee<'p> {
+        let result = interface.and_then(|interface| interface.result.as_ref()?.type_?.intrinsic());
+        let result_type =
+            result.and_then(|type_| self.intrinsic_type(type_.category, type_.kind.bytes().unwrap_or(4), 16).ok());
+        Callee {
+            interface: interface.map(|interface| (file, interface)),
+            result_type: result_type.unwrap_or(callee.result_type),
+            ..callee
+        }
+    }
+
+    /// Returns the type and rank of an argument, or `None` for a procedure.
+    pub(super) fn describe(&self, referent: &Referent<'p>) -> Option<(Type, usize)> {
+        match referent {
+            Referent::Whole(slot) => {
+                let slot = &self.memory.slots[*slot];
+                let view = slot.view.as_ref().filter(|_| slot.allocation.holds);
+                slot.procedure.is_none().then(|| (view.map_or(slot.declared_type, |view| view.type_), slot.rank))
+            }
+            Referent::Part(view) => Some((view.type_, view.dimensions.len())),
+            Referent::Value(operand) => Some((operand.type_(), operand.shape().len())),
+            Referent::Procedure(_) => None,
+        }
+    }
+
+    fn accepts(
+        &mut self,
+        file: &'p File,
+        interface: &ProcedureInterface,
+        actuals: &[Actual<'p>],
+        elementally: bool,
+    ) -> bool {
+        let mut is_given = vec![false; interface.dummies.len()];
+        for (index, actual) in actuals.iter().enumerate() {
+            let position = actual
+                .keyword
+                .map_or(Some(index), |keyword| interface.dummies.iter().position(|dummy| dummy.name == keyword));
+            let Some((position, dummy)) =
+                position.and_then(|position| Some((position, interface.dummies.get(position)?)))
+            else {
+                return false;
+            };
+            is_given[position] = true;
+            let Some((type_, rank)) = self.describe(&actual.referent) else {
+                if dummy.is_procedure { continue } else { return false }
+            };
+            let has_rank =
+                dummy.shape.as_ref().map_or(rank == 0, |shape| shape.rank == 0 || usize::from(shape.rank) == rank);
+            if dummy.is_procedure
+                || !(has_rank || elementally && interface.is_elemental)
+                || !self.has_type(file, dummy, type_)
+            {
+                return false;
+            }
+        }
+        interface.dummies.iter().zip(is_given).all(|(dummy, is_given)| is_given || dummy.attributes.optional)
+    }
+
+    fn has_type(&mut self, file: &'p File, dummy: &InterfaceDummy, actual: Type) -> bool {
+        let Some(declared) = dummy.type_ else { return false };
+        match (declared.base, actual) {
+            (BaseType::Unlimited, _)
+            | (BaseType::Character, Type::Character(_))
+            | (BaseType::Logical, Type::Logical) => true,
+            (BaseType::Derived(id) | BaseType::Class(id), Type::Derived(key)) => {
+                let (name, count) = (
+                    file.names.derived_type(id).map(|table| table.name.as_str()),
+                    if matches!(declared.base, BaseType::Class(_)) { usize::MAX } else { 1 },
+                );
+                self.record_type(key)
+                    .is_ok_and(|type_| type_.ancestry.iter().take(count).any(|type_| Some(type_.name()) == name))
+            }
+            (BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unknown, Type::Unknown) => true,
+            _ => declared.intrinsic().is_some_and(|type_| {
+                self.intrinsic_type(type_.category, type_.kind.bytes().unwrap_or(4), 0).ok() == Some(actual)
+            }),
+        }
+    }
+
+    /// Returns the specific bindings that a name or operator denotes for a type, the nearest override first.
+    fn bindings(&mut self, key: TypeKey, name: &str) -> Result<Vec<(Callee<'p>, Passing<'p>)>> {
+        let ancestry = self.record_type(key)?.ancestry.clone();
+        let statements = || ancestry.iter().flat_map(|&type_| type_.statements().map(move |(_, kind)| (type_, kind)));
+        let mut names = vec![name];
+        for (type_, kind) in statements() {
+            if let StatementKind::Generic { spec, targets, .. } = kind
+                && type_.file.text(spec.identifier().name) == name
+            {
+                names.extend(targets.iter().map(|target| type_.file.text(target.name)));
+            }
+        }
+        let find = |name: &str| {
+            statements().find_map(|(type_, kind): (DerivedType<'p>, _)| {
+                let StatementKind::TypeBoundProcedure { interface, attributes, bindings } = kind else { return None };
+                let binding = bindings.iter().find(|binding| type_.file.text(binding.name.name) == name)?;
+                Some((type_, *interface, attributes, binding))
+            })
+        };
+        let mut bindings = Vec::new();
+        for (type_, abstract_interface, attributes, binding) in names.into_iter().filter_map(find) {
+            let (file, scope) = (type_.file, type_.owner().scope());
+            let target = file.text(abstract_interface.or(binding.target).unwrap_or(binding.name).name);
+            let callee = match abstract_interface {
+                Some(_) => Callee::unknown(file.text(binding.name.name)),
+                None => self.callee_in_scope(file, scope, target),
+            };
+            let interface =
+                file.names.procedure_in_scope(&file.tree, scope, target).and_then(|specific| specific.interface);
+            bindings.push((self.with_interface(callee, file, interface), Passing::new(attributes, file)));
+        }
+        Ok(bindings)
+    }
+
+    fn is_accepted(&mut self, callee: &Callee<'p>, actuals: &[Actual<'p>]) -> bool {
+        callee.interface.is_some_and(|(file, interface)| self.accepts(file, interface, actuals, true))
+    }
+
+    /// Calls a type-bound procedure or a procedure component.
+    pub(super) fn call_member(
+        &mut self,
+        object: &Referent<'p>,
+        name: &'p str,
+        list: Option<&'p ArgumentList>,
+        is_function: bool,
+    ) -> Result<Option<Referent<'p>>> {
+        let (view, others) = (self.view_of(object)?, self.actuals(list)?);
+        let Type::Derived(key) = view.type_ else {
+            let callee = Callee::unknown(name);
+            return self.invoke(&callee, Passing::First.arguments(&callee, object, &others), is_function);
+        };
+        let type_ = self.record_type(key)?;
+        if let Some(&position) = type_.positions.get(name) {
+            let component = type_.components[position];
+            let slot = self.component_of_element(&view, 0, position)?;
+            let callee = self.target_procedure(slot)?;
+            let passing = match component.declaration.statement.map(|id| &component.owner.file.tree.statements[id].kind)
+            {
+                Some(StatementKind::ProcedureDeclaration { attributes, .. }) => {
+                    Passing::new(attributes, component.owner.file)
+                }
+                _ => Passing::Nothing,
+            };
+            return self.invoke(&callee, passing.arguments(&callee, object, &others), is_function);
+        }
+        let bindings = self.bindings(key, name)?;
+        for (callee, passing) in &bindings {
+            let actuals = passing.arguments(callee, object, &others);
+            if bindings.len() == 1 || self.is_accepted(callee, &actuals) {
+                return self.invoke(callee, actuals, is_function);
+            }
+        }
+        self.not_modelled(format!("this call of the binding '{name}'"))
+    }
+
+    /// Returns the procedure that defines an operator or assignment for these operands.
+    pub(super) fn overload(&mut self, spelling: &str, actuals: &[Actual<'p>]) -> Result<Option<Callee<'p>>> {
+        for actual in actuals {
+            let Some((Type::Derived(key), _)) = self.describe(&actual.referent) else { continue };
+            for (callee, _) in self.bindings(key, spelling)? {
+                if self.is_accepted(&callee, actuals) {
+                    return Ok(Some(callee));
+                }
+            }
+        }
+        Ok(self.specific(spelling, actuals))
+    }
+
+    pub(super) fn defined_operation(&mut self, operator: OperatorName, operands: Vec<Operand>) -> Result<Operand> {
+        let actuals = Vec::from_iter(operands.into_iter().map(|operand| Actual::positional(Referent::Value(operand))));
+        for spelling in operator.spellings(&self.file.tree.names) {
+            if let Some(callee) = self.overload(&spelling, &actuals)?
+                && let Some(result) = self.invoke(&callee, actuals.clone(), true)?
+            {
+                return self.value_of(result);
+            }
+        }
+        self.not_modelled("an operation on these types")
+    }
+}

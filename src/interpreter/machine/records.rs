@@ -1,0 +1,180 @@
+//! Objects of derived types.
+
+use std::cell::OnceCell;
+use std::rc::Rc;
+
+use camfort_syntax::{Attribute, StatementKind};
+use rustc_hash::FxHashMap;
+
+use super::invent::Source;
+use super::memory::{Slot, SlotId, Status, Storage};
+use super::references::Referent;
+use super::{Layout, Machine, Result};
+use crate::program::{Component, DerivedType, TypeKey, component_allocation};
+use crate::value::{Data, Operand, RecordId, Type};
+
+/// A derived type with all its components, the inherited ones first.
+#[derive(Debug)]
+pub(super) struct RecordType<'p> {
+    /// The type and the types that it extends.
+    pub(super) ancestry: Vec<DerivedType<'p>>,
+    pub(super) components: Vec<Component<'p>>,
+    pub(super) positions: FxHashMap<&'p str, usize>,
+    /// For each component, whether the other version has it, and its layout there.
+    counterparts: Vec<OnceCell<(bool, Option<Rc<Layout>>)>>,
+}
+
+#[derive(Debug)]
+pub(super) struct Record<'p> {
+    pub(super) type_: Rc<RecordType<'p>>,
+    /// The components that have been used.
+    pub(super) slots: Vec<Option<SlotId>>,
+    /// The name of an input.
+    pub(super) source: Option<Source>,
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn record_type(&mut self, key: TypeKey) -> Result<Rc<RecordType<'p>>> {
+        if let Some(known) = self.record_types.get(&key) {
+            return Ok(Rc::clone(known));
+        }
+        let Some(file) = self.program.file(key.0) else { return self.not_modelled("a type in an unreadable file") };
+        let ancestry = self.program.ancestry(DerivedType::new(file, key.1));
+        for type_ in &ancestry {
+            let is_unusual = |(_, kind): (_, &StatementKind)| match kind {
+                StatementKind::DerivedType { parameters, .. } => !parameters.is_empty(),
+                // The final procedures of a procedure's own variables are not run, which both versions have in common.
+                StatementKind::Final(_) => !self.invents_inputs(),
+                _ => {
+                    matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) | StatementKind::Union)
+                }
+            };
+            if type_.statements().any(is_unusual) {
+                return self.not_modelled(format!("the definition of the type '{}'", type_.name()));
+            }
+        }
+        let components = Vec::from_iter(ancestry.iter().rev().flat_map(|type_| type_.own_components()));
+        let positions = components.iter().map(|component| component.name).zip(0..).collect();
+        let counterparts = components.iter().map(|_| OnceCell::new()).collect();
+        let type_ = Rc::new(RecordType { ancestry, components, positions, counterparts });
+        Ok(Rc::clone(self.record_types.entry(key).or_insert(type_)))
+    }
+
+    pub(super) fn new_record(&mut self, key: TypeKey, source: Option<Source>) -> Result<RecordId> {
+        let type_ = self.record_type(key)?;
+        self.reserve(size_of::<Record<'_>>() + 8 * type_.components.len())?;
+        Ok(self.memory.records.push(Record { slots: vec![None; type_.components.len()], type_, source }))
+    }
+
+    /// Returns the name of a component of the object with the name `parent`.
+    pub(super) fn component_source(&self, parent: &Source, type_: &RecordType<'p>, position: usize) -> Source {
+        let component = &type_.components[position];
+        let (is_shared, layout) = type_.counterparts[position].get_or_init(|| {
+            let array = format!("{}%{}", component.owner.name(), component.name);
+            let environment = self.environment;
+            let is_shared = environment.is_none_or(|environment| environment.shares_component(component));
+            (is_shared, environment.and_then(|environment| environment.layout(&array)).map(Rc::new))
+        });
+        parent.component(component.name, *is_shared, layout.clone())
+    }
+
+    /// Returns a component, and creates it on first use.
+    pub(super) fn component(&mut self, record: RecordId, position: usize) -> Result<SlotId> {
+        match self.memory.records[record].slots.get(position) {
+            Some(Some(slot)) => return Ok(*slot),
+            Some(None) => {}
+            None => return self.not_modelled("an argument of another derived type than its dummy argument"),
+        }
+        let type_ = Rc::clone(&self.memory.records[record].type_);
+        let Component { owner, name, declaration } = type_.components[position];
+        let source =
+            self.memory.records[record].source.as_ref().map(|parent| self.component_source(parent, &type_, position));
+        let slot = self.at(owner.file, declaration.statement.unwrap_or(owner.header()), |machine| {
+            if declaration.type_spec.is_none() {
+                return Ok(machine.procedure_pointer(source.as_ref()));
+            }
+            let has = |wanted: &Attribute| declaration.attributes.contains(wanted);
+            let storage = Storage::new(has(&Attribute::Allocatable), has(&Attribute::Pointer));
+            let slot = machine.declared_slot(name, &declaration, None, storage)?;
+            let Some(source) = source else { return machine.with_initial_value(slot, &declaration) };
+            let allocation = (storage != Storage::Fixed).then(|| component_allocation(owner.file, name)).flatten();
+            machine.invent_variable(slot, &declaration, allocation, source)
+        })?;
+        let slot = self.add_slot(slot)?;
+        self.memory.records[record].slots[position] = Some(slot);
+        Ok(slot)
+    }
+
+    /// Copies the components that a type has, as intrinsic assignment does.
+    pub(super) fn copy_record(&mut self, key: TypeKey, source: RecordId, target: RecordId) -> Result<()> {
+        let count = if source == target { 0 } else { self.record_type(key)?.components.len() };
+        let selectors = self.context();
+        self.nested(|machine| {
+            machine.control = selectors;
+            for position in 0..count {
+                machine.spend(1)?;
+                let (from, to) = (machine.component(source, position)?, machine.component(target, position)?);
+                let Slot { storage, allocation, .. } = machine.memory.slots[from];
+                match storage {
+                    Storage::Pointer => machine.point(to, Referent::Whole(from), None)?,
+                    Storage::Allocatable if !allocation.holds => machine.associate(to, None, allocation.trace),
+                    Storage::Allocatable | Storage::Fixed => {
+                        if storage == Storage::Allocatable {
+                            machine.memory.slots[to].allocation = Status::known(false);
+                        }
+                        machine.assign_referent(Referent::Whole(to), Referent::Whole(from))?;
+                    }
+                }
+            }
+            Ok(())
+        })
+    }
+
+    /// Replaces the objects in a value by copies, so that later assignments cannot change it.
+    pub(super) fn detach(&mut self, operand: Operand) -> Result<Operand> {
+        if !matches!(operand.type_(), Type::Derived(_)) {
+            return Ok(operand);
+        }
+        let mut elements = operand.elements().to_vec();
+        for element in &mut elements {
+            if let Data::Record(original, key) = element.data {
+                let copy = self.new_record(key, None)?;
+                self.copy_record(key, original, copy)?;
+                element.data = Data::Record(copy, key);
+            }
+        }
+        Ok(Operand::shaped(operand.shape().to_vec(), elements, operand.type_()))
+    }
+
+    /// Evaluates a structure constructor.
+    pub(super) fn construct(&mut self, key: TypeKey, actuals: Vec<super::calls::Actual<'p>>) -> Result<Referent<'p>> {
+        let (type_, record) = (self.record_type(key)?, self.new_record(key, None)?);
+        for (index, actual) in actuals.into_iter().enumerate() {
+            let position = actual.keyword.map_or(Some(index), |keyword| type_.positions.get(keyword).copied());
+            let Some(position) = position.filter(|&position| position < type_.components.len()) else {
+                return self.not_modelled("this form of structure constructor");
+            };
+            let slot = self.component(record, position)?;
+            let is_unallocated =
+                matches!(actual.referent, Referent::Whole(given) if !self.memory.slots[given].allocation.holds);
+            match self.memory.slots[slot].storage {
+                Storage::Pointer => self.point(slot, actual.referent, None)?,
+                Storage::Allocatable if is_unallocated => {}
+                Storage::Allocatable | Storage::Fixed => {
+                    self.assign_referent(Referent::Whole(slot), actual.referent)?
+                }
+            }
+        }
+        Ok(Referent::Value(Data::Record(record, key).into()))
+    }
+}
+
+impl Storage {
+    pub(super) fn new(is_allocatable: bool, is_pointer: bool) -> Storage {
+        match (is_allocatable, is_pointer) {
+            (true, _) => Storage::Allocatable,
+            (_, true) => Storage::Pointer,
+            _ => Storage::Fixed,
+        }
+    }
+}

@@ -1,0 +1,374 @@
+//! Evaluates designators: names, subscripts, sections, substrings and components.
+
+use std::rc::Rc;
+
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::*;
+
+use super::calls::Callee;
+use super::invent::Source;
+use super::memory::{Dimension, Slot, SlotId, Status, Storage, View, bounds_from_one};
+use super::{Machine, Result};
+use crate::program::Entity;
+use crate::value::{Data, Integer, Operand, Type};
+
+/// The meaning of a reference or an actual argument.
+#[derive(Clone, Debug)]
+pub(super) enum Referent<'p> {
+    /// A whole variable or component, with its allocation status.
+    Whole(SlotId),
+    /// An element, a section or a substring.
+    Part(Rc<View>),
+    Value(Operand),
+    Procedure(Box<Callee<'p>>),
+}
+
+/// The part of one dimension that a subscript selects.
+enum Selection {
+    Index(i64),
+    /// The first index, the stride and the number of indices.
+    Triplet(i64, i64, Integer),
+    Vector(Vec<i64>, Integer),
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn refer_expression(&mut self, expression: &'p Expression) -> Result<Referent<'p>> {
+        match &expression.kind {
+            ExpressionKind::Reference(reference) => self.refer(&reference.parts),
+            ExpressionKind::PercentFunction(_, operand) => self.refer_expression(operand),
+            _ => self.evaluate(expression).map(Referent::Value),
+        }
+    }
+
+    /// Evaluates the parts of a designator or a function reference.
+    pub(super) fn refer(&mut self, parts: &'p [Part]) -> Result<Referent<'p>> {
+        self.refer_up_to(parts, false)
+    }
+
+    /// Like [`Machine::refer`], but can leave out the last part's lists, which ALLOCATE takes for bounds.
+    pub(super) fn refer_up_to(&mut self, parts: &'p [Part], omits_last_lists: bool) -> Result<Referent<'p>> {
+        let mut referent = None;
+        for (index, part) in parts.iter().enumerate() {
+            if part.image.is_some() {
+                return self.not_modelled("a coarray");
+            }
+            let mut lists = if omits_last_lists && index + 1 == parts.len() { &[][..] } else { &part.lists };
+            let name = self.file.text(part.name.name);
+            let mut current = match referent {
+                None => self.refer_name(part.name.name, &mut lists)?,
+                Some(object) => self.select(&object, name, &mut lists)?,
+            };
+            for list in lists {
+                let view = self.named_view(&current, name)?;
+                let part = if view.dimensions.is_empty() {
+                    self.substring(&view, list)?
+                } else {
+                    self.subscript(&view, list, name)?
+                };
+                current = Referent::Part(part);
+            }
+            referent = Some(current);
+        }
+        referent.map_or_else(|| self.not_modelled("an empty reference"), Ok)
+    }
+
+    /// Evaluates the first name of a reference. A function takes its arguments from `lists`.
+    fn refer_name(&mut self, name: Name, lists: &mut &'p [ArgumentList]) -> Result<Referent<'p>> {
+        let (file, text) = (self.file, self.file.text(name));
+        let Some(id) = file.names.symbol_at(self.statement, name) else {
+            return self.not_modelled(format!("the name '{text}'"));
+        };
+        let symbol = file.names.symbol(id);
+        let is_recursive_call =
+            symbol.is_result && symbol.shape.is_none() && lists.first().is_some_and(|list| !list.is_range());
+        let is_data = match symbol.kind {
+            SymbolKind::Variable => !is_recursive_call,
+            SymbolKind::Parameter(_) | SymbolKind::AssociateName { .. } => true,
+            SymbolKind::ProcedurePointer | SymbolKind::Unknown => lists.is_empty(),
+            _ => lists.is_empty() && symbol.is_dummy,
+        };
+        // The names of an assumption are bound in advance, and have no declarations.
+        if is_data || self.frames[self.frame].unit.is_none() && self.frames[self.frame].slots.contains_key(&id) {
+            return self.slot_of(id).map(Referent::Whole);
+        }
+        let entity = Entity { file, id };
+        match lists.split_off_first() {
+            Some(arguments) => self.call_function(entity, arguments),
+            None => Ok(Referent::Procedure(Box::new(self.callee(entity)?))),
+        }
+    }
+
+    /// Evaluates a component, a type-bound function or a part of a complex number.
+    fn select(&mut self, object: &Referent<'p>, name: &'p str, lists: &mut &'p [ArgumentList]) -> Result<Referent<'p>> {
+        let view = self.named_view(object, name)?;
+        let key = match (view.type_, name) {
+            (Type::Derived(key), _) => key,
+            (Type::Complex(_), "re" | "im") => {
+                let value = self.load_all(&view)?;
+                return self
+                    .elemental_intrinsic(if name == "re" { "real" } else { "aimag" }, &[Some(value)], None)
+                    .map(Referent::Value);
+            }
+            _ => return self.not_modelled(format!("the component '{name}' of a type whose declaration is missing")),
+        };
+        let type_ = self.record_type(key)?;
+        let Some(&position) = type_.positions.get(name) else {
+            if let Some(parent) = type_.ancestry[1..].iter().find(|parent| parent.name() == name) {
+                return Ok(Referent::Part(Rc::new(View { type_: Type::Derived(parent.key()), ..View::clone(&view) })));
+            }
+            let Some(arguments) = lists.split_off_first() else {
+                return self.not_modelled(format!("the component '{name}'"));
+            };
+            let result = self.call_member(object, name, Some(arguments), true)?;
+            return result.map_or_else(|| self.not_modelled("a subroutine in an expression"), Ok);
+        };
+        if type_.components[position].declaration.type_spec.is_none()
+            && let Some(arguments) = lists.split_off_first()
+        {
+            let result = self.call_member(object, name, Some(arguments), true)?;
+            return result.map_or_else(|| self.not_modelled("a subroutine in an expression"), Ok);
+        }
+        if view.dimensions.is_empty() {
+            return self.component_of_element(&view, 0, position).map(Referent::Whole);
+        }
+        // The component of each object is a scalar, perhaps after its subscripts.
+        self.spend(view.length())?;
+        let (mut addresses, mut element_type) = (Vec::new(), Type::Unknown);
+        for index in 0..view.length() {
+            let slot = self.component_of_element(&view, index, position)?;
+            let mut part = self.named_view(&Referent::Whole(slot), name)?;
+            if let Some(list) = lists.first().filter(|_| !part.dimensions.is_empty()) {
+                part = self.subscript(&part, list, name)?;
+            }
+            addresses.push(part.address(0));
+            element_type = part.type_;
+        }
+        if type_.components[position].declaration.shape.is_some() {
+            lists.split_off_first();
+        }
+        let shape = self.shape(&view);
+        Ok(Referent::Part(Rc::new(View::listed(addresses, element_type, &shape))))
+    }
+
+    pub(super) fn component_of_element(&mut self, view: &View, index: usize, position: usize) -> Result<SlotId> {
+        match self.load(view, index)?.data {
+            Data::Record(record, _) => self.component(record, position),
+            _ => self.not_modelled("an argument of another type than its dummy argument"),
+        }
+    }
+
+    pub(super) fn view_of(&mut self, referent: &Referent<'p>) -> Result<Rc<View>> {
+        self.named_view(referent, "")
+    }
+
+    /// Returns the cells of a referent, which must be present and allocated. `name` is for messages, and may be empty.
+    pub(super) fn named_view(&mut self, referent: &Referent<'p>, name: &str) -> Result<Rc<View>> {
+        let id = match referent {
+            Referent::Whole(id) => *id,
+            Referent::Part(view) => return Ok(Rc::clone(view)),
+            Referent::Value(operand) => return self.temporary(operand),
+            Referent::Procedure(callee) => {
+                return self.not_modelled(format!("the use of '{}' as a value", callee.name));
+            }
+        };
+        let Slot { presence, allocation, storage, .. } = self.memory.slots[id];
+        let subject = || if name.is_empty() { "a variable".to_owned() } else { format!("'{name}'") };
+        self.require_status(presence, || format!("{} is used although it is not present", subject()))?;
+        let state = if storage == Storage::Pointer { "associated" } else { "allocated" };
+        self.require_status(allocation, || format!("{} is used although it is not {state}", subject()))?;
+        if allocation.input.is_none() {
+            self.note_selector(allocation.trace);
+        }
+        self.memory.slots[id]
+            .view
+            .clone()
+            .map_or_else(|| self.fault(format!("{} is used although it has no data", subject())), Ok)
+    }
+
+    /// Records a violation unless a status holds. Only an input can be changed so that it does.
+    pub(super) fn require_status(&mut self, status: Status, message: impl FnOnce() -> String) -> Result<()> {
+        match status.input {
+            _ if status.holds => Ok(()),
+            None => self.fault(message()),
+            Some(input) => {
+                self.note_selector(status.trace);
+                // Other scenarios may not reach this statement, and should still test the other status.
+                let form = self.forms.input(input).approximate();
+                self.require(Integer { value: -1, form }, message).map(drop)
+            }
+        }
+    }
+
+    pub(super) fn value_of(&mut self, referent: Referent<'p>) -> Result<Operand> {
+        if let Referent::Value(operand) = referent {
+            return Ok(operand);
+        }
+        let view = self.view_of(&referent)?;
+        self.load_all(&view)
+    }
+
+    pub(super) fn substring(&mut self, view: &View, list: &'p ArgumentList) -> Result<Rc<View>> {
+        let (Type::Character(length), [Argument { value: ArgumentValue::Section(range), .. }]) =
+            (view.type_, &list.items[..])
+        else {
+            return self.not_modelled("a list after a scalar that is not a string");
+        };
+        let (one, end) = (Integer::constant(1), Integer::constant(length.into()));
+        let lower = range.lower.as_ref().map_or(Ok(one), |lower| self.integer(lower))?;
+        let upper = range.upper.as_ref().map_or(Ok(end), |upper| self.integer(upper))?;
+        let message =
+            || format!("the substring {}:{} is outside a string of length {length}", lower.value, upper.value);
+        let is_valid = lower.value <= upper.value
+            && self.require_order(one, lower, message)?
+            && self.require_order(upper, end, message)?;
+        let (start, count) =
+            if is_valid { (lower.value as u32 - 1, (upper.value - lower.value) as u32 + 1) } else { (0, 0) };
+        let (outer_start, whole_length) = view.substring.unwrap_or((0, length));
+        Ok(Rc::new(View {
+            type_: Type::Character(count),
+            substring: Some((outer_start + start, whole_length)),
+            parent: None,
+            ..view.clone()
+        }))
+    }
+
+    /// Returns whether an index is within the bounds of a dimension, and records a violation if it is not.
+    fn check_index(&mut self, view: &View, dimension: usize, index: Integer, name: &str) -> Result<bool> {
+        let Dimension { lower, upper, .. } = view.dimensions[dimension];
+        let message = || {
+            format!(
+                "subscript {} of '{name}' is {}, outside the bounds {}:{}",
+                dimension + 1,
+                index.value,
+                lower.value,
+                upper.value
+            )
+        };
+        if index.value < lower.value {
+            // The bound should move in preference to the subscript, so its terms come first.
+            let form = self.forms.combination((lower.form, -1), (index.form, 1));
+            return self.require(Integer { value: index.value.saturating_sub(lower.value), form }, message);
+        }
+        let is_unbounded = view.assumed_size.is_some() && dimension + 1 == view.dimensions.len();
+        Ok(is_unbounded || self.require_order(index, upper, message)?)
+    }
+
+    /// Evaluates one subscript. Also returns whether it is within the bounds.
+    fn selection(
+        &mut self,
+        view: &View,
+        dimension: usize,
+        item: &'p Argument,
+        name: &str,
+    ) -> Result<(Selection, bool)> {
+        let bounds = view.dimensions[dimension];
+        let range = match &item.value {
+            ArgumentValue::Section(range) => range,
+            ArgumentValue::Expression(expression) => {
+                let operand = self.evaluate(expression)?;
+                let (mut indices, mut is_valid) = (Vec::new(), true);
+                for value in operand.elements() {
+                    let index = self.as_integer(value)?;
+                    if let (&[(input, 1)], true) = (self.forms.terms(index.form), index.form.is_exact) {
+                        self.inputs.observe_subscript(input);
+                    }
+                    is_valid &= self.check_index(view, dimension, index, name)?;
+                    if operand.shape().is_empty() {
+                        return Ok((Selection::Index(index.value), is_valid));
+                    }
+                    indices.push(index.value);
+                }
+                return Ok((Selection::Vector(indices, operand.shape()[0]), is_valid));
+            }
+            _ => return self.not_modelled("this form of subscript"),
+        };
+        let first = range.lower.as_ref().map_or(Ok(bounds.lower), |lower| self.integer(lower))?;
+        let limit = range.upper.as_ref().map_or(Ok(bounds.upper), |upper| self.integer(upper))?;
+        let stride = range.stride.as_ref().map_or(Ok(Integer::constant(1)), |stride| self.integer(stride))?;
+        let (count, last) = self.iterations(first, limit, stride, range.lower.is_some() || range.upper.is_some())?;
+        let is_valid = count.value == 0
+            || self.check_index(view, dimension, first, name)? & self.check_index(view, dimension, last, name)?;
+        Ok((Selection::Triplet(first.value, stride.value, count), is_valid))
+    }
+
+    fn subscript(&mut self, view: &Rc<View>, list: &'p ArgumentList, name: &str) -> Result<Rc<View>> {
+        if list.items.len() != view.dimensions.len() {
+            return self.fault(format!(
+                "'{name}' has {} subscripts but rank {}",
+                list.items.len(),
+                view.dimensions.len()
+            ));
+        }
+        let (mut offset, mut dimensions, mut vectors, mut is_valid) = (view.offset, Vec::new(), Vec::new(), true);
+        for (position, (item, bounds)) in list.items.iter().zip(&view.dimensions).enumerate() {
+            let (selection, is_in_bounds) = self.selection(view, position, item, name)?;
+            is_valid &= is_in_bounds;
+            let distance = |index: i64| index.saturating_sub(bounds.lower.value).saturating_mul(bounds.stride);
+            let lower = Integer::constant(1);
+            match selection {
+                Selection::Index(index) => offset = offset.saturating_add(distance(index)),
+                Selection::Triplet(first, stride, upper) => {
+                    offset = offset.saturating_add(distance(first));
+                    dimensions.push(Dimension { lower, upper, stride: stride.saturating_mul(bounds.stride) });
+                }
+                Selection::Vector(indices, upper) => {
+                    vectors.push((dimensions.len(), Vec::from_iter(indices.into_iter().map(distance))));
+                    dimensions.push(Dimension { lower, upper, stride: 0 });
+                }
+            }
+        }
+        if let Some(size) =
+            view.assumed_size.filter(|_| is_valid && dimensions.iter().all(|dimension| dimension.length() > 0))
+        {
+            let reach =
+                dimensions.iter().map(|dimension| dimension.stride.saturating_mul(dimension.length() - 1).max(0));
+            let needed = Integer {
+                value: reach.fold(offset - view.offset + 1, i64::saturating_add),
+                form: crate::inputs::Form::UNKNOWN,
+            };
+            is_valid = self.require_order(needed, size, || {
+                format!("element {} of '{name}' is beyond its {} elements", needed.value, size.value)
+            })?;
+        }
+        if !is_valid {
+            return self.substitute(view.type_, &dimensions);
+        }
+        let parent = (dimensions.is_empty() && view.is_contiguous()).then(|| Rc::clone(view));
+        let part = View { list: view.list.clone(), offset, dimensions, parent, assumed_size: None, ..**view };
+        if vectors.is_empty() {
+            return Ok(Rc::new(part));
+        }
+        self.spend(part.length())?;
+        let address = |index: usize| {
+            let subscripts = part.subscripts(index);
+            let shift: i64 =
+                vectors.iter().map(|(dimension, distances)| distances[subscripts[*dimension] as usize - 1]).sum();
+            View { offset: offset + shift, ..part.clone() }.address(index)
+        };
+        let shape = Vec::from_iter(part.dimensions.iter().map(|dimension| dimension.upper));
+        Ok(Rc::new(View {
+            substring: view.substring,
+            ..View::listed((0..part.length()).map(address).collect(), view.type_, &shape)
+        }))
+    }
+
+    /// Returns invented data in place of elements that are out of bounds, so that the run can show further violations.
+    fn substitute(&mut self, type_: Type, dimensions: &[Dimension]) -> Result<Rc<View>> {
+        let shape = Vec::from_iter(dimensions.iter().map(|dimension| dimension.upper));
+        let bounds = bounds_from_one(&shape).into_iter().map(|(lower, upper)| (Some(lower), Some(upper))).collect();
+        let slot =
+            self.invent_with_bounds(Slot::empty(type_, shape.len(), Storage::Fixed), bounds, Source::new("", 0))?;
+        slot.view.map_or_else(|| self.fault("an element is out of bounds"), Ok)
+    }
+
+    /// Returns the elements from an element to the end of its array, as sequence association passes them.
+    pub(super) fn rest_of_array(&mut self, element: &View) -> Rc<View> {
+        let size = match &element.parent {
+            Some(parent) => self.size(parent).plus(parent.offset - element.offset),
+            None => Integer::constant(1),
+        };
+        let size = Integer { form: size.form.approximate(), ..size };
+        let dimensions = View::contiguous(0, element.type_, &bounds_from_one(&[size])).dimensions;
+        Rc::new(View { dimensions, parent: None, ..element.clone() })
+    }
+}

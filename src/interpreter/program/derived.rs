@@ -1,0 +1,109 @@
+//! The definitions of derived types.
+
+use camfort_semantics::names::ScopeId;
+use camfort_syntax::*;
+
+use super::{Declaration, File, FileId, Program, ProgramUnit};
+
+/// The identity of a derived type in its program.
+pub type TypeKey = (FileId, ConstructId);
+
+/// The definition of a derived type.
+#[derive(Clone, Copy, Debug)]
+pub struct DerivedType<'p> {
+    /// The file that contains the definition.
+    pub file: &'p File,
+    construct: ConstructId,
+}
+
+/// A component of a derived type.
+#[derive(Clone, Copy, Debug)]
+pub struct Component<'p> {
+    /// The type that declares the component.
+    pub owner: DerivedType<'p>,
+    /// The lower-case name.
+    pub name: &'p str,
+    /// The declaration. It has no type for a procedure pointer.
+    pub declaration: Declaration<'p>,
+}
+
+impl<'p> DerivedType<'p> {
+    pub(crate) fn new(file: &'p File, construct: ConstructId) -> Self {
+        DerivedType { file, construct }
+    }
+
+    /// Returns the type's identity.
+    pub fn key(self) -> TypeKey {
+        (self.file.id, self.construct)
+    }
+
+    pub(crate) fn header(self) -> StatementId {
+        self.file.tree.constructs[self.construct].headers[0]
+    }
+
+    /// Returns the unit that contains the definition.
+    pub fn owner(self) -> ProgramUnit<'p> {
+        ProgramUnit { file: self.file, id: self.file.tree.constructs[self.construct].unit }
+    }
+
+    /// Returns the statements of the definition.
+    pub fn statements(self) -> impl Iterator<Item = (StatementId, &'p StatementKind)> {
+        let ids = self.header().index()..self.file.tree.constructs[self.construct].last.index();
+        ids.map(StatementId::new).map(move |id| (id, &self.file.tree.statements[id].kind))
+    }
+
+    /// Returns the lower-case name.
+    pub fn name(self) -> &'p str {
+        match &self.file.tree.statements[self.header()].kind {
+            StatementKind::DerivedType { name, .. } => self.file.text(name.name),
+            _ => "",
+        }
+    }
+
+    pub(crate) fn parent_name(self) -> Option<&'p str> {
+        let StatementKind::DerivedType { attributes, .. } = &self.file.tree.statements[self.header()].kind else {
+            return None;
+        };
+        attributes.iter().find_map(|attribute| match attribute {
+            Attribute::Extends(parent) => Some(self.file.text(parent.name)),
+            _ => None,
+        })
+    }
+
+    /// Returns the components that the type does not inherit.
+    pub fn own_components(self) -> Vec<Component<'p>> {
+        let mut components = Vec::new();
+        for (id, kind) in self.statements() {
+            let (entities, type_declaration) = match kind {
+                StatementKind::TypeDeclaration(declaration) => (&declaration.entities[..], Some(declaration)),
+                StatementKind::ProcedureDeclaration { entities, .. } => (&entities[..], None),
+                _ => continue,
+            };
+            for entity in entities {
+                let mut declaration = Declaration { statement: Some(id), ..Declaration::default() };
+                type_declaration.into_iter().for_each(|types| declaration.add_type(types, entity));
+                components.push(Component { owner: self, name: self.file.text(entity.name.name), declaration });
+            }
+        }
+        components
+    }
+}
+
+impl Program<'_> {
+    /// Returns the derived type that a lower-case name denotes in a scope.
+    pub fn derived_type<'a>(&'a self, file: &'a File, scope: ScopeId, name: &str) -> Option<DerivedType<'a>> {
+        let defined =
+            |file: &'a File, scope, name: &str| Some(DerivedType::new(file, file.type_in_scope(scope, name)?));
+        self.associated((file, scope), name, defined)
+    }
+
+    /// Returns a type and the types that it extends, the type itself first.
+    pub fn ancestry<'a>(&'a self, type_: DerivedType<'a>) -> Vec<DerivedType<'a>> {
+        /// The limit on the depth of inheritance, which only a cycle reaches.
+        const MAX_ANCESTORS: usize = 32;
+        let parent = |child: &DerivedType<'a>| {
+            self.derived_type(child.file, child.file.names.scope_of(child.header()), child.parent_name()?)
+        };
+        std::iter::successors(Some(type_), parent).take(MAX_ANCESTORS).collect()
+    }
+}

@@ -1,0 +1,255 @@
+//! One parsed file, with tables that lead from a name to the statements that declare it.
+
+use std::sync::Arc;
+
+use camfort_semantics::flow::own_statements;
+use camfort_semantics::names::{Resolved, ScopeId, ScopeKind, SymbolId, SymbolKind};
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::*;
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
+
+use super::{FileId, Site};
+
+/// A file in one preprocessor configuration.
+#[derive(Debug)]
+pub struct File {
+    /// The file's index in its program.
+    pub id: FileId,
+    /// The syntax tree.
+    pub tree: Arc<Tree>,
+    /// The resolved names.
+    pub names: Resolved,
+    /// The statements of each unit, without those of the units that it contains.
+    pub statements: IndexVec<UnitId, Vec<StatementId>>,
+    declarations: FxHashMap<(ScopeId, Name), SmallVec<[StatementId; 2]>>,
+    /// The units by their host's scope, which is `None` for a program unit.
+    units: FxHashMap<(Option<ScopeId>, Name), UnitId>,
+    types: FxHashMap<(ScopeId, Name), ConstructId>,
+    labels: FxHashMap<(UnitId, u32), StatementId>,
+    /// The variables of each scope that are created anew whenever the scope is entered.
+    locals: FxHashMap<ScopeId, Vec<SymbolId>>,
+    /// The ALLOCATE statements.
+    pub(super) allocations: Vec<StatementId>,
+}
+
+/// The parts of the declarations of one variable, constant or component.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Declaration<'p> {
+    /// A declaring statement, in whose scope the parts are evaluated.
+    pub statement: Option<StatementId>,
+    /// The type, unless it is implicit.
+    pub type_spec: Option<&'p TypeSpec>,
+    /// The attributes in the type declaration.
+    pub attributes: &'p [Attribute],
+    /// The `*length` after the name.
+    pub length: Option<&'p Length>,
+    /// The bounds of an array.
+    pub shape: Option<&'p ArraySpec>,
+    /// The initial values, or the value of a constant. There are several only between slashes.
+    pub values: &'p [Expression],
+    /// Whether the initial values are between slashes, and so are a list as in DATA.
+    pub has_value_list: bool,
+    /// The COMMON block that contains the variable, with the statement that says so.
+    pub common: Option<(StatementId, &'p NamedGroup)>,
+    /// Whether a DATA statement initialises the variable.
+    pub has_data: bool,
+    /// Whether the variable is a coarray, or a pointer with an initial target.
+    pub is_unusual: bool,
+}
+
+impl<'p> Declaration<'p> {
+    pub(crate) fn add_type(&mut self, declaration: &'p TypeDeclaration, entity: &'p Entity) {
+        self.type_spec = Some(&declaration.type_spec);
+        self.attributes = &declaration.attributes;
+        self.add_entity(entity, &declaration.attributes);
+    }
+
+    fn add_entity(&mut self, entity: &'p Entity, attributes: &'p [Attribute]) {
+        self.shape = entity.shape.as_ref().or(attributes.iter().find_map(Attribute::dimension)).or(self.shape);
+        self.length = entity.length.as_ref().or(self.length);
+        self.is_unusual |= entity.coshape.is_some()
+            || attributes.iter().any(|attribute| matches!(attribute, Attribute::Codimension(_) | Attribute::Rank(_)));
+        match entity.initial.as_deref() {
+            Some(Initializer::Value(value)) => self.values = std::slice::from_ref(value),
+            Some(Initializer::Slashes(values)) => (self.values, self.has_value_list) = (values, true),
+            // `=> null()` has an argument list, whereas a target is a name.
+            Some(Initializer::Pointer(Expression { kind: ExpressionKind::Reference(target), .. })) => {
+                self.is_unusual |= !target.parts[0].lists.first().is_some_and(|list| list.items.is_empty());
+            }
+            Some(Initializer::Pointer(_)) | None => {}
+        }
+    }
+
+    /// Returns whether the variable has a value when the program starts.
+    pub fn is_initialised(&self) -> bool {
+        !self.values.is_empty() || self.has_data
+    }
+}
+
+impl File {
+    pub(crate) fn new(id: FileId, tree: Arc<Tree>, names: Resolved) -> File {
+        let mut declarations: FxHashMap<_, SmallVec<_>> = FxHashMap::default();
+        let (mut units, mut types, mut labels) = (FxHashMap::default(), FxHashMap::default(), FxHashMap::default());
+        for (id, statement) in tree.statements.iter_enumerated() {
+            let scope = names.scope_of(id);
+            for name in declared_names(&tree, &statement.kind) {
+                declarations.entry((scope, name)).or_default().push(id);
+            }
+            if let (Some(label), Some(unit)) = (statement.label, tree.unit_of[id]) {
+                labels.insert((unit, label), id);
+            }
+            if let (StatementKind::DerivedType { name, .. }, Some(construct)) = (&statement.kind, tree.construct_of[id])
+            {
+                types.insert((scope, name.name), construct);
+            }
+        }
+        for (id, unit) in tree.units.iter_enumerated() {
+            if let Some(name) = tree.unit_name(id).filter(|_| unit.kind != UnitKind::InterfaceBody) {
+                units.insert((unit.parent.map(|host| names.scope_of(tree.units[host].last)), name), id);
+            }
+        }
+        let mut locals: FxHashMap<ScopeId, Vec<SymbolId>> = FxHashMap::default();
+        for (index, symbol) in names.symbols().enumerate() {
+            if matches!(symbol.kind, SymbolKind::Variable) && !symbol.use_associated && !symbol.in_common {
+                locals.entry(symbol.scope).or_default().push(SymbolId::from_usize(index));
+            }
+        }
+        let allocates =
+            |&id: &StatementId| matches!(tree.statements[id].kind.executed_statement(), StatementKind::Allocate { .. });
+        let allocations = tree.statements.indices().filter(allocates).collect();
+        File {
+            id,
+            statements: own_statements(&tree),
+            tree,
+            names,
+            declarations,
+            units,
+            types,
+            labels,
+            locals,
+            allocations,
+        }
+    }
+
+    pub(crate) fn locals(&self, scope: ScopeId) -> &[SymbolId] {
+        self.locals.get(&scope).map_or(&[], |locals| locals)
+    }
+
+    /// Returns whether a statement does something when control reaches it. A statement that was not parsed may.
+    pub fn is_executable(&self, id: StatementId) -> bool {
+        match &self.tree.statements[id].kind {
+            declarative!() | StatementKind::End { .. } | StatementKind::Continue => false,
+            StatementKind::Assignment { target, .. } => {
+                let symbol =
+                    self.names.symbol_at(id, target.parts[0].name.name).map(|symbol| self.names.symbol(symbol));
+                !symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::StatementFunction { .. }))
+            }
+            _ => true,
+        }
+    }
+
+    /// Returns the text of a name.
+    pub fn text(&self, name: Name) -> &str {
+        self.tree.names.text(name)
+    }
+
+    /// Returns the site of a statement of this file.
+    pub fn site(&self, statement: StatementId) -> Site {
+        Site { file: self.id, statement }
+    }
+
+    /// Returns the statements that declare or initialise a name in a scope.
+    pub fn declaring_statements(&self, scope: ScopeId, name: Name) -> &[StatementId] {
+        self.declarations.get(&(scope, name)).map_or(&[], |statements| statements)
+    }
+
+    /// Collects the declarations of a name in a scope.
+    pub fn declaration(&self, scope: ScopeId, name: Name) -> Declaration<'_> {
+        let mut result = Declaration::default();
+        let is_named = |entity: &&Entity| entity.name.name == name;
+        for &id in self.declaring_statements(scope, name) {
+            result.statement = Some(id);
+            match &self.tree.statements[id].kind {
+                StatementKind::TypeDeclaration(declaration) => {
+                    declaration
+                        .entities
+                        .iter()
+                        .filter(is_named)
+                        .for_each(|entity| result.add_type(declaration, entity));
+                }
+                StatementKind::AttributeStatement { attribute, entities, .. } => {
+                    for entity in entities.iter().filter(is_named) {
+                        result.add_entity(entity, std::slice::from_ref(attribute));
+                    }
+                }
+                StatementKind::Common(groups) => {
+                    for group in groups {
+                        if let Some(entity) = group.entities.iter().find(is_named) {
+                            result.add_entity(entity, &[]);
+                            result.common = Some((id, group));
+                        }
+                    }
+                }
+                StatementKind::Parameter(constants) => {
+                    let value = constants.iter().find(|(constant, _)| constant.name == name).map(|(_, value)| value);
+                    result.values = value.map_or(&[], std::slice::from_ref);
+                }
+                StatementKind::Function(function) => {
+                    (result.type_spec, result.length) = (function.result_type.as_ref(), function.length.as_ref());
+                }
+                StatementKind::Data(_) => result.has_data = true,
+                _ => {}
+            }
+        }
+        result
+    }
+
+    /// Returns the unit with this name that a scope contains, or the program unit if `host` is `None`.
+    pub(crate) fn unit(&self, host: Option<ScopeId>, name: &str) -> Option<UnitId> {
+        self.units.get(&(host, self.tree.names.get(name)?)).copied()
+    }
+
+    pub(crate) fn type_in_scope(&self, scope: ScopeId, name: &str) -> Option<ConstructId> {
+        self.types.get(&(scope, self.tree.names.get(name)?)).copied()
+    }
+
+    pub(crate) fn labelled_statement(&self, unit: UnitId, label: u32) -> Option<StatementId> {
+        self.labels.get(&(unit, label)).copied()
+    }
+
+    /// Returns a scope and the scopes around it, the innermost first.
+    pub(crate) fn scopes(&self, scope: ScopeId) -> impl Iterator<Item = ScopeId> {
+        std::iter::successors(Some(scope), |&scope| self.names.parent_scope(scope))
+    }
+
+    /// Returns the innermost unit that is or contains a scope.
+    pub fn unit_of_scope(&self, scope: ScopeId) -> Option<UnitId> {
+        self.scopes(scope).find_map(|scope| match self.names.scope_kind(scope) {
+            ScopeKind::Unit(unit) => Some(unit),
+            _ => None,
+        })
+    }
+}
+
+/// Returns the names whose type, shape, storage or initial value a statement specifies.
+fn declared_names(tree: &Tree, kind: &StatementKind) -> Vec<Name> {
+    let names = |entities: &[Entity]| Vec::from_iter(entities.iter().map(|entity| entity.name.name));
+    match kind {
+        StatementKind::TypeDeclaration(declaration) => names(&declaration.entities),
+        StatementKind::AttributeStatement { entities, .. } => names(entities),
+        StatementKind::Common(groups) => groups.iter().flat_map(|group| names(&group.entities)).collect(),
+        StatementKind::Namelist(groups) => groups.iter().filter_map(|group| Some(group.name?.name)).collect(),
+        StatementKind::Parameter(constants) => constants.iter().map(|(name, _)| name.name).collect(),
+        StatementKind::Function(function) => vec![function.suffix.result.unwrap_or(function.name).name],
+        StatementKind::Data(_) => {
+            let mut objects = Vec::new();
+            walk_references(&tree.names, kind, &mut |reference, access| {
+                objects.extend((access == Access::Initialized).then_some(reference.parts[0].name.name));
+            });
+            objects
+        }
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,290 @@
+//! The code that a run executes: the files of a project in one preprocessor configuration, parsed on first use.
+
+mod derived;
+mod effects;
+mod file;
+mod search;
+
+use std::path::Path;
+use std::sync::{Arc, Mutex, OnceLock};
+
+use camfort_project::workspace::Project;
+use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId};
+use camfort_source::Configuration;
+use camfort_syntax::*;
+use oxc_index::{IndexVec, define_index_type};
+use rustc_hash::FxHashMap;
+
+pub use self::derived::{Component, DerivedType, TypeKey};
+pub(crate) use self::effects::Effects;
+pub use self::file::{Declaration, File};
+pub(crate) use self::search::{Located, component_allocation, global_variable_count};
+use self::search::{Mention, WordIndex};
+
+define_index_type! {
+    /// Index of a file in a [`Program`]. It is the same in all configurations.
+    pub struct FileId = u32;
+}
+
+/// A statement of a program.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Site {
+    /// The file that contains or includes the statement.
+    pub file: FileId,
+    /// The statement in that file's tree.
+    pub statement: StatementId,
+}
+
+/// The identity of a [`ProgramUnit`] in its program.
+pub type UnitKey = (FileId, UnitId);
+
+pub(crate) type EntityKey = (FileId, SymbolId);
+
+/// A module, a main program or a procedure with a body.
+#[derive(Clone, Copy, Debug)]
+pub struct ProgramUnit<'p> {
+    /// The file that contains the unit.
+    pub file: &'p File,
+    /// The unit in that file's tree.
+    pub id: UnitId,
+}
+
+impl<'p> ProgramUnit<'p> {
+    /// Returns the unit's identity.
+    pub fn key(self) -> UnitKey {
+        (self.file.id, self.id)
+    }
+
+    /// Returns the unit's name, qualified by its hosts: `module::procedure`.
+    pub fn path(self) -> String {
+        self.file.tree.unit_path(self.id)
+    }
+
+    /// Returns the unit's own name, which is empty if it has none.
+    pub fn name(self) -> &'p str {
+        self.file.tree.unit_name(self.id).map_or("", |name| self.file.text(name))
+    }
+
+    /// Returns the scope of the unit's own names.
+    pub fn scope(self) -> ScopeId {
+        self.file.names.scope_of(self.file.tree.units[self.id].last)
+    }
+
+    /// Returns the statements of the unit, without those of the units that it contains.
+    pub fn statements(self) -> &'p [StatementId] {
+        &self.file.statements[self.id]
+    }
+
+    /// Returns the unit's host, if that is a procedure or a main program.
+    pub fn host_procedure(self) -> Option<ProgramUnit<'p>> {
+        let units = &self.file.tree.units;
+        let is_procedure = |host: &UnitId| !matches!(units[*host].kind, UnitKind::Module | UnitKind::Submodule);
+        units[self.id].parent.filter(is_procedure).map(|id| ProgramUnit { id, ..self })
+    }
+
+    /// Returns the dummy arguments in order. An alternate return is `None`.
+    pub fn dummies(self) -> Vec<Option<Entity<'p>>> {
+        let dummies = self.file.tree.subprogram(self.id).map_or(&[][..], |subprogram| &subprogram.dummies);
+        let entity = |dummy: &DummyArgument| match dummy {
+            DummyArgument::Name(name) => self.own(name.name),
+            DummyArgument::Star => None,
+        };
+        dummies.iter().map(entity).collect()
+    }
+
+    /// Returns the result variable of a function.
+    pub fn result(self) -> Option<Entity<'p>> {
+        let StatementKind::Function(function) = self.file.tree.opening(self.id)? else { return None };
+        self.own(function.suffix.result.unwrap_or(function.name).name)
+    }
+
+    /// Returns the entity that this unit itself declares under a lower-case name.
+    pub fn declared(self, name: &str) -> Option<Entity<'p>> {
+        let entity = self.own(self.file.tree.names.get(name)?)?;
+        let is_imported = entity.symbol().use_associated && entity.symbol().declaration_span.is_none();
+        (entity.symbol().scope == self.scope() && !is_imported).then_some(entity)
+    }
+
+    fn own(self, name: Name) -> Option<Entity<'p>> {
+        Some(Entity { file: self.file, id: self.file.names.find(self.scope(), name)? })
+    }
+}
+
+/// A symbol, with the file in whose table it is.
+#[derive(Clone, Copy, Debug)]
+pub struct Entity<'p> {
+    /// The file whose names include the symbol.
+    pub file: &'p File,
+    /// The symbol's id there.
+    pub id: SymbolId,
+}
+
+impl<'p> Entity<'p> {
+    /// Returns the symbol.
+    pub fn symbol(self) -> &'p Symbol {
+        self.file.names.symbol(self.id)
+    }
+
+    /// Returns the lower-case name.
+    pub fn name(self) -> &'p str {
+        self.file.text(self.symbol().name)
+    }
+
+    /// Returns the entity's declarations in this file.
+    pub fn declaration(self) -> Declaration<'p> {
+        self.file.declaration(self.symbol().scope, self.symbol().name)
+    }
+
+    /// Returns the unit that owns the symbol.
+    pub fn owner(self) -> Option<ProgramUnit<'p>> {
+        Some(ProgramUnit { file: self.file, id: self.file.unit_of_scope(self.symbol().scope)? })
+    }
+
+    /// Returns the name of the variable's COMMON block, which is empty for blank COMMON.
+    pub fn common_block(self) -> Option<&'p str> {
+        let (_, group) = self.symbol().in_common.then(|| self.declaration().common)??;
+        Some(group.name.map_or("", |name| self.file.text(name.name)))
+    }
+
+    /// Returns the name with its owner: `module::name`, `module::procedure::name` or `/block/name`.
+    pub fn qualified_name(self) -> String {
+        if let Some(block) = self.common_block() {
+            return format!("/{block}/{}", self.name());
+        }
+        match self.file.names.origin(&self.file.tree, self.id) {
+            Some(origin) => format!("{}::{}", origin.module, origin.name),
+            None => format!("{}::{}", self.owner().map(ProgramUnit::path).unwrap_or_default(), self.name()),
+        }
+    }
+
+    pub(crate) fn key(self) -> EntityKey {
+        (self.file.id, self.id)
+    }
+}
+
+/// A project in one preprocessor configuration. Threads can share it.
+#[derive(Debug)]
+pub struct Program<'p> {
+    project: &'p Project,
+    configuration: Configuration,
+    paths: IndexVec<FileId, &'p Path>,
+    ids: FxHashMap<&'p Path, FileId>,
+    files: IndexVec<FileId, OnceLock<Option<File>>>,
+    words: Arc<OnceLock<WordIndex>>,
+    effects: Mutex<FxHashMap<UnitKey, Arc<Effects>>>,
+    /// The results of searches for the statements that assign or allocate a variable.
+    mentions: Mutex<FxHashMap<(EntityKey, Mention), Option<Arc<[Site]>>>>,
+}
+
+impl<'p> Program<'p> {
+    /// Creates the program of a project's primary configuration.
+    pub fn new(project: &'p Project) -> Self {
+        let paths: IndexVec<FileId, &Path> = project.all_paths().collect();
+        Program {
+            project,
+            configuration: Configuration::default(),
+            ids: paths.iter_enumerated().map(|(id, &path)| (path, id)).collect(),
+            files: paths.iter().map(|_| OnceLock::new()).collect(),
+            paths,
+            words: Arc::default(),
+            effects: Mutex::default(),
+            mentions: Mutex::default(),
+        }
+    }
+
+    /// Returns the same program in another configuration.
+    pub fn in_configuration(&self, configuration: Configuration) -> Self {
+        Program { configuration, words: Arc::clone(&self.words), ..Program::new(self.project) }
+    }
+
+    /// Returns the preprocessor configuration.
+    pub fn configuration(&self) -> &Configuration {
+        &self.configuration
+    }
+
+    /// Returns a file, or `None` if it cannot be read.
+    pub fn file(&self, id: FileId) -> Option<&File> {
+        let load = || {
+            let view = self.project.read(self.paths[id]).ok()?.in_configuration(self.configuration.clone());
+            Some(File::new(id, Arc::clone(view.shared_tree()), view.names().clone()))
+        };
+        self.files.get(id)?.get_or_init(load).as_ref()
+    }
+
+    /// Returns the file at a path of the project.
+    pub fn file_at(&self, path: &Path) -> Option<&File> {
+        self.file(*self.ids.get(path)?)
+    }
+
+    /// Returns the module that a lower-case name refers to in a file.
+    pub fn module<'a>(&'a self, user: &'a File, name: &str) -> Option<ProgramUnit<'a>> {
+        let file = if user.unit(None, name).is_some() { user } else { self.file_at(user.names.file_of_module(name)?)? };
+        Some(ProgramUnit { file, id: file.unit(None, name)? })
+    }
+
+    /// Returns the unit with a [path](ProgramUnit::path), as seen from a file.
+    pub fn unit_at<'a>(&'a self, user: &'a File, path: &str) -> Option<ProgramUnit<'a>> {
+        let mut names = path.split("::");
+        let first = names.next()?;
+        let mut unit = self.module(user, first).or_else(|| self.external(user, first))?;
+        for name in names {
+            unit.id = unit.file.unit(Some(unit.scope()), name)?;
+        }
+        Some(unit)
+    }
+
+    /// Returns the declaring module's own entity for an imported name, and any other entity unchanged.
+    pub fn home<'a>(&'a self, entity: Entity<'a>) -> Entity<'a> {
+        let symbol = entity.symbol();
+        let origin = symbol.use_associated.then(|| entity.file.names.origin(&entity.file.tree, entity.id)).flatten();
+        origin.and_then(|origin| self.exported(entity.file, origin)).unwrap_or(entity)
+    }
+
+    fn exported<'a>(&'a self, user: &'a File, origin: ImportOrigin<'_>) -> Option<Entity<'a>> {
+        self.exporter(user, origin)?.declared(origin.name)
+    }
+
+    pub(crate) fn exporter<'a>(&'a self, user: &'a File, origin: ImportOrigin<'_>) -> Option<ProgramUnit<'a>> {
+        let file = if origin.file == user.tree.source.texts.root().path { user } else { self.file_at(origin.file)? };
+        Some(ProgramUnit { file, id: file.unit(None, origin.module)? })
+    }
+
+    /// Returns the entity that a lower-case name denotes in a scope, or in one of the modules that the scope uses. The
+    /// file need not mention the name.
+    pub(crate) fn entity_named<'a>(&'a self, file: &'a File, scope: ScopeId, name: &str) -> Option<Entity<'a>> {
+        if let Some(id) = file.tree.names.get(name).and_then(|name| file.names.find(scope, name)) {
+            return Some(Entity { file, id });
+        }
+        let modules = file.names.used_modules(scope);
+        self.exported(file, modules.iter().find_map(|(module, _)| file.names.origin_in_module(module, name))?)
+    }
+
+    /// Follows host and use association from a scope, until `find` succeeds for a scope and the name there.
+    fn associated<'a, T>(
+        &'a self,
+        (file, scope): (&'a File, ScopeId),
+        name: &str,
+        find: impl Fn(&'a File, ScopeId, &str) -> Option<T>,
+    ) -> Option<T> {
+        let interned = file.tree.names.get(name)?;
+        file.scopes(scope).find_map(|scope| {
+            find(file, scope, name).or_else(|| {
+                let origin = file.names.import_in_scope(&file.tree, scope, interned)?;
+                let module = self.exporter(file, origin)?;
+                find(module.file, module.scope(), origin.name)
+            })
+        })
+    }
+
+    /// Returns the body of the internal, module or external procedure that a lower-case name denotes in a scope.
+    pub fn procedure<'a>(&'a self, file: &'a File, scope: ScopeId, name: &str) -> Option<ProgramUnit<'a>> {
+        let contained =
+            |file: &'a File, scope, name: &str| Some(ProgramUnit { file, id: file.unit(Some(scope), name)? });
+        let unit = self.associated((file, scope), name, contained).or_else(|| {
+            let interned = file.tree.names.get(name)?;
+            let origin = file.scopes(scope).find_map(|scope| file.names.import_in_scope(&file.tree, scope, interned));
+            self.external(file, origin.map_or(name, |origin| origin.name))
+        })?;
+        unit.file.tree.subprogram(unit.id).map(|_| unit)
+    }
+}
