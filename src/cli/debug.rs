@@ -48,7 +48,7 @@ pub(super) fn run(phase: Phase, arguments: &FileArguments, terminal: &mut Termin
 }
 
 /// Runs the main program of a file, and prints its output. The exit status is 1 if the program stops with an error, and
-/// 2 if the interpreter declines to go on.
+/// 2 if the interpreter declines to go on, as it does if the program uses an undefined value.
 fn interpret(driver: &Driver, project: &Project, path: &Path, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let program = Program::new(project);
     let run = || run_program(&program, program.file_at(path)?);
@@ -58,7 +58,7 @@ fn interpret(driver: &Driver, project: &Project, path: &Path, terminal: &mut Ter
     let tree = &program.file(halt.site.file).context("a file cannot be read")?.tree;
     let (path, start, _) = tree.source.texts.locate(tree.statements[halt.site.statement].span);
     terminal.note(&format!("error: {}:{}: {}", path.display(), start.line, halt.kind));
-    Ok(if matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)) { Exit::Findings } else { Exit::Failure })
+    Ok(if matches!(halt.kind, HaltKind::Stop(_)) { Exit::Findings } else { Exit::Failure })
 }
 
 /// Runs the analysis of a file up to `phase`, and returns the result of that phase as text.

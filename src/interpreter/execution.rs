@@ -63,6 +63,8 @@ pub struct Element {
     pub key: u64,
     /// The variable in lower case, with its components: `g%dx`.
     pub variable: Rc<str>,
+    /// Whether this is a property of the variable, such as `allocated(a)`, and not a value in it.
+    pub is_property: bool,
     /// The subscripts in this version.
     pub subscripts: SmallVec<[i64; 4]>,
     /// The hash of the whole variable's name, if the other version does not declare the variable in the same way.
@@ -135,6 +137,8 @@ pub struct Decision {
     pub outcomes: [bool; 2],
     /// The origin of the latest condition that was not a constant.
     pub trace: Trace,
+    /// An integer input, and the value at which the last comparison in that condition changes its outcome.
+    pub boundary: Option<(InputId, i64)>,
 }
 
 /// Everything that one run of a procedure did.

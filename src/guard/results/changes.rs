@@ -177,6 +177,12 @@ fn entity_hash(entity: Entity<'_>, depth: usize) -> u64 {
 
 fn hash_declaration(file: &File, declaration: &Declaration<'_>, depth: usize, hasher: &mut FxHasher) {
     let Some(statement) = declaration.statement else { return };
+    if let Some(TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(kind)), .. }) =
+        declaration.type_spec.map(|own| &own.kind)
+        && file.names.integer_constant(&file.tree, statement, kind).is_none()
+    {
+        hash_expression(file, statement, kind, depth, hasher);
+    }
     let bounds = declaration.shape.iter().flat_map(|shape| &shape.dimensions).flat_map(|dimension| match dimension {
         DimensionSpec::Explicit(lower, upper) => [lower.as_ref(), Some(upper)],
         DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => [lower.as_ref(), None],

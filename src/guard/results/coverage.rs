@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use camfort_interpreter::Execution;
+use camfort_interpreter::execution::Decision;
 use camfort_interpreter::inputs::{InputId, Inputs, Scenario};
 use camfort_interpreter::program::{File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
@@ -34,6 +35,7 @@ pub(super) struct Lead {
     pub(super) obstacle: StatementId,
     pub(super) scenario: Scenario,
     pub(super) inputs: Vec<InputId>,
+    pub(super) boundary: Option<(InputId, i64)>,
 }
 
 #[derive(Debug, Default)]
@@ -50,7 +52,7 @@ pub(super) struct Goal {
     /// The statements that may read its values, and have not run in a run in which it ran.
     untested_readers: Vec<StatementId>,
     /// Whether the other version has the same statement elsewhere.
-    is_moved: bool,
+    pub(super) is_moved: bool,
     pub(super) lead: Option<Lead>,
     /// The number of runs that were steered to the goal since it last came closer.
     pub(super) attempts: u32,
@@ -64,8 +66,13 @@ pub(super) struct Coverage {
 
 impl Coverage {
     pub(super) fn add(&mut self, unit: ProgramUnit<'_>, id: StatementId, is_moved: bool) {
+        let has_no_value = match &unit.file.tree.statements[id].kind {
+            StatementKind::Case { ranges, .. } => ranges.is_empty(),
+            kind => matches!(kind, StatementKind::Else(_) | StatementKind::ElseWhere(None, _) | StatementKind::Block),
+        };
+        let untested_readers = || if has_no_value { Vec::new() } else { readers(unit, id) };
         self.goals.entry(unit.file.site(id)).or_insert_with(|| Goal {
-            untested_readers: readers(unit, id),
+            untested_readers: untested_readers(),
             is_moved,
             ..Goal::default()
         });
@@ -124,7 +131,8 @@ impl Coverage {
                     .or(Some(site.statement)),
             };
             let Some(obstacle) = obstacle else { continue };
-            let trace = execution.decisions.get(&file.site(obstacle)).map_or(Trace::NONE, |decision| decision.trace);
+            let Decision { trace, boundary, .. } =
+                execution.decisions.get(&file.site(obstacle)).copied().unwrap_or_default();
             goal.is_unreachable = Some(
                 goal.is_unreachable != Some(false) && !has_run && trace == Trace::NONE && execution.halt.is_none(),
             );
@@ -137,6 +145,7 @@ impl Coverage {
                     obstacle,
                     scenario: scenario.clone(),
                     inputs: deciding_inputs(execution, inputs, trace),
+                    boundary,
                 });
             }
         }

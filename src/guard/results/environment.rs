@@ -61,13 +61,18 @@ impl<'p> OtherVersion<'p> {
                 StatementKind::Call { .. } | StatementKind::InputOutput(_)
             )
         };
+        // A procedure that takes only strings is a timer or a logger, and not code that was moved.
+        let is_text = |dummy: &Entity<'_>| {
+            dummy.symbol().is_optional || dummy.symbol().type_.is_some_and(|type_| type_.is_character())
+        };
+        let is_message = !callee.dummies().is_empty() && callee.dummies().iter().flatten().all(is_text);
         if changes.has_new_arguments || callee.host_procedure().is_some() {
             Inlining::Dependent
         } else if !changes.is_empty() {
             Inlining::Changed
         } else if self.opaque.contains(&callee.path()) {
             Inlining::Never
-        } else if self.own_callees.contains(callee.name())
+        } else if self.own_callees.contains(callee.name()) && !is_message
             || statements().count() <= MAX_SHORT_STATEMENTS && statements().all(is_plain)
         {
             Inlining::Optional

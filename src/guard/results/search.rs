@@ -4,27 +4,26 @@
 //! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds of
 //! reals, with forced comparisons, and with each axis long.
 
-use std::cell::RefCell;
-
 use camfort_diagnostics::Finding;
 use camfort_interpreter::exact::mix;
 use camfort_interpreter::inputs::{Assumption, Comparisons, Inputs, Reals, Scenario};
 use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};
 use camfort_syntax::StatementId;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
-use super::changes::Variant;
+use super::changes::{Variant, location};
 use super::coverage::{Coverage, Gap, deciding_inputs};
 use super::differences::{Difference, compare_runs};
 use super::environment::{Inlining, OtherVersion};
 use super::versions::{NEW, OLD, with_internal_procedures};
 use super::witness::Witness;
+use crate::rules;
 
-const RANDOM_RUNS: u64 = 8;
+const RANDOM_RUNS: u64 = MODES.len() as u64;
 const MAX_STEERED_RUNS: usize = 120;
 /// The number of steered runs after which a statement is given up, unless they came closer to it.
-const MAX_ATTEMPTS: u32 = 8;
+const MAX_ATTEMPTS: u32 = 18;
 /// The number of times that a scenario is repeated while its sizes are being learnt.
 const MAX_REPAIRS: usize = 16;
 /// The number of runs that are repeated with other reals, and the number of axes that get a long run.
@@ -35,9 +34,10 @@ const MAX_STEPS: u64 = 60_000_000;
 /// The number of runs that may end in something that is not modelled, or in a budget, before the search ends.
 const MAX_FAILURES: usize = 3;
 const MAX_FINDINGS: usize = 5;
+const MAX_DIFFERING_RUNS: usize = 12;
 
 /// The kinds of reals and of comparisons, in the order in which runs use them.
-const MODES: [(Reals, Comparisons); 8] = [
+const MODES: [(Reals, Comparisons); 9] = [
     (Reals::Positive, Comparisons::True),
     (Reals::Signed, Comparisons::True),
     (Reals::Ties, Comparisons::True),
@@ -46,6 +46,7 @@ const MODES: [(Reals, Comparisons); 8] = [
     (Reals::MixedMagnitudes, Comparisons::True),
     (Reals::NearConstants, Comparisons::True),
     (Reals::Signed, Comparisons::ForcedByDifference),
+    (Reals::Masks, Comparisons::True),
 ];
 
 /// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
@@ -54,6 +55,8 @@ pub(super) enum Evidence {
     /// Rounding alone decided a comparison, so the difference may be one of rounding.
     RoundedDecision,
     Forced,
+    /// The run is real, but has no value that the old version never computes, so the blame is vague.
+    Unlocated,
     True,
 }
 
@@ -79,7 +82,10 @@ pub(super) struct Search<'p> {
     seed: u64,
     steps: u64,
     failures: usize,
+    differing_runs: usize,
     pub(super) findings: Vec<(Evidence, Finding)>,
+    /// The first fault of the new version that a relation between two sizes avoids.
+    pub(super) precondition: Option<Finding>,
     /// The first reason that forbids the verdict "same".
     pub(super) obstacle: Option<Obstacle>,
     /// The latest reason why a scenario had no valid run.
@@ -104,14 +110,18 @@ impl<'p> Search<'p> {
             seed: 0,
             steps: 0,
             failures: 0,
+            differing_runs: 0,
             findings: Vec::new(),
+            precondition: None,
             obstacle: None,
             rejection: None,
             failed_assumption: None,
             has_passed_assumptions: false,
             run_count: 0,
         };
-        [OLD, NEW].into_iter().for_each(|side| search.add_goals(side, variant.units[side]));
+        for side in [OLD, NEW] {
+            with_internal_procedures(variant.units[side]).for_each(|unit| search.add_goals(side, unit));
+        }
         search
     }
 
@@ -164,7 +174,12 @@ impl<'p> Search<'p> {
     }
 
     fn is_exhausted(&self) -> bool {
-        self.steps > MAX_STEPS || self.findings.len() >= MAX_FINDINGS
+        self.steps > MAX_STEPS || self.findings.len() >= MAX_FINDINGS || self.is_refuted()
+    }
+
+    /// Returns whether so many runs have shown other results that further ones are unlikely to add a cause.
+    fn is_refuted(&self) -> bool {
+        self.differing_runs >= MAX_DIFFERING_RUNS
     }
 
     fn random(&mut self) -> u64 {
@@ -203,8 +218,10 @@ impl<'p> Search<'p> {
         let Some(mut lead) = lead.filter(|_| attempts % 4 != 3) else {
             return Some(Scenario { seed: random, ..Scenario::default() });
         };
-        let choice = if attempts < 2 { 0 } else { random as usize };
-        if let Some(&input) = lead.inputs.get(choice % lead.inputs.len().max(1)) {
+        let choice = if attempts == 0 { 0 } else { random as usize };
+        if let Some((input, value)) = lead.boundary.filter(|_| attempts < 3) {
+            lead.scenario.pinned.insert(input, value.saturating_add([0, 1, -1][attempts as usize]));
+        } else if let Some(&input) = lead.inputs.get(choice % lead.inputs.len().max(1)) {
             self.change(&mut lead.scenario, input);
         }
         Some(lead.scenario)
@@ -226,6 +243,14 @@ impl<'p> Search<'p> {
         };
         let run = run_procedure(&self.variant.pair.programs[side], self.variant.units[side], trial);
         self.steps += run.steps;
+        tracing::debug!(
+            "{} version of {}: {} steps, {:?}, {:?}",
+            ["old", "new"][side],
+            self.variant.units[side].name(),
+            run.steps,
+            run.halt.as_ref().map(|halt| (halt.kind.to_string(), self.line(side, halt.site))),
+            run.violations.first().map(|violation| (&violation.message, self.line(side, violation.site))),
+        );
         let decisions =
             Vec::from_iter(self.environments[side].decisions.borrow().iter().map(|(&key, &inlining)| (key, inlining)));
         for ((file, id), _) in decisions.into_iter().filter(|&(_, inlining)| inlining == Inlining::Dependent) {
@@ -236,6 +261,10 @@ impl<'p> Search<'p> {
             }
         }
         run
+    }
+
+    fn line(&self, side: usize, site: Site) -> Option<u32> {
+        Some(location(self.variant.pair.programs[side].file(site.file)?, site.statement).start.line)
     }
 
     /// Stops inlining the unchanged callee in which a run failed. Returns whether there was one.
@@ -331,14 +360,30 @@ impl<'p> Search<'p> {
     }
 
     fn test(&mut self, mut scenario: Scenario) {
-        if self.failures >= MAX_FAILURES {
+        if self.failures >= MAX_FAILURES || self.is_refuted() {
             return;
         }
         self.inputs.forget_scenario();
         let Some(runs) = self.valid_runs(&mut scenario) else { return };
+        if runs[NEW].violations.first().is_some_and(|violation| self.inputs.is_between_sizes(violation)) {
+            // The program may always satisfy this relation. The other runs show whether that is all that changed.
+            self.precondition =
+                self.precondition.take().or_else(|| self.explain(&runs, &[]).pop().map(|(_, finding)| finding));
+            for violation in &runs[NEW].violations {
+                if self.inputs.is_between_sizes(violation) {
+                    self.inputs.avoid(violation);
+                }
+            }
+            return;
+        }
         self.run_count += 1;
         let comparison = compare_runs(&runs);
         let mut findings = self.explain(&runs, &comparison.differences);
+        self.differing_runs += usize::from(
+            findings
+                .iter()
+                .any(|(evidence, finding)| *evidence >= Evidence::Unlocated && finding.rule == &rules::RESULTS_DIFFER),
+        );
         let is_clean = findings.is_empty() && comparison.doubt.is_none();
         let (mut doubt, pinned) = (comparison.doubt, self.with_switches_pinned(&scenario, &[&runs[OLD], &runs[NEW]]));
         for (side, roots) in comparison.roots.into_iter().enumerate() {
@@ -348,14 +393,9 @@ impl<'p> Search<'p> {
         let executed = [OLD, NEW]
             .map(|side| self.coverage[side].goals.keys().filter(|site| runs[side].executed.contains_key(site)).count());
         self.scenarios.push((executed[OLD] + executed[NEW], pinned.clone()));
-        let evidence = match (runs.iter().any(|run| run.is_forced), runs.iter().any(|run| run.has_rounded_decision)) {
-            (_, true) => Evidence::RoundedDecision,
-            (true, _) => Evidence::Forced,
-            _ => Evidence::True,
-        };
         drop(runs);
-        findings.retain(|finding| {
-            !self.findings.iter().any(|(known, other)| *known >= evidence && is_alike(finding, other))
+        findings.retain(|(evidence, finding)| {
+            !self.findings.iter().any(|(known, other)| known >= evidence && is_alike(finding, other))
         });
         if scenario.comparisons != Comparisons::True
             && !is_clean
@@ -364,7 +404,7 @@ impl<'p> Search<'p> {
         {
             (findings, doubt) = (Vec::new(), None);
         }
-        for finding in findings {
+        for (evidence, finding) in findings {
             self.findings.retain(|(_, other)| !is_alike(&finding, other));
             self.findings.push((evidence, finding));
         }
@@ -384,19 +424,35 @@ impl<'p> Search<'p> {
         })
     }
 
-    fn explain(&self, runs: &[Execution; 2], differences: &[Difference<'_>]) -> Vec<Finding> {
-        let changed: RefCell<FxHashMap<UnitKey, Vec<StatementId>>> = RefCell::default();
-        let is_changed = |site: Site| {
-            let Some(file) = self.variant.pair.programs[NEW].file(site.file) else { return false };
-            let Some(id) = file.tree.unit_of[site.statement] else { return false };
-            let statements = || self.variant.changed_statements(NEW, ProgramUnit { file, id });
-            changed.borrow_mut().entry((site.file, id)).or_insert_with(statements).contains(&site.statement)
+    fn explain(&self, runs: &[Execution; 2], differences: &[Difference<'_>]) -> Vec<(Evidence, Finding)> {
+        let is_edited = |site: Site| {
+            let own_goal = self.coverage[NEW].goals.get(&site).map(|goal| !goal.is_moved);
+            own_goal.unwrap_or_else(|| {
+                let file = self.variant.pair.programs[NEW].file(site.file);
+                let unit = file.and_then(|file| Some(ProgramUnit { file, id: file.tree.unit_of[site.statement]? }));
+                let is_changed = |unit: ProgramUnit<'_>| {
+                    self.environments[NEW].decisions.borrow().get(&unit.key()) == Some(&Inlining::Changed)
+                        && self.variant.changed_statements(NEW, unit).contains(&site.statement)
+                };
+                unit.is_some_and(is_changed)
+            })
         };
-        let witness = Witness { variant: self.variant, runs, inputs: &self.inputs, is_changed: &is_changed };
+        let witness = Witness { variant: self.variant, runs, inputs: &self.inputs, is_edited: &is_edited };
+        let evidence = match (runs.iter().any(|run| run.is_forced), runs.iter().any(|run| run.has_rounded_decision)) {
+            (_, true) => Evidence::RoundedDecision,
+            (true, _) => Evidence::Forced,
+            _ => Evidence::True,
+        };
+        let weigh = |difference: &Difference<'_>| match difference {
+            Difference::Value(_, new) if witness.first_new_value(new.value.trace).is_none() => {
+                evidence.min(Evidence::Unlocated)
+            }
+            _ => evidence,
+        };
         match fault(&runs[NEW]) {
             // The values after a fault mean nothing.
-            Some((site, message, trace)) => vec![witness.explain_fault(site, message, trace)],
-            None => differences.iter().map(|difference| witness.explain(difference)).collect(),
+            Some((site, message, trace)) => vec![(evidence, witness.explain_fault(site, message, trace))],
+            None => differences.iter().map(|difference| (weigh(difference), witness.explain(difference))).collect(),
         }
     }
 }

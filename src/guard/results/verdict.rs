@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::bail;
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, paths};
+use camfort_diagnostics::{Finding, Location, Severity, paths};
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_source::LineColumn;
@@ -152,12 +152,13 @@ fn not_compared(unit: ProgramUnit<'_>, reason: &str, location: Location) -> Find
     )
 }
 
-/// The place of a statement in one version, which is the same in all configurations.
-type Position = (usize, PathBuf, LineColumn);
+/// A version, and the place and text of a statement in it. Configurations that expand it alike agree on this.
+type Position = (usize, PathBuf, LineColumn, Vec<u8>);
 
 fn position(variant: &Variant<'_>, side: usize, site: Site) -> Option<Position> {
-    let Location { path, start, .. } = location(variant.pair.programs[side].file(site.file)?, site.statement);
-    Some((side, path, start))
+    let file = variant.pair.programs[side].file(site.file)?;
+    let (Location { path, start, .. }, source) = (location(file, site.statement), &file.tree.source);
+    Some((side, path, start, source.text(&source.statements[site.statement.index()]).to_vec()))
 }
 
 /// Runs a procedure in the configurations that its changed statements need.
@@ -170,16 +171,28 @@ pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]
     let (mut findings, mut obstacle) = (Vec::<(Evidence, Finding)>::new(), None);
     let (mut counted_positions, mut gaps) = (FxHashSet::<Position>::default(), Vec::new());
     for variant in &procedure.variants {
+        let is_open = |side: usize| {
+            let mut sites = variant.own_changes(side).map(|id| variant.units[side].file.site(id));
+            sites.any(|site| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)))
+        };
+        if result.runs > 0 && !is_open(OLD) && !is_open(NEW) {
+            continue;
+        }
         let mut search = Search::new(*variant, assumptions);
         for side in [OLD, NEW] {
             search.coverage[side]
                 .goals
                 .retain(|&site, _| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)));
         }
-        if result.runs > 0 && search.coverage.iter().all(|coverage| coverage.goals.is_empty()) {
-            continue;
-        }
         search.run();
+        let has_other_differences = search.findings.iter().any(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
+        if let Some(mut finding) = search.precondition.take() {
+            if !has_other_differences && search.run_count > 0 {
+                (finding.rule, finding.severity) = (&rules::EFFECTS_DIFFER, Severity::Warning);
+                finding.add_remark("The results are the same for the sizes that avoid this fault");
+            }
+            search.findings.insert(0, (Evidence::True, finding));
+        }
         if let Some(index) = search.failed_assumption.filter(|_| !search.has_passed_assumptions) {
             bail!(
                 "no inputs of '{}' satisfy the assumption '{}' together with the others; they may contradict each other",
@@ -243,7 +256,7 @@ fn conclude(
     if findings.iter().any(|(_, finding)| is_rounding(finding)) {
         findings.retain(|(evidence, finding)| *evidence > Evidence::RoundedDecision || is_rounding(finding));
     }
-    // A slip in a value usually changes the calls that get it, and its forced variants say nothing new.
+    // A slip shows in many runs, and those with weaker evidence say nothing new about it.
     let strongest = findings
         .iter()
         .filter(|(_, finding)| finding.rule == &rules::RESULTS_DIFFER)

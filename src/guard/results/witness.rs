@@ -44,8 +44,8 @@ pub(super) struct Witness<'w> {
     pub(super) variant: Variant<'w>,
     pub(super) runs: &'w [Execution; 2],
     pub(super) inputs: &'w Inputs,
-    /// Tests whether a statement of the new version changed.
-    pub(super) is_changed: &'w dyn Fn(Site) -> bool,
+    /// Tests whether a statement of the new version changed, and was not only moved.
+    pub(super) is_edited: &'w dyn Fn(Site) -> bool,
 }
 
 /// Returns the location of the name in a procedure's first statement.
@@ -110,6 +110,12 @@ impl Witness<'_> {
 
     pub(super) fn explain(&self, difference: &Difference<'_>) -> Finding {
         match *difference {
+            Difference::Value(old, new) if new.element.is_property => self.changed_value(
+                old,
+                new,
+                &rules::EFFECTS_DIFFER,
+                "allocates or associates a variable differently than before",
+            ),
             Difference::Value(old, new) => {
                 self.changed_value(old, new, &rules::RESULTS_DIFFER, "gives other results than before")
             }
@@ -144,10 +150,11 @@ impl Witness<'_> {
     }
 
     fn changed_value(&self, old: &Output, new: &Output, rule: &'static Rule, predicate: &str) -> Finding {
-        let (location, label) = self.first_new_value(new.value.trace);
+        let (location, label) = self.guilty_statement(new.value.trace);
         let mut finding = self.finding(rule, predicate, location, label);
         let [before, after] = distinguished(&old.value.data, &new.value.data);
         let sentence = format!("{} was {before} and is {after}", new.element);
+
         self.describe(&mut finding, [old.value.trace, new.value.trace], sentence, Some((old, new)));
         self.compare_reads(&mut finding, [old.value.trace, new.value.trace]);
         finding
@@ -163,9 +170,8 @@ impl Witness<'_> {
         computed.chain(old.inputs.iter().map(|input| input.data.fingerprint()))
     }
 
-    /// Returns the first assignment on the way to a value whose result the old version never computes. If that
-    /// statement did not change, returns the nearest changed one on which it depends.
-    fn first_new_value(&self, output: Trace) -> (Location, &'static str) {
+    /// Returns the first assignment on the way to a value whose result the old version never computes.
+    pub(super) fn first_new_value(&self, output: Trace) -> Option<Trace> {
         let (run, known) = (&self.runs[NEW], FxHashSet::from_iter(self.old_values().map(|value| value.exact)));
         let pairs = OutputPair::all(&self.runs[OLD].outputs, &run.outputs).into_iter();
         let agreeing =
@@ -175,7 +181,13 @@ impl Witness<'_> {
             matches!(*run.traces.step(trace), Step::RealStore(site, value)
                 if !known.contains(&value.exact) && innocent.binary_search(&trace).is_err() && !self.is_new_constant(site))
         };
-        let first = run.traces.slice([output]).into_iter().find(is_new);
+        run.traces.slice([output]).into_iter().find(is_new)
+    }
+
+    /// Returns the statement to blame for a value, with a label. That is the first assignment of a new value, or else the
+    /// nearest changed statement on which that depends.
+    fn guilty_statement(&self, output: Trace) -> (Location, &'static str) {
+        let (run, first) = (&self.runs[NEW], self.first_new_value(output));
         let sites = Vec::from_iter(
             run.traces
                 .slice([first.unwrap_or(output)])
@@ -183,7 +195,7 @@ impl Witness<'_> {
                 .rev()
                 .filter_map(|trace| run.traces.step(trace).site()),
         );
-        match (sites.first(), sites.iter().find(|&&site| (self.is_changed)(site))) {
+        match (sites.first(), sites.iter().find(|&&site| (self.is_edited)(site))) {
             (Some(own), Some(changed)) if own != changed => {
                 (self.target(*changed), "this is the last changed statement on the way to the new value")
             }

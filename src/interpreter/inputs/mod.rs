@@ -108,6 +108,12 @@ impl Inputs {
         violation.remedy.terms.iter().any(|&(input, _)| self.is_bound(input))
     }
 
+    /// Returns whether a violation is avoided if one size is at least another. Each alone cannot be blamed.
+    pub fn is_between_sizes(&self, violation: &Violation) -> bool {
+        let Constraint { terms, is_general, .. } = &violation.remedy;
+        *is_general && terms.iter().any(|term| term.1 > 0) && terms.iter().any(|term| term.1 < 0)
+    }
+
     fn is_bound(&self, input: InputId) -> bool {
         matches!(self.table[input].kind, InputKind::LowerBound | InputKind::UpperBound(_))
     }

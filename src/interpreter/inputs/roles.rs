@@ -179,12 +179,17 @@ impl Inputs {
         }
     }
 
-    /// Records a comparison of two integers, given the terms and the value of their difference.
-    pub(crate) fn observe_comparison(&mut self, terms: &[(InputId, i64)], difference: i64) {
+    /// Records a comparison of two integers, given the terms and the value of their difference. Returns one
+    /// of the inputs with the value at which the integers are equal.
+    pub(crate) fn observe_comparison(&mut self, terms: &[(InputId, i64)], difference: i64) -> Option<(InputId, i64)> {
+        let mut boundary = None;
         for &(input, coefficient) in terms {
             let constant = self.value(input).saturating_sub(difference.checked_div(coefficient).unwrap_or(0));
             if self.class(input) == Class::Upper {
                 self.observe_tile_size(constant);
+            }
+            if (boundary.is_none() || self.is_switch(input)) && (!self.is_size(input) || constant <= MAX_TILE_SIZE) {
+                boundary = Some((input, constant));
             }
             let constants = &mut self.role(input).constants;
             if !constants.contains(&constant) {
@@ -193,6 +198,7 @@ impl Inputs {
                 constants.push(constant);
             }
         }
+        boundary
     }
 
     /// Records a constant that is the step of a loop, or that limits or divides an index.

@@ -18,6 +18,8 @@ pub enum Reals {
     Ties,
     /// Half of the array elements are zero.
     Sparse,
+    /// Most array elements are 1, as in a land mask.
+    Masks,
     /// Positive, over many orders of magnitude.
     MixedMagnitudes,
     /// Often at or near a constant with which the code compares a real.
@@ -71,6 +73,7 @@ impl Scenario {
             Reals::Ties if is_array => [-1.0, 0.0, 0.5, 1.0, 1.0, 2.0][choice % 6],
             Reals::Ties => [0.5, 1.0, 2.0][choice % 3],
             Reals::Sparse if is_array && choice.is_multiple_of(2) => 0.0,
+            Reals::Masks if is_array && !choice.is_multiple_of(3) => 1.0,
             Reals::MixedMagnitudes => {
                 let exponent = (mix(self.real_seed, variable) % 9) as i32 - 5 + (choice % 7) as i32 - 3;
                 (0.5 + unit) * 10_f64.powi(exponent)
@@ -83,7 +86,7 @@ impl Scenario {
                     _ => constant.float * (0.25 + 2.0 * unit),
                 }
             }
-            Reals::Positive | Reals::Sparse | Reals::NearConstants => 0.5 + unit,
+            Reals::Positive | Reals::Sparse | Reals::Masks | Reals::NearConstants => 0.5 + unit,
         })
     }
 }

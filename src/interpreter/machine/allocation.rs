@@ -86,9 +86,7 @@ impl<'p> Machine<'p> {
                 (Some(list), _) => {
                     self.bounds_in(list)?.into_iter().map(|(lower, upper)| (lower, upper.unwrap_or(lower))).collect()
                 }
-                (None, Some(model)) => {
-                    Vec::from_iter(model.dimensions.iter().map(|dimension| (dimension.lower, dimension.upper)))
-                }
+                (None, Some(model)) => model.bounds(),
                 (None, None) => Vec::new(),
             };
             let is_flexible = slot.is_polymorphic || slot.declared_type == Type::Character(UNKNOWN_LENGTH);

@@ -71,7 +71,7 @@ impl<'p> Machine<'p> {
             }
         }
         if let Some(model) = if value.shape().is_empty() { present.as_deref() } else { whole_source } {
-            bounds = model.dimensions.iter().map(|dimension| (dimension.lower, dimension.upper)).collect();
+            bounds = model.bounds();
         }
         if bounds.len() == slot.rank {
             let view = self.new_view(type_, &bounds)?;

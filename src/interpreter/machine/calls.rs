@@ -24,6 +24,8 @@ pub(super) struct Callee<'p> {
     pub(super) host: Option<usize>,
     /// Whether an array element may stand for the rest of its array if nothing is known about the dummy argument.
     pub(super) takes_sequences: bool,
+    /// Whether the procedure is known to have no side effects, although it has no interface.
+    pub(super) is_pure: bool,
     /// The type of the result according to the caller.
     pub(super) result_type: Type,
 }
@@ -60,12 +62,13 @@ impl<'p> Callee<'p> {
             interface: None,
             host: None,
             takes_sequences: true,
+            is_pure: false,
             result_type: undeclared_type(name),
         }
     }
 
     pub(super) fn is_pure(&self) -> bool {
-        self.interface.is_some_and(|(_, interface)| interface.is_pure)
+        self.is_pure || self.interface.is_some_and(|(_, interface)| interface.is_pure)
     }
 
     pub(super) fn dummies(&self, effects: Option<&Effects>) -> Vec<Dummy<'p>> {
@@ -121,11 +124,24 @@ impl<'p> Machine<'p> {
                 matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. })
                     && symbol.intent != Some(Intent::In)
             });
-            let actual = Actual::positional(self.refer_expression(expression)?);
+            let actual = Actual::positional(
+                self.invented_kind_argument(argument).map_or_else(|| self.refer_expression(expression), Ok)?,
+            );
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
             actuals.push(Actual { keyword, is_definable: actual.is_definable && is_variable, ..actual });
         }
         Ok(actuals)
+    }
+
+    /// Returns the value of an argument that is an integer constant which cannot be evaluated, as in `real(x, wp)`.
+    fn invented_kind_argument(&mut self, argument: &Argument) -> Option<Referent<'p>> {
+        let name = argument.reference()?.as_name().filter(|_| self.invents_inputs())?.name;
+        let id = self.file.names.symbol_at(self.statement, name)?;
+        let symbol = self.file.names.symbol(id);
+        let is_integer = symbol.type_.is_some_and(|type_| type_.is_integer()) && symbol.shape.is_none();
+        let is_unknown = matches!(symbol.kind, SymbolKind::Parameter(None)) && is_integer && self.slot_of(id).is_err();
+        is_unknown
+            .then(|| Referent::Value(crate::value::Data::integer(self.invented_kind(self.file.text(name))).into()))
     }
 
     /// Returns the specific procedure that a name denotes in the present scope.
@@ -170,7 +186,7 @@ impl<'p> Machine<'p> {
     }
 
     pub(super) fn call_function(&mut self, entity: Entity<'p>, list: &'p ArgumentList) -> Result<Referent<'p>> {
-        if entity.symbol().is_doubtful {
+        if entity.symbol().is_doubtful && !matches!(entity.symbol().kind, SymbolKind::Intrinsic) {
             return self.not_modelled(format!("'{}', whose declaration is missing,", entity.name()));
         }
         if let SymbolKind::StatementFunction { statement } = entity.symbol().kind {
@@ -382,6 +398,9 @@ impl<'p> Machine<'p> {
                 return self.add_slot(Slot { procedure: Some(callee), allocation: Status::known(true), ..slot });
             }
             (_, Some((id, given))) if slot.storage != Storage::Fixed && given.storage != Storage::Fixed => {
+                if !given.allocation.holds && !symbol.is_pointer && !symbol.is_allocatable {
+                    return self.add_slot(Slot { presence: given.allocation, ..given });
+                }
                 if symbol.intent == Some(Intent::Out) && slot.storage == Storage::Allocatable && given.presence.holds {
                     self.associate(id, None, crate::trace::Trace::NONE);
                 }
@@ -404,10 +423,7 @@ impl<'p> Machine<'p> {
         };
         let mut view = self.associated_view(dummy, declaration, &slot, &view)?;
         if symbol.is_value {
-            let (value, copy) = (
-                self.load_all(&view)?,
-                self.new_view(view.type_, &Vec::from_iter(view.dimensions.iter().map(|own| (own.lower, own.upper))))?,
-            );
+            let (value, copy) = (self.load_all(&view)?, self.new_view(view.type_, &view.bounds())?);
             self.initialise_all(&copy, &value)?;
             view = copy;
         }
@@ -499,14 +515,26 @@ impl<'p> Machine<'p> {
             self.spend(sequence.length())?;
             (view.list, view.offset) = (Some((0..sequence.length()).map(|index| sequence.address(index)).collect()), 0);
         }
-        let needed = self.size(&view);
+        let (needed, is_placeholder) = (self.size(&view), dummy.symbol().is_placeholder_bound(bounds.len() - 1));
         let is_assumed_size =
-            matches!(last, DimensionSpec::Star(_)) || dummy.symbol().is_placeholder_bound(bounds.len() - 1);
+            matches!(last, DimensionSpec::Star(_)) || is_placeholder && (self.invents_inputs() || bounds.len() == 1);
+        if !is_assumed_size && needed.value <= size.value {
+            return Ok(Rc::new(view));
+        }
         // Old code often declares more than it is given or uses, so a whole program is only stopped by an actual access.
-        if !is_assumed_size && (needed.value <= size.value || self.invents_inputs()) {
-            self.require_order(needed, size, || {
-                format!("'{}' needs {} elements, but its argument has {}", dummy.name(), needed.value, size.value)
-            })?;
+        if !is_assumed_size && self.invents_inputs() {
+            // The extents give linear constraints, whereas their products do not.
+            let is_alike = view.dimensions.len() == actual.dimensions.len();
+            let sizes = if is_alike {
+                self.shape(&view).into_iter().zip(self.shape(actual)).collect()
+            } else {
+                vec![(needed, size)]
+            };
+            for (own, given) in sizes {
+                self.require_order(own, given, || {
+                    format!("'{}' needs {} elements, but its argument has {}", dummy.name(), needed.value, size.value)
+                })?;
+            }
         } else if let Some(dimension) = view.dimensions.last_mut() {
             dimension.upper =
                 dimension.lower.plus((size.value.max(0) as u64).div_ceil(dimension.stride.max(1) as u64) as i64 - 1);

@@ -84,7 +84,7 @@ impl<'p> Machine<'p> {
     }
 
     pub(super) fn begin_statement(&mut self, id: StatementId) -> Result<()> {
-        self.statement = id;
+        (self.statement, self.boundary) = (id, None);
         self.selectors.clear();
         if self.invents_inputs() {
             *self.execution.executed.entry(self.file.site(id)).or_default() += 1;
@@ -128,7 +128,8 @@ impl<'p> Machine<'p> {
             let decision = self.execution.decisions.entry(site).or_default();
             decision.outcomes[usize::from(outcome)] = true;
             if condition != Trace::NONE {
-                (decision.trace, self.execution.last_decision) = (condition, Some(site));
+                (decision.trace, decision.boundary) = (condition, self.boundary.take());
+                self.execution.last_decision = Some(site);
             }
         }
     }
@@ -155,7 +156,10 @@ impl<'p> Machine<'p> {
             Kind::Deallocate { objects, options } => self.deallocate(objects, options)?,
             Kind::Nullify(objects) => self.nullify(objects)?,
             Kind::InputOutput(statement) => self.input_output(statement)?,
-            Kind::Stop { is_error_stop, code, .. } => self.stop(*is_error_stop, code.as_deref())?,
+            Kind::Stop { is_error_stop, code, .. } => {
+                let code = code.as_ref().map(|code| self.scalar(code)).transpose()?;
+                self.stop(*is_error_stop, code)?;
+            }
             Kind::Where { .. } | Kind::WhereConstruct(_) => {
                 return self.execute_masked(id, kind, None).map(Flow::After);
             }

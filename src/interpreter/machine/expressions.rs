@@ -127,8 +127,10 @@ impl<'p> Machine<'p> {
         let Value { data, trace } = self.scalar(expression)?;
         match data {
             Data::Logical(holds) => Ok((holds, trace)),
+            // The compilers that accept an integer here agree on these two values.
+            Data::Integer(Integer { value: value @ (0 | 1), .. }, _) => Ok((value == 1, trace)),
             Data::Undefined(_) => self.fault("a condition depends on an undefined value"),
-            _ => self.not_modelled("a condition whose declaration is missing"),
+            _ => self.not_modelled("a condition that is not known to be logical"),
         }
     }
 
@@ -170,13 +172,13 @@ impl<'p> Machine<'p> {
             return self.intrinsic_type(category, kind, 0);
         }
         let name = self.file.text(literal.text).split_once('_').map_or("", |(_, name)| name);
-        let Some(constant) = self.program.entity_named(self.file, self.scope(), name) else {
-            return self.not_modelled(format!("the kind '{name}', whose declaration is missing,"));
-        };
-        let slot = self.static_slot(self.program.home(constant))?;
-        let value = self.value_of(Referent::Whole(slot))?.element(0);
-        let kind = self.as_integer(&value)?;
-        self.intrinsic_type(category, kind.value, 0)
+        let constant = self.program.entity_named(self.file, self.scope(), name);
+        let slot = constant.and_then(|constant| self.static_slot(self.program.home(constant)).ok());
+        match slot.map(|slot| self.value_of(Referent::Whole(slot))).transpose()?.map(|value| value.element(0).data) {
+            Some(Data::Integer(kind, _)) => self.intrinsic_type(category, kind.value, 0),
+            _ if self.invents_inputs() => self.intrinsic_type(category, self.invented_kind(name), 0),
+            _ => self.not_modelled(format!("the kind '{name}', whose declaration is missing,")),
+        }
     }
 
     fn array_constructor(&mut self, type_spec: Option<&'p TypeSpec>, items: &'p [Expression]) -> Result<Operand> {

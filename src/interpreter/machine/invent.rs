@@ -29,17 +29,16 @@ pub(super) struct Source {
     pub(super) variable: u64,
     /// The hash of the name with the subscripts of the objects that contain it.
     pub(super) key: u64,
+    pub(super) is_property: bool,
     pub(super) unshared: Option<u64>,
     pub(super) layout: Option<Rc<Layout>>,
     /// The hash and origin of the call that produced the values, if they are not inputs.
     pub(super) salt: Option<(Fingerprint, Trace)>,
-    /// Whether the variable has INTENT(OUT), so that its values on entry mean nothing.
-    pub(super) is_undefined: bool,
 }
 
 impl Source {
     pub(super) fn new(name: &str, key: u64) -> Source {
-        Source { name: name.into(), variable: key, key, unshared: None, layout: None, salt: None, is_undefined: false }
+        Source { name: name.into(), variable: key, key, is_property: false, unshared: None, layout: None, salt: None }
     }
 
     pub(super) fn component(&self, name: &str, is_shared: bool, layout: Option<Rc<Layout>>) -> Source {
@@ -61,7 +60,15 @@ impl Source {
         let hash = mix(hash_text(function), dimension.map_or(0, |dimension| self.shared_position(dimension) as u64));
         let dimension = dimension.map_or_else(String::new, |dimension| format!(",{}", dimension + 1));
         let name = format!("{function}({}{dimension})", self.name).into();
-        Source { name, variable: mix(self.variable, hash), key: mix(self.key, hash), layout: None, salt: None, ..*self }
+        Source {
+            name,
+            variable: mix(self.variable, hash),
+            key: mix(self.key, hash),
+            is_property: true,
+            layout: None,
+            salt: None,
+            ..*self
+        }
     }
 
     /// Returns the position of a dimension in the order that both versions share.
@@ -85,7 +92,13 @@ impl Source {
             let origin = if is_shifted { view.dimensions[dimension].lower.value - 1 } else { 0 };
             key = mix(key, (subscripts[dimension] - origin) as u64);
         }
-        Element { key, variable: Rc::clone(&self.name), subscripts, unshared: self.unshared }
+        Element {
+            key,
+            variable: Rc::clone(&self.name),
+            is_property: self.is_property,
+            subscripts,
+            unshared: self.unshared,
+        }
     }
 
     pub(super) fn scalar(&self) -> Element {
@@ -130,7 +143,7 @@ impl<'p> Machine<'p> {
             entity.name(),
             mix(hash_text("argument"), position.map_or(hash_text(entity.name()), |position| position as u64)),
         );
-        source.is_undefined = symbol.intent == Some(Intent::Out);
+
         source.layout = self.layout_of(entity);
         let has_assumed_shape = |shape: &ArraySpec| matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_)));
         if let Some(shape) =

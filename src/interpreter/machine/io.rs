@@ -22,8 +22,7 @@ const RESULT: Dummy<'static> =
     Dummy { name: "", intent: Some(Intent::Out), is_array: false, may_change: true, may_be_allocated: false };
 
 impl<'p> Machine<'p> {
-    pub(super) fn stop(&mut self, is_error: bool, code: Option<&'p Expression>) -> Result<()> {
-        let code = code.map(|code| self.scalar(code)).transpose()?;
+    pub(super) fn stop(&mut self, is_error: bool, code: Option<Value>) -> Result<()> {
         if self.invents_inputs() {
             let mut observation = Observation::default();
             code.iter()

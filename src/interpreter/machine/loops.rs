@@ -173,10 +173,7 @@ impl<'p> Machine<'p> {
                 for (symbol, is_initialised) in self.private_variables(header) {
                     let Some(&(_, Some(outer))) = hidden.iter().rfind(|(own, _)| *own == symbol) else { continue };
                     let outer = self.view_of(&Referent::Whole(outer))?;
-                    let view = self.new_view(
-                        outer.type_,
-                        &Vec::from_iter(outer.dimensions.iter().map(|own| (own.lower, own.upper))),
-                    )?;
+                    let view = self.new_view(outer.type_, &outer.bounds())?;
                     if is_initialised {
                         let value = self.load_all(&outer)?;
                         self.initialise_all(&view, &value)?;

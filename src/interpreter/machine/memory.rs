@@ -93,6 +93,10 @@ impl View {
         self.assumed_size.map_or(length, |size| size.value.max(0)) as usize
     }
 
+    pub(super) fn bounds(&self) -> Vec<(Integer, Integer)> {
+        self.dimensions.iter().map(|dimension| (dimension.lower, dimension.upper)).collect()
+    }
+
     pub(super) fn is_contiguous(&self) -> bool {
         let mut stride = 1_i64;
         self.dimensions.iter().all(|dimension| {
@@ -313,6 +317,7 @@ impl<'p> Machine<'p> {
                 Data::Text(text.get(start as usize..(start + length) as usize).unwrap_or_default().into())
             }
             (Data::Record(record, _), Type::Derived(key), _) => Data::Record(record, key),
+            (_, Type::Character(0), _) => Data::Text([].into()),
             (Data::Undefined(_), type_, _) => Data::Undefined(type_),
             (data, ..) => data,
         };
@@ -345,7 +350,9 @@ impl<'p> Machine<'p> {
             data = Data::Text(text.into());
         }
         let step = match data {
-            Data::Real(..) | Data::Complex(..) => Step::RealStore(self.site(), data.fingerprint()),
+            Data::Real(..) | Data::Complex(..) | Data::Undefined(Type::Real(_)) => {
+                Step::RealStore(self.site(), data.fingerprint())
+            }
             _ => Step::Statement(self.site()),
         };
         let context = self.context();

@@ -41,7 +41,7 @@ use self::opaque::CallLog;
 use self::records::RecordType;
 use self::references::Referent;
 use crate::execution::{Call, Execution, Halt, HaltKind, Violation};
-use crate::inputs::{Assumption, Forms, Inputs};
+use crate::inputs::{Assumption, Forms, InputId, Inputs};
 use crate::program::{Component, Entity, EntityKey, File, FileId, Program, ProgramUnit, Site, TypeKey, UnitKey};
 use crate::trace::{Step, Trace, Traces};
 use crate::value::{Data, Fingerprint, Integer};
@@ -156,6 +156,8 @@ struct Machine<'p> {
     control: Trace,
     /// The origins of the subscripts and pointers that the present statement has used.
     selectors: Vec<Trace>,
+    /// The [boundary](crate::execution::Decision::boundary) of the present statement's latest comparison.
+    boundary: Option<(InputId, i64)>,
     /// The arguments of the intrinsic function that is being evaluated.
     operation_span: Span,
 
@@ -198,6 +200,7 @@ impl<'p> Machine<'p> {
             callees: Vec::new(),
             control: Trace::NONE,
             selectors: Vec::new(),
+            boundary: None,
             operation_span: Span::new(0, 0),
             memory: Memory::default(),
             forms: Forms::default(),

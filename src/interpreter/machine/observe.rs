@@ -94,10 +94,7 @@ impl Machine<'_> {
                 self.observe_record(record, &source.object(&source.element(&view, index)), observation)?;
             } else if cell.is_written {
                 self.spend(1)?;
-                let initial = match own_source.is_undefined {
-                    true => Data::Undefined(view.type_),
-                    false => self.invent_data(&own_source, &own_source.element(&view, index), view.type_).0,
-                };
+                let (initial, _) = self.invent_data(&own_source, &own_source.element(&view, index), view.type_);
                 observation.outputs.push(Output {
                     element: source.element(&view, index),
                     value: cell.value,

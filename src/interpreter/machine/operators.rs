@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use camfort_semantics::names::OperatorName;
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_power, wrap_to_kind};
 use camfort_syntax::{BinaryOperator, UnaryOperator};
@@ -20,7 +21,7 @@ const STRING_SEARCH: usize = 24;
 impl Machine<'_> {
     pub(super) fn unary(&mut self, operator: UnaryOperator, operand: Operand) -> Result<Operand> {
         if matches!(operator, UnaryOperator::Defined(_)) || matches!(operand.type_(), Type::Derived(_)) {
-            return self.defined_operation(camfort_semantics::names::OperatorName::unary(operator), vec![operand]);
+            return self.defined_operation(OperatorName::unary(operator), vec![operand], false);
         }
         self.elementwise(&[&operand], &mut |machine, values| {
             let data = match (operator, values[0].data.clone()) {
@@ -52,9 +53,6 @@ impl Machine<'_> {
             operator = BinaryOperator::NotEquivalent;
         }
         let is_intrinsic = match (left.type_(), right.type_()) {
-            (Type::Unknown, _) | (_, Type::Unknown) => {
-                return self.not_modelled("an operation on a value whose declaration is missing");
-            }
             (Type::Logical, Type::Logical) => {
                 matches!(
                     operator,
@@ -72,7 +70,7 @@ impl Machine<'_> {
             }
         };
         if !is_intrinsic {
-            return self.defined_operation(camfort_semantics::names::OperatorName::binary(operator), vec![left, right]);
+            return self.defined_operation(OperatorName::binary(operator), vec![left, right], operator.is_relational());
         }
         if let BinaryOperator::And | BinaryOperator::Or = operator {
             return self.connective(operator == BinaryOperator::Or, &left, &right);
@@ -257,7 +255,7 @@ impl Machine<'_> {
             (Data::Integer(first, _), Data::Integer(second, _)) => {
                 if first.form.has_terms() || second.form.has_terms() {
                     let difference = self.forms.difference(first, second);
-                    self.inputs.observe_comparison(self.forms.terms(difference.form), difference.value);
+                    self.boundary = self.inputs.observe_comparison(self.forms.terms(difference.form), difference.value);
                 }
                 Some(first.value.cmp(&second.value))
             }

@@ -58,6 +58,12 @@ impl<'p> Machine<'p> {
                 return self.invoke(&callee, actuals, is_function);
             }
             if let Some(type_) = self.program.derived_type(self.file, self.scope(), name) {
+                for name in type_.constructors() {
+                    let callee = self.declared_callee(type_, name);
+                    if self.is_accepted(&callee, &actuals) {
+                        return self.invoke(&callee, actuals, is_function);
+                    }
+                }
                 return self.construct(type_.key(), actuals).map(Some);
             }
         }
@@ -202,17 +208,26 @@ impl<'p> Machine<'p> {
         };
         let mut bindings = Vec::new();
         for (type_, abstract_interface, attributes, binding) in names.into_iter().filter_map(find) {
-            let (file, scope) = (type_.file, type_.owner().scope());
-            let target = file.text(abstract_interface.or(binding.target).unwrap_or(binding.name).name);
-            let callee = match abstract_interface {
-                Some(_) => Callee::unknown(file.text(binding.name.name)),
-                None => self.callee_in_scope(file, scope, target),
-            };
-            let interface =
-                file.names.procedure_in_scope(&file.tree, scope, target).and_then(|specific| specific.interface);
-            bindings.push((self.with_interface(callee, file, interface), Passing::new(attributes, file)));
+            let file = type_.file;
+            let mut callee = self
+                .declared_callee(type_, file.text(abstract_interface.or(binding.target).unwrap_or(binding.name).name));
+            if abstract_interface.is_some() {
+                (callee.name, callee.body) = (file.text(binding.name.name).into(), None);
+            }
+            bindings.push((callee, Passing::new(attributes, file)));
         }
         Ok(bindings)
+    }
+
+    /// Returns the procedure that a name denotes beside the definition of a type.
+    fn declared_callee(&mut self, type_: DerivedType<'p>, name: &'p str) -> Callee<'p> {
+        let (file, scope) = (type_.file, type_.owner().scope());
+        let callee = self.callee_in_scope(file, scope, name);
+        self.with_interface(
+            callee,
+            file,
+            file.names.procedure_in_scope(&file.tree, scope, name).and_then(|specific| specific.interface),
+        )
     }
 
     fn is_accepted(&mut self, callee: &Callee<'p>, actuals: &[Actual<'p>]) -> bool {
@@ -269,15 +284,29 @@ impl<'p> Machine<'p> {
         Ok(self.specific(spelling, actuals))
     }
 
-    pub(super) fn defined_operation(&mut self, operator: OperatorName, operands: Vec<Operand>) -> Result<Operand> {
+    pub(super) fn defined_operation(
+        &mut self,
+        operator: OperatorName,
+        operands: Vec<Operand>,
+        is_relational: bool,
+    ) -> Result<Operand> {
+        let spellings = operator.spellings(&self.file.tree.names);
         let actuals = Vec::from_iter(operands.into_iter().map(|operand| Actual::positional(Referent::Value(operand))));
-        for spelling in operator.spellings(&self.file.tree.names) {
-            if let Some(callee) = self.overload(&spelling, &actuals)?
+        for spelling in &spellings {
+            if let Some(callee) = self.overload(spelling, &actuals)?
                 && let Some(result) = self.invoke(&callee, actuals.clone(), true)?
             {
                 return self.value_of(result);
             }
         }
-        self.not_modelled("an operation on these types")
+        if !actuals.iter().any(|actual| matches!(self.describe(&actual.referent), Some((Type::Unknown, _)))) {
+            return self.not_modelled("an operation on these types");
+        }
+        // A library defines the operation, as for a type of dates.
+        let name = format!("operator({})", spellings.first().map_or("", String::as_str));
+        let result_type = if is_relational { Type::Logical } else { Type::Unknown };
+        let result = self.invoke(&Callee { is_pure: true, result_type, ..Callee::unknown(&name) }, actuals, true)?;
+        let Some(result) = result else { return self.not_modelled(name) };
+        self.value_of(result)
     }
 }

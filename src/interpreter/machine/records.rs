@@ -7,7 +7,7 @@ use camfort_syntax::{Attribute, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::invent::Source;
-use super::memory::{Slot, SlotId, Status, Storage};
+use super::memory::{Slot, SlotId, Storage};
 use super::references::Referent;
 use super::{Layout, Machine, Result};
 use crate::program::{Component, DerivedType, TypeKey, component_allocation};
@@ -90,7 +90,7 @@ impl<'p> Machine<'p> {
         let source =
             self.memory.records[record].source.as_ref().map(|parent| self.component_source(parent, &type_, position));
         let slot = self.at(owner.file, declaration.statement.unwrap_or(owner.header()), |machine| {
-            if declaration.type_spec.is_none() {
+            if declaration.type_spec.is_none() && (!declaration.is_unusual || source.is_some()) {
                 return Ok(machine.procedure_pointer(source.as_ref()));
             }
             let has = |wanted: &Attribute| declaration.attributes.contains(wanted);
@@ -119,8 +119,11 @@ impl<'p> Machine<'p> {
                     Storage::Pointer => machine.point(to, Referent::Whole(from), None)?,
                     Storage::Allocatable if !allocation.holds => machine.associate(to, None, allocation.trace),
                     Storage::Allocatable | Storage::Fixed => {
-                        if storage == Storage::Allocatable {
-                            machine.memory.slots[to].allocation = Status::known(false);
+                        if let Some(view) =
+                            machine.memory.slots[from].view.clone().filter(|_| storage == Storage::Allocatable)
+                        {
+                            let copy = machine.new_view(view.type_, &view.bounds())?;
+                            machine.associate(to, Some(copy), allocation.trace);
                         }
                         machine.assign_referent(Referent::Whole(to), Referent::Whole(from))?;
                     }

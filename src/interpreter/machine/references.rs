@@ -58,9 +58,9 @@ impl<'p> Machine<'p> {
                 None => self.refer_name(part.name.name, &mut lists)?,
                 Some(object) => self.select(&object, name, &mut lists)?,
             };
-            for list in lists {
+            for (position, list) in lists.iter().enumerate() {
                 let view = self.named_view(&current, name)?;
-                let part = if view.dimensions.is_empty() {
+                let part = if view.dimensions.is_empty() || position > 0 {
                     self.substring(&view, list)?
                 } else {
                     self.subscript(&view, list, name)?
@@ -109,6 +109,9 @@ impl<'p> Machine<'p> {
                     .elemental_intrinsic(if name == "re" { "real" } else { "aimag" }, &[Some(value)], None)
                     .map(Referent::Value);
             }
+            (Type::Unknown, _) if let Some(arguments) = lists.split_off_first() => {
+                return self.call_bound_function(object, name, arguments);
+            }
             _ => return self.not_modelled(format!("the component '{name}' of a type whose declaration is missing")),
         };
         let type_ = self.record_type(key)?;
@@ -119,14 +122,12 @@ impl<'p> Machine<'p> {
             let Some(arguments) = lists.split_off_first() else {
                 return self.not_modelled(format!("the component '{name}'"));
             };
-            let result = self.call_member(object, name, Some(arguments), true)?;
-            return result.map_or_else(|| self.not_modelled("a subroutine in an expression"), Ok);
+            return self.call_bound_function(object, name, arguments);
         };
         if type_.components[position].declaration.type_spec.is_none()
             && let Some(arguments) = lists.split_off_first()
         {
-            let result = self.call_member(object, name, Some(arguments), true)?;
-            return result.map_or_else(|| self.not_modelled("a subroutine in an expression"), Ok);
+            return self.call_bound_function(object, name, arguments);
         }
         if view.dimensions.is_empty() {
             return self.component_of_element(&view, 0, position).map(Referent::Whole);
@@ -148,6 +149,16 @@ impl<'p> Machine<'p> {
         }
         let shape = self.shape(&view);
         Ok(Referent::Part(Rc::new(View::listed(addresses, element_type, &shape))))
+    }
+
+    fn call_bound_function(
+        &mut self,
+        object: &Referent<'p>,
+        name: &'p str,
+        arguments: &'p ArgumentList,
+    ) -> Result<Referent<'p>> {
+        let result = self.call_member(object, name, Some(arguments), true)?;
+        result.map_or_else(|| self.not_modelled("a subroutine in an expression"), Ok)
     }
 
     pub(super) fn component_of_element(&mut self, view: &View, index: usize, position: usize) -> Result<SlotId> {

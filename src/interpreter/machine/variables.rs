@@ -7,6 +7,8 @@ use camfort_syntax::*;
 
 use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::{Arguments, Machine, Result};
+use crate::exact::{hash_text, mix};
+use crate::inputs::Reals;
 use crate::program::{Declaration, Entity};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Operand, Type, Value};
@@ -166,7 +168,7 @@ impl<'p> Machine<'p> {
         if symbol.is_equivalenced {
             return self.not_modelled(format!("the EQUIVALENCE or Cray pointer of '{}'", entity.name()));
         }
-        if !matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)) {
+        if !matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)) && !declaration.is_unusual {
             return Ok(self.procedure_pointer(None));
         }
         self.declared_slot(
@@ -255,7 +257,12 @@ impl<'p> Machine<'p> {
             (Some(KindSelector::Kind(kind)), _) => {
                 let context =
                     ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
-                context.integer_constant(kind).map_or_else(|| self.integer(kind).map(|kind| kind.value), Ok)?
+                match context.integer_constant(kind).map_or_else(|| self.integer(kind).map(|kind| kind.value), Ok) {
+                    Err(_) if self.invents_inputs() && category != TypeCategory::Character => {
+                        self.invented_kind(&context.text(kind.span))
+                    }
+                    result => result?,
+                }
             }
             (None, _) => default_kind,
         };
@@ -263,6 +270,16 @@ impl<'p> Machine<'p> {
             return self.not_modelled("CHARACTER of this kind");
         }
         self.intrinsic_type(category, kind, length.unwrap_or(1))
+    }
+
+    /// Returns a kind that the build chooses. It is single precision in some runs, so that two such kinds can differ.
+    pub(super) fn invented_kind(&self, name: &str) -> i64 {
+        let scenario = &self.inputs.scenario;
+        if scenario.reals == Reals::Signed && mix(scenario.real_seed, hash_text(name)).is_multiple_of(2) {
+            4
+        } else {
+            8
+        }
     }
 
     pub(super) fn declared_bounds(&mut self, declaration: &Declaration<'p>) -> Result<Vec<DeclaredBounds>> {

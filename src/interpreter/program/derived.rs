@@ -70,6 +70,24 @@ impl<'p> DerivedType<'p> {
         })
     }
 
+    /// Returns the functions of the generic interface that has the type's name.
+    pub(crate) fn constructors(self) -> Vec<&'p str> {
+        let (file, tree) = (self.file, &*self.file.tree);
+        let mut names = Vec::new();
+        for &id in self.owner().statements() {
+            let header = tree.constructs_around(id).next().map(|construct| &tree.statements[construct.headers[0]].kind);
+            if let (
+                StatementKind::ModuleProcedure { names: specifics, .. },
+                Some(StatementKind::Interface { generic: Some(generic), .. }),
+            ) = (&tree.statements[id].kind, header)
+                && file.text(generic.identifier().name) == self.name()
+            {
+                names.extend(specifics.iter().map(|specific| file.text(specific.name)));
+            }
+        }
+        names
+    }
+
     /// Returns the components that the type does not inherit.
     pub fn own_components(self) -> Vec<Component<'p>> {
         let mut components = Vec::new();
@@ -81,7 +99,10 @@ impl<'p> DerivedType<'p> {
             };
             for entity in entities {
                 let mut declaration = Declaration { statement: Some(id), ..Declaration::default() };
-                type_declaration.into_iter().for_each(|types| declaration.add_type(types, entity));
+                match type_declaration {
+                    Some(types) => declaration.add_type(types, entity),
+                    None => declaration.add_entity(entity, &[]),
+                }
                 components.push(Component { owner: self, name: self.file.text(entity.name.name), declaration });
             }
         }

@@ -66,7 +66,7 @@ impl<'p> Declaration<'p> {
         self.add_entity(entity, &declaration.attributes);
     }
 
-    fn add_entity(&mut self, entity: &'p Entity, attributes: &'p [Attribute]) {
+    pub(crate) fn add_entity(&mut self, entity: &'p Entity, attributes: &'p [Attribute]) {
         self.shape = entity.shape.as_ref().or(attributes.iter().find_map(Attribute::dimension)).or(self.shape);
         self.length = entity.length.as_ref().or(self.length);
         self.is_unusual |= entity.coshape.is_some()
@@ -184,6 +184,9 @@ impl File {
                         result.add_entity(entity, std::slice::from_ref(attribute));
                     }
                 }
+                StatementKind::ProcedureDeclaration { entities, .. } => {
+                    entities.iter().filter(is_named).for_each(|entity| result.add_entity(entity, &[]))
+                }
                 StatementKind::Common(groups) => {
                     for group in groups {
                         if let Some(entity) = group.entities.iter().find(is_named) {
@@ -239,6 +242,7 @@ fn declared_names(tree: &Tree, kind: &StatementKind) -> Vec<Name> {
     match kind {
         StatementKind::TypeDeclaration(declaration) => names(&declaration.entities),
         StatementKind::AttributeStatement { entities, .. } => names(entities),
+        StatementKind::ProcedureDeclaration { entities, .. } => names(entities),
         StatementKind::Common(groups) => groups.iter().flat_map(|group| names(&group.entities)).collect(),
         StatementKind::Namelist(groups) => groups.iter().filter_map(|group| Some(group.name?.name)).collect(),
         StatementKind::Parameter(constants) => constants.iter().map(|(name, _)| name.name).collect(),

@@ -120,12 +120,22 @@ impl Program<'_> {
     }
 
     fn search_statements(&self, variable: Entity<'_>, mention: Mention) -> Option<Vec<Site>> {
-        let others = self.files_with(variable.name(), mention).iter().filter(|&&id| id != variable.file.id);
-        if others.clone().count() > MAX_CANDIDATES {
+        let mut others = Vec::from_iter(
+            self.files_with(variable.name(), mention).iter().copied().filter(|&id| id != variable.file.id),
+        );
+        if others.len() > MAX_CANDIDATES {
+            // The farthest files are usually tests and tools, with variables of their own.
+            let own_path = self.paths[variable.file.id];
+            let nearness =
+                |&id: &FileId| self.paths[id].iter().zip(own_path).take_while(|(one, other)| one == other).count();
+            let (least, most) = (others.iter().map(nearness).min(), others.iter().map(nearness).max());
+            others.retain(|id| least == most || Some(nearness(id)) > least);
+        }
+        if others.len() > MAX_CANDIDATES {
             return None;
         }
         let (qualified_name, mut sites) = (variable.qualified_name(), Vec::new());
-        for file in others.filter_map(|&id| self.file(id)).chain([variable.file]) {
+        for file in others.into_iter().filter_map(|id| self.file(id)).chain([variable.file]) {
             let Some(name) = file.tree.names.get(variable.name()) else { continue };
             let is_variable = |symbol| Entity { file, id: symbol }.qualified_name() == qualified_name;
             for (id, statement) in file.tree.statements.iter_enumerated() {

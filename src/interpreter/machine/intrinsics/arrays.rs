@@ -44,7 +44,7 @@ impl Machine<'_> {
     ) -> Result<Operand> {
         let name = function.name;
         let named = |keyword: &str| function.position(keyword).and_then(|position| arguments[position].as_ref());
-        if let "selected_real_kind" | "selected_int_kind" = name {
+        if let ("selected_real_kind" | "selected_int_kind", None) = (name, named("radix")) {
             let values = arguments.iter().take(2).map(|argument| {
                 argument.as_ref().map_or(Ok(0), |argument| self.as_integer(&argument.element(0)).map(|own| own.value))
             });
@@ -65,6 +65,10 @@ impl Machine<'_> {
                 self.reduce(name, array, dimension, named("mask"), kind)
             }
             ("count" | "any" | "all", ..) => self.reduce(name, array, dimension, None, kind),
+            // Compilers disagree on the type in which such a value is compared.
+            ("findloc", Some(value), _) if value.type_() != array.type_() && matches!(value.type_(), Type::Real(_)) => {
+                self.not_modelled("FINDLOC of a real of another type")
+            }
             ("maxloc" | "minloc" | "findloc", ..) => {
                 let is_backward = named("back").is_some_and(|back| matches!(back.element(0).data, Data::Logical(true)));
                 self.locate(name, [Some(array), named("value"), named("mask")], dimension, is_backward, kind)

@@ -91,7 +91,10 @@ impl<'p> Machine<'p> {
                 self.associate(from, None, Trace::NONE);
                 Ok(None)
             }
-            ("abort" | "exit", _) => self.stop(name == "abort" || !actuals.is_empty(), None).map(|()| None),
+            ("abort" | "exit", _) => {
+                let code = actuals.first().map(|code| self.value_of(code.referent.clone())).transpose()?;
+                self.stop(name == "abort", code.map(|code| code.element(0))).map(|()| None)
+            }
             ("mvbits" | "c_f_pointer" | "c_f_procpointer" | "move_alloc", _) => self.not_modelled(name.to_uppercase()),
             _ => {
                 let is_real = intrinsics::procedure(name).is_some_and(|row| row.result == intrinsics::ResultType::Real);
@@ -142,7 +145,7 @@ impl<'p> Machine<'p> {
             ("size" | "shape" | "lbound" | "ubound", _, dimension) => {
                 self.inquire_bounds(name, subject, dimension, kind)
             }
-            ("is_contiguous", ..) => Ok(Data::Logical(self.view_of(subject)?.is_contiguous()).into()),
+
             _ => {
                 let answer = self.describe(subject).and_then(|(type_, rank)| inquire_type(name, type_, rank, kind));
                 answer.map_or_else(
