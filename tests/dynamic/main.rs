@@ -17,11 +17,13 @@ mod inputs_namelists;
 mod inputs_oracle;
 mod inputs_reader;
 mod inputs_soundness;
+mod interpreter_oracle;
 mod layout_oracle;
 mod marked;
 mod records;
 mod requires_oracle;
 mod requires_running;
+mod results_oracle;
 mod round_trip;
 mod shapes_oracle;
 mod stencil_oracle;
@@ -105,9 +107,14 @@ fn main() -> ExitCode {
         trial!(inputs_reader::list_directed_records_are_read_as_by_gfortran, Needs::Gfortran),
         trial!(inputs_reader::formatted_records_are_read_as_by_gfortran, Needs::Gfortran),
         trial!(inputs_soundness::what_is_an_error_makes_the_program_fail, Needs::Gfortran),
+        trial!(interpreter_oracle::random_programs_print_the_same_bits, Needs::Gfortran),
+        trial!(interpreter_oracle::the_examples_print_the_same, Needs::Gfortran),
+        trial!(interpreter_oracle::lapack_computes_the_same_bits, Needs::Package("lapack")),
+        trial!(interpreter_oracle::self_checking_programs_pass_or_are_declined, Needs::Variable("CAMFORT_PROGRAMS")),
         trial!(layout_oracle::a_new_layout_gives_the_old_results_or_a_finding, Needs::Gfortran),
         trial!(requires_oracle::what_is_required_decides_whether_programs_fail, Needs::Gfortran),
         trial!(requires_running::a_program_that_runs_is_not_said_to_fail, Needs::Gfortran),
+        trial!(results_oracle::verdicts_agree_with_the_compiled_programs, Needs::Gfortran),
         trial!(round_trip::corpus_and_fixtures_round_trip, Needs::Nothing),
         trial!(round_trip::grammar_round_trips, Needs::Nothing),
         trial!(round_trip::a_quote_in_a_hollerith_constant_begins_no_text, Needs::Nothing),

@@ -59,6 +59,7 @@ mod reasons;
 mod requires_fixtures;
 mod robust;
 mod round_trip;
+mod same_results;
 mod schemes;
 mod server;
 mod sessions;

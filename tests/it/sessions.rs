@@ -85,6 +85,11 @@ fn the_guide_to_layouts_shows_what_happens() {
 }
 
 #[test]
+fn the_guide_to_porting_shows_what_happens() {
+    assert_eq!(run_session(&read("docs/how-to/porting.md"), "docs", "mixing.f90"), 3);
+}
+
+#[test]
 fn guard_follows_each_kind_of_layout_change() {
     let mut count = 0;
     for section in read("tests/sessions/guard.md").split("\n## ").filter(|section| section.contains("```diff")) {

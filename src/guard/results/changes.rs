@@ -7,9 +7,9 @@ use std::hash::{Hash, Hasher};
 use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Declaration, Entity, File, ProgramUnit};
 use camfort_project::workspace::program::SourceFile;
-use camfort_semantics::names::{BaseType, SymbolKind};
+use camfort_semantics::names::{BaseType, ExpressionContext, SymbolKind};
 use camfort_syntax::print::{Style, expression_text, statement_text};
-use camfort_syntax::visit::{Access, walk_references, walk_subexpressions};
+use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 use similar::{Algorithm, DiffTag, capture_diff_slices};
@@ -104,6 +104,13 @@ fn statement_hashes(unit: ProgramUnit<'_>, side: usize, surroundings: &Surroundi
             || ends_construct
             || statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_))
     };
+    let is_operator = |construct: &&Construct| matches!(&tree.statements[construct.headers[0]].kind, StatementKind::Interface { generic: Some(generic), .. } if !matches!(generic, GenericSpec::Name(_)));
+    let definitions = tree
+        .constructs
+        .iter()
+        .filter(is_operator)
+        .flat_map(|construct| construct.headers[0].index()..construct.last.index());
+    let operators = Vec::from_iter(definitions.map(|index| tree.source.text(&tree.source.statements[index])));
     let mut declarations = FxHashMap::default();
     let hash = |id: StatementId| {
         let (statement, mut hasher) = (&tree.statements[id], FxHasher::default());
@@ -116,9 +123,25 @@ fn statement_hashes(unit: ProgramUnit<'_>, side: usize, surroundings: &Surroundi
         if let StatementKind::InputOutput(_) = statement.kind.executed_statement() {
             formats.hash(&mut hasher);
         }
+        let context = ExpressionContext { tree, resolved: &file.names, statement: id };
+        walk_expressions(&tree.names, &statement.kind, &mut |expression| {
+            if let ExpressionKind::Literal(literal) = &expression.kind {
+                let kind = file.text(literal.text).split_once('_').map_or("", |(_, kind)| kind);
+                (
+                    context.literal_type(literal).map(|type_| type_.kind.bytes()),
+                    surroundings.redeclared_names.contains(kind).then_some(side),
+                )
+                    .hash(&mut hasher);
+            }
+        });
         walk_references(&tree.names, &statement.kind, &mut |reference, _| {
             let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
             let entity = Entity { file, id: symbol };
+            if entity.symbol().type_.is_some_and(|type_| type_.derived().is_some()) {
+                let binding = file.names.binding_of(tree, id, reference).map(|binding| binding.procedure);
+                (&operators, binding, context.declared_type(reference).and_then(|type_| type_.bytes()))
+                    .hash(&mut hasher);
+            }
             declarations.entry(symbol).or_insert_with(|| entity_hash(entity, 0)).hash(&mut hasher);
             let is_shared = entity.symbol().use_associated || entity.symbol().in_common;
             let mut shared_names =
@@ -148,12 +171,23 @@ fn entity_hash(entity: Entity<'_>, depth: usize) -> u64 {
     if is_value {
         (symbol.is_pointer, symbol.is_allocatable, symbol.is_value, symbol.is_equivalenced).hash(&mut hasher);
         (symbol.is_saved && !symbol.use_associated, symbol.use_associated, symbol.in_common).hash(&mut hasher);
+        let is_reset = symbol.is_allocatable || symbol.type_.is_some_and(|type_| type_.derived().is_some());
+        (is_reset && symbol.intent == Some(Intent::Out)).hash(&mut hasher);
     }
     file.names.origin(&file.tree, entity.id).map(|origin| (origin.module, origin.name)).hash(&mut hasher);
     let mut statements = file.declaring_statements(symbol.scope, symbol.name).to_vec();
     match &symbol.kind {
         SymbolKind::Parameter(value) => value.hash(&mut hasher),
         SymbolKind::Generic { specifics, .. } => specifics.hash(&mut hasher),
+        SymbolKind::Intrinsic => "intrinsic".hash(&mut hasher),
+        SymbolKind::DerivedType => {
+            let table = symbol.type_.and_then(|type_| file.names.derived_type(type_.derived()?));
+            table.iter().flat_map(|table| &table.components).for_each(|component| component.name.hash(&mut hasher));
+        }
+        SymbolKind::Variable if symbol.is_equivalenced => {
+            let own = entity.owner().map_or(&[][..], ProgramUnit::statements).iter().copied();
+            statements.extend(own.filter(|&id| matches!(file.tree.statements[id].kind, StatementKind::Equivalence(_))));
+        }
         SymbolKind::StatementFunction { statement } => statements.push(*statement),
         _ => {}
     }
@@ -163,7 +197,13 @@ fn entity_hash(entity: Entity<'_>, depth: usize) -> u64 {
         let is_own_block = matches!(kind, StatementKind::Common(_))
             && file.tree.source.texts.is_in_root(file.tree.statements[id].span);
         if is_own_block
-            || matches!(kind, StatementKind::Data(_) | StatementKind::Namelist(_) | StatementKind::Assignment { .. })
+            || matches!(
+                kind,
+                StatementKind::Data(_)
+                    | StatementKind::Namelist(_)
+                    | StatementKind::Equivalence(_)
+                    | StatementKind::Assignment { .. }
+            )
         {
             statement_text(kind, &file.tree.names, Style::Fortran).hash(&mut hasher);
         }
@@ -206,8 +246,8 @@ fn hash_expression(file: &File, statement: StatementId, expression: &Expression,
     });
 }
 
-/// Returns a hash of the declaration of each variable, constant and component in the modules of a file, by its qualified
-/// name.
+/// Returns a hash of the declaration of each variable, constant and component in the modules of a file, by its
+/// qualified name.
 pub(super) fn module_declarations(file: &File) -> Vec<(String, u64)> {
     let mut hashes = Vec::new();
     for module in units(file).filter(|&unit| !is_procedure(unit)) {
@@ -223,11 +263,16 @@ pub(super) fn module_declarations(file: &File) -> Vec<(String, u64)> {
                 if let Some(StatementKind::DerivedType { name: type_name, .. }) = type_header {
                     let alone =
                         TypeDeclaration { entities: vec![entity.clone()], ..TypeDeclaration::clone(declaration) };
-                    let text = statement_text(
+                    let mut text = statement_text(
                         &StatementKind::TypeDeclaration(Box::new(alone)),
                         &file.tree.names,
                         Style::Fortran,
                     );
+                    if let TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(kind)), .. } =
+                        &declaration.type_spec.kind
+                    {
+                        text += &format!("{:?}", file.names.integer_constant(&file.tree, id, kind));
+                    }
                     hashes.push((
                         format!("{}%{name}", file.text(type_name.name)),
                         camfort_interpreter::exact::hash_text(text),
@@ -311,14 +356,14 @@ pub(super) struct ChangedProcedure<'p> {
     /// exists.
     pub(super) variants: Vec<Variant<'p>>,
     pub(super) has_new_arguments: bool,
-    /// Whether lines changed that none of the configurations compiles.
-    pub(super) has_uncompiled_changes: bool,
+    /// A change that no run can test, as a clause.
+    pub(super) untestable_change: Option<&'static str>,
     has_changed_statements: bool,
 }
 
 impl ChangedProcedure<'_> {
     pub(super) fn is_edited(&self) -> bool {
-        self.has_changed_statements || self.has_new_arguments || self.has_uncompiled_changes
+        self.has_changed_statements || self.has_new_arguments || self.untestable_change.is_some()
     }
 
     /// Returns the procedure in the new version.
@@ -334,13 +379,15 @@ pub(super) fn location(file: &File, id: StatementId) -> Location {
 
 /// Returns the changed procedures of a file of the new version, given its configurations.
 pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPair<'p>]) -> Vec<ChangedProcedure<'p>> {
+    let is_compared = |unit: ProgramUnit<'_>| {
+        is_procedure(unit) && unit.host_procedure().is_none()
+            || unit.file.tree.units[unit.id].kind == UnitKind::BlockData
+    };
     let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
     for &pair in pairs {
         let paths = pair.surroundings.paths_of(source);
         let [old_file, new_file] = [OLD, NEW].map(|side| pair.programs[side].file_at(paths[side]?));
-        for unit in
-            new_file.into_iter().flat_map(units).filter(|&unit| is_procedure(unit) && unit.host_procedure().is_none())
-        {
+        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit)) {
             let Some(old) = pair.counterpart(NEW, unit, old_file) else { continue };
             let variant = Variant { pair, units: [old, unit] };
             match all_variants.iter_mut().find(|variants| variants[0].units[NEW].path() == unit.path()) {
@@ -350,7 +397,17 @@ pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPa
         }
     }
     let describe = |mut variants: Vec<Variant<'p>>| {
-        let has_uncompiled_changes = uncompiled_lines(&variants, OLD) != uncompiled_lines(&variants, NEW);
+        let initial_values = |unit: ProgramUnit<'p>| {
+            let source = &unit.file.tree.source;
+            Vec::from_iter(unit.statements().iter().map(|id| source.text(&source.statements[id.index()])))
+        };
+        let untestable_change = match variants[0].units {
+            [old, new] if !is_procedure(new) => {
+                (initial_values(old) != initial_values(new)).then_some("the initial values in COMMON may have changed")
+            }
+            _ => (uncompiled_lines(&variants, OLD) != uncompiled_lines(&variants, NEW))
+                .then_some("lines changed that no preprocessor configuration compiles"),
+        };
         let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
         let is_changed =
             |variant: &Variant<'p>| variant.own_changes(OLD).chain(variant.own_changes(NEW)).next().is_some();
@@ -360,7 +417,7 @@ pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPa
         } else {
             variants.truncate(1)
         }
-        ChangedProcedure { variants, has_new_arguments, has_uncompiled_changes, has_changed_statements }
+        ChangedProcedure { variants, has_new_arguments, untestable_change, has_changed_statements }
     };
     let procedures = Vec::from_iter(all_variants.into_iter().map(describe));
     let is_wanted = |index: usize| {

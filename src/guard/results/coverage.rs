@@ -54,6 +54,8 @@ pub(super) struct Goal {
     /// Whether the other version has the same statement elsewhere.
     pub(super) is_moved: bool,
     pub(super) lead: Option<Lead>,
+    /// A run that reached the statement, with the input and the value at which its condition changes.
+    pub(super) boundary: Option<(Scenario, InputId, i64)>,
     /// The number of runs that were steered to the goal since it last came closer.
     pub(super) attempts: u32,
 }
@@ -87,7 +89,7 @@ impl Coverage {
     }
 
     /// Records a valid run. `roots` are the origins of the outputs that were compared, and of those that could not be.
-    pub(super) fn count(&mut self, execution: &Execution, [compared, spoiled]: [Vec<Trace>; 2]) {
+    pub(super) fn count(&mut self, execution: &Execution, scenario: &Scenario, [compared, spoiled]: [Vec<Trace>; 2]) {
         let sites = |roots: Vec<Trace>| {
             FxHashSet::from_iter(
                 execution.traces.slice(roots).into_iter().filter_map(|trace| execution.traces.step(trace).site()),
@@ -97,6 +99,9 @@ impl Coverage {
         for (site, goal) in self.goals.iter_mut().filter(|(site, _)| execution.executed.contains_key(site)) {
             let decision = execution.decisions.get(site).copied();
             goal.has_run = true;
+            if let Some((input, value)) = decision.and_then(|decision| decision.boundary) {
+                goal.boundary.get_or_insert_with(|| (scenario.clone(), input, value));
+            }
             goal.is_variable |= decision.is_some_and(|decision| decision.trace != Trace::NONE);
             goal.outcomes = [0, 1]
                 .map(|outcome| goal.outcomes[outcome] || decision.is_some_and(|decision| decision.outcomes[outcome]));
@@ -182,7 +187,8 @@ fn has_acted(execution: &Execution, site: Site) -> bool {
     execution.executed.contains_key(&site) && execution.decisions.get(&site).is_none_or(|decision| decision.outcomes[1])
 }
 
-/// Returns the inputs on which a condition depends, the nearest first. Sizes are included only if there is nothing else.
+/// Returns the inputs on which a condition depends, the nearest first. Sizes are included only if there is nothing
+/// else.
 pub(super) fn deciding_inputs(execution: &Execution, inputs: &Inputs, condition: Trace) -> Vec<InputId> {
     let nearest = execution.traces.nearest_inputs(condition, CONDITION_SEARCH).into_iter();
     let mut ids = Vec::from_iter(nearest.filter_map(|input| execution.inputs[input as usize].id));

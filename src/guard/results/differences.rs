@@ -38,6 +38,12 @@ pub(super) struct RunComparison<'e> {
 pub(super) fn compare_runs(runs: &[Execution; 2]) -> RunComparison<'_> {
     let mut comparison = RunComparison::default();
     comparison.compare_calls(runs);
+    for (name, length, hash) in &runs[NEW].tables {
+        if runs[OLD].tables.iter().any(|old| (&old.0, &old.1) == (name, length) && old.2 != *hash) {
+            comparison.doubt =
+                Some(format!("the array '{name}' has other initial values, but no run showed their effect"));
+        }
+    }
     // The variables do not matter once the program has stopped.
     if !runs.iter().any(|run| run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_)))) {
         comparison.compare_outputs(runs);

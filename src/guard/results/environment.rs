@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use camfort_interpreter::program::{Component, Entity, ProgramUnit, UnitKey};
 use camfort_interpreter::{Environment, Layout};
 use camfort_semantics::names::SymbolKind;
-use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::print::{Style, expression_text, statement_text};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -86,7 +86,13 @@ impl<'p> OtherVersion<'p> {
         let rank = |entity: Entity<'_>| entity.symbol().shape.as_ref().map(|shape| shape.rank);
         let initial_values = |entity: Entity<'_>| {
             let values = entity.declaration().values.iter();
-            Vec::from_iter(values.map(|value| expression_text(value, &entity.file.tree.names, Style::Fortran)))
+            let (tree, symbol) = (&entity.file.tree, entity.symbol());
+            let statements =
+                entity.file.declaring_statements(symbol.scope, symbol.name).iter().map(|&id| &tree.statements[id].kind);
+            let data = statements
+                .filter(|kind| matches!(kind, StatementKind::Data(_)))
+                .map(|kind| statement_text(kind, &tree.names, Style::Fortran));
+            Vec::from_iter(values.map(|value| expression_text(value, &tree.names, Style::Fortran)).chain(data))
         };
         let (symbol, is_local) = (other.symbol(), !variable.symbol().use_associated);
         let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer);

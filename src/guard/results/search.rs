@@ -1,8 +1,8 @@
 //! Chooses the runs of one procedure in one configuration.
 //!
 //! A few runs have random switches. Further ones are steered: each repeats the run that came closest to a changed
-//! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds of
-//! reals, with forced comparisons, and with each axis long.
+//! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds
+//! of reals, with forced comparisons, and with each axis long.
 
 use camfort_diagnostics::Finding;
 use camfort_interpreter::exact::mix;
@@ -29,6 +29,9 @@ const MAX_REPAIRS: usize = 16;
 /// The number of runs that are repeated with other reals, and the number of axes that get a long run.
 const REPEATED_RUNS: usize = 3;
 const MAX_LONG_RUNS: usize = 12;
+/// The greatest length that two axes have at once.
+const MAX_PAIRED_LENGTH: i64 = 70;
+const MAX_BOUNDARIES: usize = 6;
 /// The number of steps after which only the runs that every verdict needs are still made.
 const MAX_STEPS: u64 = 60_000_000;
 /// The number of runs that may end in something that is not modelled, or in a budget, before the search ends.
@@ -36,8 +39,8 @@ const MAX_FAILURES: usize = 3;
 const MAX_FINDINGS: usize = 5;
 const MAX_DIFFERING_RUNS: usize = 12;
 
-/// The kinds of reals and of comparisons, in the order in which runs use them.
-const MODES: [(Reals, Comparisons); 9] = [
+/// The kinds of reals and of comparisons, in the order in which runs use them. The last also reverses loops.
+const MODES: [(Reals, Comparisons); 10] = [
     (Reals::Positive, Comparisons::True),
     (Reals::Signed, Comparisons::True),
     (Reals::Ties, Comparisons::True),
@@ -47,6 +50,7 @@ const MODES: [(Reals, Comparisons); 9] = [
     (Reals::NearConstants, Comparisons::True),
     (Reals::Signed, Comparisons::ForcedByDifference),
     (Reals::Masks, Comparisons::True),
+    (Reals::Positive, Comparisons::True),
 ];
 
 /// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
@@ -55,7 +59,7 @@ pub(super) enum Evidence {
     /// Rounding alone decided a comparison, so the difference may be one of rounding.
     RoundedDecision,
     Forced,
-    /// The run is real, but has no value that the old version never computes, so the blame is vague.
+    /// The run is real, but does not single out a value that the old version never computes, so the blame is vague.
     Unlocated,
     True,
 }
@@ -165,10 +169,40 @@ impl<'p> Search<'p> {
                 }
             }
         }
-        let Some((_, scenario)) = best.first() else { return };
-        for (axis, length) in self.inputs.long_axes().into_iter().take(MAX_LONG_RUNS) {
+        self.test_boundaries();
+        if let Some((_, scenario)) = best.first() {
+            self.test_long_axes(scenario);
+        }
+    }
+
+    /// Tests each changed comparison of a switch at the value where its outcome changes, and on both sides of that.
+    fn test_boundaries(&mut self) {
+        let goals = self.coverage.iter().flat_map(|coverage| coverage.goals.values()).filter(|goal| !goal.is_moved);
+        let (mut boundaries, mut seen) =
+            (Vec::from_iter(goals.filter_map(|goal| goal.boundary.clone())), FxHashSet::default());
+        boundaries.retain(|&(_, input, value)| self.inputs.is_switch(input) && seen.insert((input, value)));
+        for (scenario, input, value) in boundaries.into_iter().take(MAX_BOUNDARIES) {
+            for offset in -1..=1 {
+                let mut scenario = self.in_mode(&scenario, 0);
+                scenario.pinned.insert(input, value.saturating_add(offset));
+                self.test(scenario);
+            }
+        }
+    }
+
+    /// Gives each axis one long run. If the code may have tiles, pairs of the first axes get one too.
+    fn test_long_axes(&mut self, scenario: &Scenario) {
+        let axes = self.inputs.long_axes();
+        let mut runs = Vec::from_iter(axes.iter().take(MAX_LONG_RUNS).map(|&axis| vec![axis]));
+        let pairs = [(0, 1), (0, 2), (1, 2)]
+            .into_iter()
+            .filter_map(|(first, second)| Some(vec![*axes.get(first)?, *axes.get(second)?]));
+        runs.extend(
+            pairs.filter(|pair| self.inputs.has_tiles() && pair[0].1 <= MAX_PAIRED_LENGTH && !self.is_exhausted()),
+        );
+        for long_axes in runs {
             let mut scenario = self.in_mode(scenario, 0);
-            scenario.pinned.insert(axis, length);
+            scenario.pinned.extend(long_axes);
             self.test(scenario);
         }
     }
@@ -195,7 +229,7 @@ impl<'p> Search<'p> {
             reals,
             comparisons,
             is_first_call: real_seed % 2 == 0,
-            reverses_concurrent_loops: mode % 4 == 1,
+            reverses_concurrent_loops: (mode + 1).is_multiple_of(MODES.len()),
             ..scenario.clone()
         }
     }
@@ -334,7 +368,12 @@ impl<'p> Search<'p> {
 
     fn record_halt(&mut self, side: usize, halt: &Halt) {
         let obstacle = Obstacle { reason: halt.kind.to_string(), place: Some((side, halt.site)) };
-        if let HaltKind::Fault(_) = halt.kind {
+        // An iteration need not converge for strange inputs, and then the old version has no results to compare with.
+        let diverges = side == OLD
+            && matches!(halt.kind, HaltKind::Budget(_))
+            && self.run_count > 0
+            && self.inputs.scenario().reals != Reals::Positive;
+        if diverges || matches!(halt.kind, HaltKind::Fault(_)) {
             self.rejection = Some(obstacle);
         } else {
             self.failures += if matches!(halt.kind, HaltKind::Budget(_)) { 2 } else { 1 };
@@ -387,7 +426,7 @@ impl<'p> Search<'p> {
         let is_clean = findings.is_empty() && comparison.doubt.is_none();
         let (mut doubt, pinned) = (comparison.doubt, self.with_switches_pinned(&scenario, &[&runs[OLD], &runs[NEW]]));
         for (side, roots) in comparison.roots.into_iter().enumerate() {
-            self.coverage[side].count(&runs[side], roots);
+            self.coverage[side].count(&runs[side], &pinned, roots);
             self.follow(side, &runs[side], &scenario);
         }
         let executed = [OLD, NEW]
@@ -443,8 +482,11 @@ impl<'p> Search<'p> {
             (true, _) => Evidence::Forced,
             _ => Evidence::True,
         };
+        // If many inputs are equal, a wrong value may also be one that the old version computes elsewhere.
+        let has_coincidences =
+            !matches!(self.inputs.scenario().reals, Reals::Positive | Reals::Signed | Reals::MixedMagnitudes);
         let weigh = |difference: &Difference<'_>| match difference {
-            Difference::Value(_, new) if witness.first_new_value(new.value.trace).is_none() => {
+            Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
                 evidence.min(Evidence::Unlocated)
             }
             _ => evidence,

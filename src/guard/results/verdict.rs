@@ -114,7 +114,7 @@ impl ProcedureResult {
             .iter()
             .find(is_blamed)
             .or(callers.iter().find(is_cleared))
-            .filter(|_| !procedure.has_uncompiled_changes)
+            .filter(|_| procedure.untestable_change.is_none())
         {
             return ProcedureResult::new(
                 unit,
@@ -227,9 +227,8 @@ pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]
     });
     let obstacle = obstacle
         .or(gaps.first().map(|&(variant, side, site, gap)| (variant, gap_obstacle(side, site, gap, gaps.len()))));
-    let uncompiled =
-        || Obstacle { reason: "lines changed that no preprocessor configuration compiles".to_owned(), place: None };
-    let obstacle = obstacle.or(procedure.has_uncompiled_changes.then(|| (procedure.variants[0], uncompiled())));
+    let untestable = procedure.untestable_change.map(|reason| Obstacle { reason: reason.to_owned(), place: None });
+    let obstacle = obstacle.or(untestable.map(|obstacle| (procedure.variants[0], obstacle)));
     Ok(conclude(result, findings, obstacle))
 }
 

@@ -114,7 +114,7 @@ impl Witness<'_> {
                 old,
                 new,
                 &rules::EFFECTS_DIFFER,
-                "allocates or associates a variable differently than before",
+                "gives a variable other bounds or another status than before",
             ),
             Difference::Value(old, new) => {
                 self.changed_value(old, new, &rules::RESULTS_DIFFER, "gives other results than before")
@@ -184,8 +184,8 @@ impl Witness<'_> {
         run.traces.slice([output]).into_iter().find(is_new)
     }
 
-    /// Returns the statement to blame for a value, with a label. That is the first assignment of a new value, or else the
-    /// nearest changed statement on which that depends.
+    /// Returns the statement to blame for a value, with a label. That is the first assignment of a new value, or else
+    /// the nearest changed statement on which that depends.
     fn guilty_statement(&self, output: Trace) -> (Location, &'static str) {
         let (run, first) = (&self.runs[NEW], self.first_new_value(output));
         let sites = Vec::from_iter(
@@ -255,7 +255,7 @@ impl Witness<'_> {
         traces[side] = output.value.trace;
         let own_site = self.runs[side].traces.step(output.value.trace).site();
         let (mut finding, sentence) = if side == NEW {
-            let location = own_site.map_or_else(|| heading(self.variant.units[NEW]), |site| self.target(site));
+            let (location, _) = self.guilty_statement(output.value.trace);
             let label = format!("the old version does not assign {}", output.element);
             (
                 self.finding(&rules::EFFECTS_DIFFER, predicate, location, &label),

@@ -118,6 +118,11 @@ impl Inputs {
         matches!(self.table[input].kind, InputKind::LowerBound | InputKind::UpperBound(_))
     }
 
+    /// Returns the scenario of the present run.
+    pub fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
     /// Returns an input's value in the present run.
     pub fn value(&self, input: InputId) -> i64 {
         self.table[input].value

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS};
+use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS, Reals};
 use crate::exact::mix;
 
 /// The least upper bound in a long run. It exceeds the boundary layers that codes peel off.
@@ -23,6 +23,8 @@ pub(super) struct Role {
     subscript_rank: Option<usize>,
     /// The values at which a comparison changes its outcome.
     constants: Vec<i64>,
+    /// The constants by which the variable is divided or limited.
+    moduli: Vec<i64>,
     pub(super) strings: Vec<Rc<[u8]>>,
     /// Whether the code asks for a status. Otherwise the variable is taken to be present or allocated.
     is_queried: bool,
@@ -92,12 +94,41 @@ impl Inputs {
                 1 + (rank as i64 + (seed % 3) as i64) % 3 + rank as i64 / 3 * 3
             }
             (InputKind::Integer, Class::Other) => match role.map_or(&[][..], |role| &role.constants) {
-                [] => 1 + draw(5),
+                [] => self.plain_integer(input.key, role.map_or(&[], |role| &role.moduli)),
                 constants => {
                     let choice = draw(4 * constants.len());
                     constants[choice as usize / 4].saturating_add([0, 0, 1, -1][choice as usize % 4])
                 }
             },
+        }
+    }
+
+    /// Returns the value of an integer that is neither a size nor compared with constants. It varies as the reals do.
+    fn plain_integer(&self, key: u64, moduli: &[i64]) -> i64 {
+        let hash = mix(self.scenario.real_seed, key);
+        let (small, choice) = ((hash % 5) as i64 + 1, (hash >> 32) as usize);
+        match (self.scenario.reals, moduli.get(choice % moduli.len().max(1))) {
+            (Reals::Signed, _) => 1 - small,
+            (Reals::Ties | Reals::Masks, Some(modulus)) => modulus.saturating_mul(1 + small % 2),
+            (Reals::MixedMagnitudes | Reals::NearConstants, Some(modulus)) => {
+                modulus.saturating_add(1 + (hash >> 8) as i64 % modulus.saturating_abs().max(1))
+            }
+            (Reals::Sparse, _) => 0,
+            _ => 1 + (mix(self.scenario.seed, key) % 5) as i64,
+        }
+    }
+
+    /// Records a constant that divides, limits or masks an integer with these terms.
+    pub(crate) fn observe_modulus(&mut self, terms: &[(InputId, i64)], modulus: i64) {
+        for &(input, _) in terms {
+            if self.is_size(input) {
+                self.observe_tile_size(modulus);
+            } else if let moduli = &mut self.role(input).moduli
+                && moduli.len() < MAX_CONSTANTS
+                && !moduli.contains(&modulus)
+            {
+                moduli.push(modulus);
+            }
         }
     }
 
@@ -109,7 +140,9 @@ impl Inputs {
             (InputKind::Logical | InputKind::Status, _) => vec![0, 1],
             (InputKind::Text, _) => Vec::from_iter(0..=role.map_or(0, |role| role.strings.len()) as i64),
             (InputKind::LowerBound, _) => Vec::new(),
-            (InputKind::Integer | InputKind::UpperBound(_), []) => vec![1, 2, 3, 4, 6],
+            (InputKind::Integer | InputKind::UpperBound(_), []) => {
+                [1, 2, 3, 4, 6].into_iter().chain(role.into_iter().flat_map(|role| role.moduli.clone())).collect()
+            }
             (InputKind::Integer | InputKind::UpperBound(_), constants) => {
                 constants.iter().flat_map(|&value| [value, value.saturating_add(1), value.saturating_sub(1)]).collect()
             }
@@ -123,9 +156,12 @@ impl Inputs {
         self.is_bound(input) || matches!(self.class(input), Class::Halo | Class::Lower | Class::Upper)
     }
 
-    /// Returns whether an input is neither a size nor a subscript.
+    /// Returns whether an input selects among branches, and is neither a size nor a subscript.
     pub fn is_switch(&self, input: InputId) -> bool {
-        !self.is_bound(input) && self.class(input) == Class::Other
+        let is_compared = self.roles.get(&self.table[input].variable).is_some_and(|role| !role.constants.is_empty());
+        !self.is_bound(input)
+            && self.class(input) == Class::Other
+            && (is_compared || self.table[input].kind != InputKind::Integer)
     }
 
     /// Returns the upper bounds of loops, each with a value that is larger than any tile or peeled boundary.
@@ -138,6 +174,11 @@ impl Inputs {
         // The elements of a field of bounds, such as the bottom level of each column, come last.
         axes.sort_by_key(|&id| self.table[id].is_element);
         axes.into_iter().map(|id| (id, MIN_LONG_AXIS.max(self.tile_size + 3))).collect()
+    }
+
+    /// Returns whether the code has a constant that may be the size of a tile.
+    pub fn has_tiles(&self) -> bool {
+        self.tile_size > 4
     }
 
     /// Records a range of a loop, a section or an array, given the terms of its lower and upper bound.
@@ -188,7 +229,9 @@ impl Inputs {
             if self.class(input) == Class::Upper {
                 self.observe_tile_size(constant);
             }
-            if (boundary.is_none() || self.is_switch(input)) && (!self.is_size(input) || constant <= MAX_TILE_SIZE) {
+            if (boundary.is_none() || self.class(input) == Class::Other)
+                && (!self.is_size(input) || constant <= MAX_TILE_SIZE)
+            {
                 boundary = Some((input, constant));
             }
             let constants = &mut self.role(input).constants;
@@ -211,8 +254,9 @@ impl Inputs {
     pub(crate) fn observe_string(&mut self, input: InputId, string: &Rc<[u8]>) {
         if self.table[input].kind == InputKind::Text {
             let strings = &mut self.role(input).strings;
-            if strings.len() < MAX_CONSTANTS && !strings.contains(string) {
-                strings.push(Rc::clone(string));
+            if strings.len() < 2 * MAX_CONSTANTS && !strings.contains(string) {
+                // The longer string tells a test of a prefix from a test of the whole.
+                strings.extend([Rc::clone(string), [string.trim_ascii_end(), b"x"].concat().into()]);
             }
         }
     }

@@ -26,8 +26,8 @@ pub enum Reals {
     NearConstants,
 }
 
-/// The ways to decide a comparison of reals. The forced ways reach rare branches, and notice a changed threshold that no
-/// input comes close to.
+/// The ways to decide a comparison of reals. The forced ways reach rare branches, and notice a changed threshold that
+/// no input comes close to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Comparisons {
     /// By the floating-point values, as a compiled program does.

@@ -52,7 +52,7 @@ impl<'p> Machine<'p> {
         self.store_all(&view, &value, None)
     }
 
-    /// Allocates the target of an assignment anew, if it does not have the shape, length or type of the value.
+    /// Allocates the target of an assignment again, if it does not have the shape, length or type of the value.
     fn reallocate(&mut self, id: SlotId, value: &Operand, whole_source: Option<&View>) -> Result<()> {
         let slot = self.memory.slots[id].clone();
         let is_flexible = slot.is_polymorphic || slot.declared_type == Type::Character(UNKNOWN_LENGTH);

@@ -43,6 +43,8 @@ pub(super) struct Dummy<'p> {
 #[derive(Clone, Debug)]
 pub(super) struct Actual<'p> {
     pub(super) keyword: Option<&'p str>,
+    /// The last name in the argument, if it is a variable or a function reference.
+    pub(super) name: Option<&'p str>,
     pub(super) referent: Referent<'p>,
     /// Whether the argument is a variable that the caller may change.
     pub(super) is_definable: bool,
@@ -50,7 +52,12 @@ pub(super) struct Actual<'p> {
 
 impl<'p> Actual<'p> {
     pub(super) fn positional(referent: Referent<'p>) -> Self {
-        Actual { keyword: None, is_definable: matches!(referent, Referent::Whole(_) | Referent::Part(_)), referent }
+        Actual {
+            keyword: None,
+            name: None,
+            is_definable: matches!(referent, Referent::Whole(_) | Referent::Part(_)),
+            referent,
+        }
     }
 }
 
@@ -128,7 +135,11 @@ impl<'p> Machine<'p> {
                 self.invented_kind_argument(argument).map_or_else(|| self.refer_expression(expression), Ok)?,
             );
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
-            actuals.push(Actual { keyword, is_definable: actual.is_definable && is_variable, ..actual });
+            let name = argument
+                .reference()
+                .and_then(|reference| reference.parts.last())
+                .map(|part| self.file.text(part.name.name));
+            actuals.push(Actual { keyword, name, is_definable: actual.is_definable && is_variable, ..actual });
         }
         Ok(actuals)
     }
@@ -435,7 +446,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Gives the components of INTENT(OUT) objects their default values, and deallocates the allocatable ones.
-    fn reset_objects(&mut self, view: &View, key: crate::program::TypeKey) -> Result<()> {
+    pub(super) fn reset_objects(&mut self, view: &View, key: crate::program::TypeKey) -> Result<()> {
         let (type_, fresh) = (self.record_type(key)?, self.new_record(key, None)?);
         for (position, component) in type_.components.iter().enumerate() {
             let default = self.component(fresh, position)?;
@@ -521,7 +532,8 @@ impl<'p> Machine<'p> {
         if !is_assumed_size && needed.value <= size.value {
             return Ok(Rc::new(view));
         }
-        // Old code often declares more than it is given or uses, so a whole program is only stopped by an actual access.
+        // Old code often declares more than it is given or uses, so a whole program is only stopped by an actual
+        // access.
         if !is_assumed_size && self.invents_inputs() {
             // The extents give linear constraints, whereas their products do not.
             let is_alike = view.dimensions.len() == actual.dimensions.len();

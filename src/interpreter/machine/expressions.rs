@@ -135,7 +135,8 @@ impl<'p> Machine<'p> {
     }
 
     fn literal(&mut self, literal: &'p Literal) -> Result<Data> {
-        let key = (self.file.id, self.scope(), literal.text);
+        // The assumptions share one file id, so the literal's own address identifies it.
+        let key = std::ptr::from_ref(literal);
         if let Some(data) = self.literals.get(&key) {
             return Ok(data.clone());
         }

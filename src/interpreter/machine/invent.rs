@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
+use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::*;
 
 use super::calls::Callee;
@@ -170,7 +171,21 @@ impl<'p> Machine<'p> {
         if symbol.is_optional {
             slot.presence = self.invent_status(&source.property("present", None));
         }
+        let (view, storage) = (slot.view.clone().filter(|_| slot.presence.holds), slot.storage);
         let slot = self.add_slot(slot)?;
+        match (view, symbol.intent) {
+            (Some(_), Some(Intent::Out)) if storage == Storage::Allocatable => self.associate(slot, None, Trace::NONE),
+            (Some(view), Some(Intent::Out))
+                if let Type::Derived(key) = view.type_
+                    && storage == Storage::Fixed =>
+            {
+                self.reset_objects(&view, key)?
+            }
+            (Some(view), _) if declaration.shape.is_some_and(|shape| !has_assumed_shape(shape)) => {
+                self.observe_storage(&view, &source)
+            }
+            _ => {}
+        }
         if !symbol.is_value {
             self.roots.push(Root { source, slot, storage: None, is_argument: true });
         }
@@ -454,10 +469,12 @@ impl<'p> Machine<'p> {
     fn apply_assumed_definition(&mut self, view: &View, source: &Source) -> Result<()> {
         for assumption in self.assumptions {
             let Some((statement, value)) = assumption.definition(&source.name) else { continue };
-            let evaluate =
-                |machine: &mut Self| machine.in_assumption(assumption, statement, |machine| machine.evaluate(value));
+            let evaluate = |machine: &mut Self| {
+                machine.in_assumption(assumption, statement, value, |machine| machine.evaluate(value))
+            };
             if !self.defining.contains(&source.name)
                 && let Some(value) = self.as_definition(source, evaluate)
+                && value.elements().iter().all(|element| !matches!(element.data, Data::Undefined(_)))
             {
                 let shape = self.shape(view);
                 self.require_conformance(&shape, value.shape())?;
@@ -467,19 +484,27 @@ impl<'p> Machine<'p> {
         Ok(())
     }
 
-    /// Runs `action` with the names of an assumption bound to the variables that the tested procedure can see.
+    /// Runs `action` with the names in a part of an assumption bound to the variables that the tested procedure can
+    /// see.
     fn in_assumption<T>(
         &mut self,
         assumption: &'p Assumption,
         statement: StatementId,
+        expression: &'p Expression,
         action: impl FnOnce(&mut Self) -> Result<T>,
     ) -> Result<T> {
         self.nested(|machine| {
             let mut frame = Frame::without_unit(&assumption.file);
             let entry = machine.entry;
             (machine.frame, machine.file) = (1, entry.file);
-            for (symbol, id) in assumption.file.names.symbols().zip(0..) {
-                let name = assumption.file.text(symbol.name);
+            let mut symbols = Vec::new();
+            walk_subexpressions(expression, &mut |operand| {
+                if let ExpressionKind::Reference(reference) = &operand.kind {
+                    symbols.extend(assumption.file.names.symbol_at(statement, reference.parts[0].name.name));
+                }
+            });
+            for id in symbols {
+                let name = Entity { file: &assumption.file, id }.name();
                 let entity = machine.program.entity_named(entry.file, entry.scope(), name);
                 let is_input = |entity: &Entity<'_>| {
                     let symbol = entity.symbol();
@@ -494,7 +519,7 @@ impl<'p> Machine<'p> {
                     Some(entity) => machine.static_slot(entity).ok(),
                     None => None,
                 };
-                frame.slots.extend(slot.map(|slot| (camfort_semantics::names::SymbolId::from_usize(id), slot)));
+                frame.slots.extend(slot.map(|slot| (id, slot)));
             }
             machine.enter(frame);
             machine.statement = statement;
@@ -509,7 +534,7 @@ impl<'p> Machine<'p> {
             for conjunct in conjuncts {
                 let site = self.site();
                 let known_violations = self.execution.violations.len();
-                let holds = self.in_assumption(assumption, statement, |machine| machine.assume(conjunct));
+                let holds = self.in_assumption(assumption, statement, conjunct, |machine| machine.assume(conjunct));
                 self.execution.violations[known_violations..].iter_mut().for_each(|violation| violation.site = site);
                 if let Ok(Some(trace)) = holds {
                     return Err(self.halt(HaltKind::Excluded(index, trace)));
@@ -522,7 +547,7 @@ impl<'p> Machine<'p> {
     /// Returns the origin of a condition if it is false. A comparison of integers then also gives a constraint.
     fn assume(&mut self, condition: &'p Expression) -> Result<Option<Trace>> {
         let values = self.evaluate(condition)?;
-        let Some(failure) = values.elements().iter().find(|value| matches!(value.data, Data::Logical(false))) else {
+        let Some(failure) = values.elements().iter().find(|value| !matches!(value.data, Data::Logical(true))) else {
             return Ok(None);
         };
         if let ExpressionKind::Binary(chain) = &condition.kind
@@ -546,7 +571,8 @@ impl<'p> Machine<'p> {
     }
 }
 
-/// Returns the type of a variable or function without a declaration. The handles and codes of MPI and NetCDF are integers.
+/// Returns the type of a variable or function without a declaration. The handles and codes of MPI and NetCDF are
+/// integers.
 pub(super) fn undeclared_type(name: &str) -> Type {
     match name {
         "mpi_wtime" | "omp_get_wtime" => Type::Real(8),

@@ -102,7 +102,7 @@ impl<'p> Machine<'p> {
                     .into_iter()
                     .for_each(|text| observation.add(&source, text.data, text.trace, None)),
                 // The jumps for errors are never taken, so changed statements that only they reach are not compared.
-                ("err" | "end" | "eor", _) => {}
+                ("err" | "end" | "eor", _) => observation.add(&source, Data::Logical(true), Trace::NONE, None),
                 _ if matches!(value.kind, ExpressionKind::Star) => {}
                 _ if is_result || keyword == "unit" && is_internal && is_output => {
                     results.push((self.refer_expression(value)?, source))

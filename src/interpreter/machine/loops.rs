@@ -216,7 +216,8 @@ impl<'p> Machine<'p> {
         indices.iter().for_each(|(address, value)| self.initialise(*address, value.clone()));
     }
 
-    /// Binds the indices of a header, and returns their values for each of the `outer` values. The first varies fastest.
+    /// Binds the indices of a header, and returns their values for each of the `outer` values. The first index
+    /// varies fastest.
     pub(super) fn concurrent_indices(
         &mut self,
         header: &'p ConcurrentHeader,

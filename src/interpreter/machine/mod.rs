@@ -32,7 +32,7 @@ use std::rc::Rc;
 
 use camfort_semantics::names::{ScopeId, SymbolId};
 use camfort_source::Span;
-use camfort_syntax::{Name, StatementId, UnitId, UnitKind};
+use camfort_syntax::{Literal, StatementId, UnitId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::memory::{Memory, SlotId};
@@ -175,7 +175,7 @@ struct Machine<'p> {
     /// The variables whose initial values are being computed from other inputs.
     defining: Vec<Rc<str>>,
     record_types: FxHashMap<TypeKey, Rc<RecordType<'p>>>,
-    literals: FxHashMap<(FileId, ScopeId, Name), Data>,
+    literals: FxHashMap<*const Literal, Data>,
     procedures: FxHashMap<(FileId, ScopeId, &'p str), Option<ProgramUnit<'p>>>,
 
     calls: CallLog<'p>,

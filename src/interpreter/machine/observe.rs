@@ -47,6 +47,35 @@ impl Machine<'_> {
         Ok(())
     }
 
+    /// Records the bounds that place the elements of an explicit-shape argument in the caller's storage. Elements are
+    /// matched by their subscripts, so a changed leading dimension would otherwise go unnoticed.
+    pub(super) fn observe_storage(&mut self, view: &View, source: &Source) {
+        let (mut observation, trace) = (Observation::default(), self.statement_trace(Trace::NONE));
+        for (position, dimension) in view.dimensions.iter().enumerate() {
+            let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value };
+            let is_open = position + 1 == view.dimensions.len();
+            let extent = (!is_open).then(|| ("size", dimension.length()));
+            for (function, value) in [("lbound", lower)].into_iter().chain(extent) {
+                observation.add(
+                    &source.property(function, Some(position)),
+                    Data::integer(value),
+                    trace,
+                    Some(Data::integer(value)),
+                );
+            }
+        }
+        self.execution.outputs.append(&mut observation.outputs);
+    }
+
+    /// Records the values of a constant array, because a run may read only some of them.
+    pub(super) fn observe_table(&mut self, name: &str, slot: SlotId) {
+        let slot = &self.memory.slots[slot];
+        let Some(view) = slot.view.as_ref().filter(|_| slot.rank > 0 && slot.input.is_none()) else { return };
+        let cells = (0..view.length()).filter_map(|index| self.memory.cell(view.address(index)));
+        let hash = cells.fold(0, |hash, cell| hash ^ mix(cell.value.data.fingerprint().bits, hash));
+        self.execution.tables.push((name.into(), view.length(), hash));
+    }
+
     /// Returns whether a slot certainly still holds its input.
     pub(super) fn is_untouched(&self, slot: SlotId) -> bool {
         let slot = &self.memory.slots[slot];

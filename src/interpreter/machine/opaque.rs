@@ -116,9 +116,16 @@ impl<'p> Machine<'p> {
                 .map(|dummy| dummy.name)
                 .or(actual.keyword)
                 .map_or_else(|| format!("argument {}", index + 1), str::to_owned);
-            let source = Source::new(&name, position.map_or(hash_text(&name), |position| position as u64));
+            let shown_name = actual.name.filter(|_| dummy.is_none()).unwrap_or(&name);
+            let source = Source::new(shown_name, position.map_or(hash_text(&name), |position| position as u64));
             let takes_sequence = dummy.map_or(callee.takes_sequences, |dummy| dummy.is_array);
             let view = self.observe_argument(&actual.referent, takes_sequence, &source, &mut observation)?;
+            // Without an interface, nothing converts an argument whose kind has changed.
+            if let (None, true, Some((Type::Integer(kind) | Type::Real(kind), _))) =
+                (dummy, callee.takes_sequences, self.describe(&actual.referent))
+            {
+                observation.add(&source.property("kind", None), Data::integer(kind.into()), Trace::NONE, None);
+            }
             let may_change = match (dummy, library) {
                 (Some(dummy), _) => dummy.may_change,
                 (None, Some(LibraryProcedure::ChangesOnly(positions))) => positions.contains(&index),
@@ -127,6 +134,15 @@ impl<'p> Machine<'p> {
             if may_change && actual.is_definable {
                 targets.push((&actual.referent, view, source, dummy.copied()));
             }
+        }
+        if &*callee.name == "random_number" {
+            let position = self.calls.next_count(hash_text("random_number"));
+            observation.add(
+                &Source::new("the number of earlier calls", u64::MAX),
+                Data::integer(position as i64),
+                Trace::NONE,
+                None,
+            );
         }
         let is_known = effects
             .as_ref()

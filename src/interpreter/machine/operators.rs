@@ -80,7 +80,8 @@ impl Machine<'_> {
         })
     }
 
-    /// Applies `.and.` or `.or.`. An operand with the `deciding` value gives the result, even if the other is undefined.
+    /// Applies `.and.` or `.or.`. An operand with the `deciding` value gives the result, even if the other is
+    /// undefined.
     fn connective(&mut self, deciding: bool, left: &Operand, right: &Operand) -> Result<Operand> {
         self.require_conformance(left.shape(), right.shape())?;
         let shaped = if left.shape().is_empty() { right } else { left };
@@ -227,10 +228,8 @@ impl Machine<'_> {
 
     /// Records a constant that divides or limits an integer which depends on the inputs.
     pub(super) fn observe_tile_size(&mut self, index: Integer, size: Integer) {
-        if size.form == Form::CONSTANT
-            && self.forms.terms(index.form).iter().any(|&(input, _)| self.inputs.is_size(input))
-        {
-            self.inputs.observe_tile_size(size.value);
+        if size.form == Form::CONSTANT {
+            self.inputs.observe_modulus(self.forms.terms(index.form), size.value);
         }
     }
 
@@ -293,6 +292,8 @@ impl Machine<'_> {
                 return Some(order);
             }
             _ if is_equal => Ordering::Equal,
+            // A search for a maximum starts from a number such as `-huge(x)`, which must lose.
+            _ if left.float.abs().max(right.float.abs()) >= 1e19 => order,
             Comparisons::ForcedByDifference if (left.exact - right.exact).is_positive() => Ordering::Greater,
             Comparisons::ForcedByDifference => Ordering::Less,
             Comparisons::ForcedByOrder => hash(left).cmp(&hash(right)),

@@ -19,6 +19,7 @@ pub(super) struct RecordType<'p> {
     /// The type and the types that it extends.
     pub(super) ancestry: Vec<DerivedType<'p>>,
     pub(super) components: Vec<Component<'p>>,
+    has_final_procedure: bool,
     pub(super) positions: FxHashMap<&'p str, usize>,
     /// For each component, whether the other version has it, and its layout there.
     counterparts: Vec<OnceCell<(bool, Option<Rc<Layout>>)>>,
@@ -43,8 +44,7 @@ impl<'p> Machine<'p> {
         for type_ in &ancestry {
             let is_unusual = |(_, kind): (_, &StatementKind)| match kind {
                 StatementKind::DerivedType { parameters, .. } => !parameters.is_empty(),
-                // The final procedures of a procedure's own variables are not run, which both versions have in common.
-                StatementKind::Final(_) => !self.invents_inputs(),
+
                 _ => {
                     matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) | StatementKind::Union)
                 }
@@ -56,12 +56,19 @@ impl<'p> Machine<'p> {
         let components = Vec::from_iter(ancestry.iter().rev().flat_map(|type_| type_.own_components()));
         let positions = components.iter().map(|component| component.name).zip(0..).collect();
         let counterparts = components.iter().map(|_| OnceCell::new()).collect();
-        let type_ = Rc::new(RecordType { ancestry, components, positions, counterparts });
+        let has_final_procedure = ancestry
+            .iter()
+            .flat_map(|type_| type_.statements())
+            .any(|(_, kind)| matches!(kind, StatementKind::Final(_)));
+        let type_ = Rc::new(RecordType { has_final_procedure, ancestry, components, positions, counterparts });
         Ok(Rc::clone(self.record_types.entry(key).or_insert(type_)))
     }
 
     pub(super) fn new_record(&mut self, key: TypeKey, source: Option<Source>) -> Result<RecordId> {
         let type_ = self.record_type(key)?;
+        if source.is_none() && type_.has_final_procedure {
+            return self.not_modelled(format!("the finalisation of the type '{}'", type_.ancestry[0].name()));
+        }
         self.reserve(size_of::<Record<'_>>() + 8 * type_.components.len())?;
         Ok(self.memory.records.push(Record { slots: vec![None; type_.components.len()], type_, source }))
     }

@@ -13,6 +13,9 @@ use crate::program::{Declaration, Entity};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Operand, Type, Value};
 
+/// The largest constant bound of a local array that a long run exceeds.
+const MAX_BUFFER: i64 = 128;
+
 /// The bounds of one dimension, as far as a declaration gives them.
 pub(super) type DeclaredBounds = (Option<Integer>, Option<Integer>);
 
@@ -85,6 +88,9 @@ impl<'p> Machine<'p> {
             let slot = machine.create_static(entity, &declaration)?;
             machine.statics.insert(entity.key(), Some(slot));
             machine.apply_data(entity)?;
+            if declaration.is_initialised() {
+                machine.observe_table(entity.name(), slot);
+            }
             Ok(slot)
         });
         if result.is_err() {
@@ -322,6 +328,12 @@ impl<'p> Machine<'p> {
             (Type::Character(UNKNOWN_LENGTH), None) => return self.not_modelled("a result of assumed length"),
             (type_, _) => type_,
         };
+        // A work array of fixed size may be too short for a long axis.
+        for (_, upper) in
+            bounds.iter().filter(|(_, upper)| initial.is_none() && !upper.form.has_terms() && upper.value <= MAX_BUFFER)
+        {
+            self.inputs.observe_tile_size(upper.value);
+        }
         let view = self.new_view(type_, &bounds)?;
         initial.map_or(Ok(()), |initial| self.initialise_all(&view, &initial))?;
         slot.allocation.trace = self.context();

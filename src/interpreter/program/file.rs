@@ -28,7 +28,7 @@ pub struct File {
     units: FxHashMap<(Option<ScopeId>, Name), UnitId>,
     types: FxHashMap<(ScopeId, Name), ConstructId>,
     labels: FxHashMap<(UnitId, u32), StatementId>,
-    /// The variables of each scope that are created anew whenever the scope is entered.
+    /// The variables of each scope that are created again whenever the scope is entered.
     locals: FxHashMap<ScopeId, Vec<SymbolId>>,
     /// The ALLOCATE statements.
     pub(super) allocations: Vec<StatementId>,

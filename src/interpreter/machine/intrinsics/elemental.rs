@@ -80,10 +80,6 @@ impl Machine<'_> {
             if !is_maximum {
                 self.observe_tile_size(*left, *right);
                 self.observe_tile_size(*right, *left);
-                self.observe_tile_size(
-                    *left,
-                    Integer::constant(right.value.saturating_sub(left.value).saturating_abs()),
-                );
             }
             let is_lower_limit = is_maximum && (left.form == Form::CONSTANT || right.form == Form::CONSTANT);
             if !is_lower_limit && left.form != right.form {
@@ -194,7 +190,7 @@ impl Machine<'_> {
             }
             _ => return None,
         };
-        if let ("mod" | "modulo", &[index, size]) = (name, &integers[..]) {
+        if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {
             self.observe_tile_size(index, size);
         }
         let form = match integers[0].form {
@@ -249,8 +245,8 @@ impl Machine<'_> {
         Some(Data::Real(number, kind))
     }
 
-    /// Evaluates a function such as SQRT. An invented argument outside its domain is mirrored into it, because NaN would
-    /// hide every difference in the values that are computed from it.
+    /// Evaluates a function such as SQRT. An invented argument outside its domain is mirrored into it, because NaN
+    /// would hide every difference in the values that are computed from it.
     pub(super) fn mathematical_function(&mut self, name: &str, arguments: &[Number], kind: u8) -> Option<Number> {
         let floats: smallvec::SmallVec<[f64; 2]> = arguments.iter().map(|argument| argument.float).collect();
         let mut float = real_function(name, &floats, kind)?;
