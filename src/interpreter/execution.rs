@@ -52,6 +52,8 @@ pub struct Violation {
     pub message: String,
     /// The values on which the fault depends.
     pub trace: Trace,
+    /// Whether this is an element out of bounds that no sizes avoid. Its value is then undefined.
+    pub is_tolerable: bool,
     /// The condition on the inputs that would avoid the fault.
     pub(crate) remedy: Constraint,
 }

@@ -43,10 +43,10 @@ pub(super) struct Goal {
     has_run: bool,
     outcomes: [bool; 2],
     /// Whether the statement's condition ever depended on more than constants.
-    is_variable: bool,
+    pub(super) is_variable: bool,
     /// Whether constants kept every run so far from reaching the statement. `None` until a run came near it.
     is_unreachable: Option<bool>,
-    has_contributed: bool,
+
     /// Whether its value reached an output that was undefined or infinite, and so could not be compared.
     is_spoiled: bool,
     /// The statements that may read its values, and have not run in a run in which it ran.
@@ -54,8 +54,11 @@ pub(super) struct Goal {
     /// Whether the other version has the same statement elsewhere.
     pub(super) is_moved: bool,
     pub(super) lead: Option<Lead>,
-    /// A run that reached the statement, with the input and the value at which its condition changes.
-    pub(super) boundary: Option<(Scenario, InputId, i64)>,
+    /// The first run in which the statement reached an output.
+    pub(super) first_success: Option<Scenario>,
+    /// The inputs that have decided the statement's condition, and the value of one at which the outcome changes.
+    pub(super) switches: Vec<InputId>,
+    pub(super) boundary: Option<(InputId, i64)>,
     /// The number of runs that were steered to the goal since it last came closer.
     pub(super) attempts: u32,
 }
@@ -89,7 +92,13 @@ impl Coverage {
     }
 
     /// Records a valid run. `roots` are the origins of the outputs that were compared, and of those that could not be.
-    pub(super) fn count(&mut self, execution: &Execution, scenario: &Scenario, [compared, spoiled]: [Vec<Trace>; 2]) {
+    pub(super) fn count(
+        &mut self,
+        execution: &Execution,
+        inputs: &Inputs,
+        scenario: &Scenario,
+        [compared, spoiled]: [Vec<Trace>; 2],
+    ) {
         let sites = |roots: Vec<Trace>| {
             FxHashSet::from_iter(
                 execution.traces.slice(roots).into_iter().filter_map(|trace| execution.traces.step(trace).site()),
@@ -99,13 +108,19 @@ impl Coverage {
         for (site, goal) in self.goals.iter_mut().filter(|(site, _)| execution.executed.contains_key(site)) {
             let decision = execution.decisions.get(site).copied();
             goal.has_run = true;
-            if let Some((input, value)) = decision.and_then(|decision| decision.boundary) {
-                goal.boundary.get_or_insert_with(|| (scenario.clone(), input, value));
+            if let Some(decision) = decision.filter(|_| !goal.is_moved) {
+                goal.boundary = goal.boundary.or(decision.boundary.filter(|&(input, _)| inputs.is_switch(input)));
+                let mut switches = deciding_inputs(execution, inputs, decision.trace);
+                switches.retain(|&input| inputs.is_switch(input) && !goal.switches.contains(&input));
+                goal.switches.extend(switches.into_iter().take(2));
+            }
+            if contributing.contains(site) {
+                goal.first_success.get_or_insert_with(|| scenario.clone());
             }
             goal.is_variable |= decision.is_some_and(|decision| decision.trace != Trace::NONE);
             goal.outcomes = [0, 1]
                 .map(|outcome| goal.outcomes[outcome] || decision.is_some_and(|decision| decision.outcomes[outcome]));
-            goal.has_contributed |= contributing.contains(site);
+
             goal.is_spoiled |= spoiled.contains(site);
             goal.untested_readers.retain(|&statement| !has_acted(execution, Site { statement, ..*site }));
         }
@@ -176,7 +191,7 @@ impl Goal {
             [true, false] => None,
             [false, true] if self.is_variable && !is_loop && !self.is_moved => Some(Gap::NeverWas(false)),
             // A value that nothing used, although all its possible readers ran, is dead.
-            _ if self.has_contributed || self.untested_readers.is_empty() && !self.is_spoiled => None,
+            _ if self.first_success.is_some() || self.untested_readers.is_empty() && !self.is_spoiled => None,
             _ => Some(Gap::NoInfluence),
         }
     }

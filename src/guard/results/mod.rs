@@ -119,7 +119,13 @@ impl ResultComparer<'_> {
         let is_affected = |file: &SourceFile| {
             edited.contains(file.name.as_str())
                 || !names.is_empty() && {
-                    let words = FileWords::new(&new.options.files.read(&file.path).unwrap_or_default());
+                    let text = new.options.files.read(&file.path).unwrap_or_default();
+                    // A name may also be the kind of a literal, as in `1.0_wp`.
+                    let kinds = camfort_source::words(&text)
+                        .filter(|word| !word[0].is_ascii_alphabetic())
+                        .flat_map(|word| word.splitn(2, |&byte| byte == b'_').skip(1));
+                    let words =
+                        FileWords::union([FileWords::new(&text), FileWords::new(&Vec::from_iter(kinds).join(&b' '))]);
                     names.iter().any(|name| words.contains(name))
                 }
         };

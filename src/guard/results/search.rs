@@ -170,22 +170,53 @@ impl<'p> Search<'p> {
             }
         }
         self.test_boundaries();
+        self.test_ties();
         if let Some((_, scenario)) = best.first() {
             self.test_long_axes(scenario);
         }
     }
 
-    /// Tests each changed comparison of a switch at the value where its outcome changes, and on both sides of that.
+    /// Repeats a run in which a changed condition mattered, with other values of its switches. These include the value
+    /// at which a comparison changes its outcome, and its two neighbours.
     fn test_boundaries(&mut self) {
-        let goals = self.coverage.iter().flat_map(|coverage| coverage.goals.values()).filter(|goal| !goal.is_moved);
-        let (mut boundaries, mut seen) =
-            (Vec::from_iter(goals.filter_map(|goal| goal.boundary.clone())), FxHashSet::default());
-        boundaries.retain(|&(_, input, value)| self.inputs.is_switch(input) && seen.insert((input, value)));
-        for (scenario, input, value) in boundaries.into_iter().take(MAX_BOUNDARIES) {
-            for offset in -1..=1 {
-                let mut scenario = self.in_mode(&scenario, 0);
-                scenario.pinned.insert(input, value.saturating_add(offset));
-                self.test(scenario);
+        let goals = self
+            .coverage
+            .iter()
+            .rev()
+            .flat_map(|coverage| coverage.goals.values())
+            .filter(|goal| !goal.switches.is_empty());
+        let conditions =
+            goals.filter_map(|goal| Some((goal.first_success.clone()?, goal.switches.clone(), goal.boundary)));
+        let (mut conditions, mut seen) = (Vec::from_iter(conditions), FxHashSet::default());
+        conditions.retain(|(_, switches, boundary)| seen.insert((switches.clone(), *boundary)));
+        for (success, switches, boundary) in conditions.into_iter().take(MAX_BOUNDARIES) {
+            for offset in [-1, 0, 1, -1, 1] {
+                let mut scenario = self.in_mode(&success, 0);
+                for &input in &switches {
+                    if self.random().is_multiple_of(2) {
+                        self.change(&mut scenario, input);
+                    }
+                }
+                scenario.pinned.extend(boundary.map(|(input, value)| (input, value.saturating_add(offset))));
+                if !self.is_exhausted() {
+                    self.test(scenario);
+                }
+            }
+        }
+    }
+
+    /// Repeats a run in which a changed condition on numbers mattered, with inputs that may make its operands equal.
+    fn test_ties(&mut self) {
+        let goals = self.coverage[NEW]
+            .goals
+            .values()
+            .filter(|goal| goal.is_variable && !goal.is_moved && goal.switches.is_empty());
+        for success in Vec::from_iter(goals.filter_map(|goal| goal.first_success.clone()).take(REPEATED_RUNS)) {
+            for reals in [Reals::Ties, Reals::NearConstants].repeat(3) {
+                if !self.is_exhausted() {
+                    let scenario = Scenario { reals, ..self.in_mode(&success, 0) };
+                    self.test(scenario);
+                }
             }
         }
     }
@@ -208,7 +239,8 @@ impl<'p> Search<'p> {
     }
 
     fn is_exhausted(&self) -> bool {
-        self.steps > MAX_STEPS || self.findings.len() >= MAX_FINDINGS || self.is_refuted()
+        let differences = self.findings.iter().filter(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
+        self.steps > MAX_STEPS || differences.count() >= MAX_FINDINGS || self.is_refuted()
     }
 
     /// Returns whether so many runs have shown other results that further ones are unlikely to add a cause.
@@ -319,6 +351,7 @@ impl<'p> Search<'p> {
         for _ in 0..MAX_REPAIRS {
             scenario.is_called_twice = self.is_called_twice;
             if !self.inputs.choose(scenario) {
+                tracing::debug!("no sizes satisfy the constraints of {}", self.variant.units[NEW].name());
                 return None;
             }
             let old = self.execute(OLD, None);
@@ -342,12 +375,15 @@ impl<'p> Search<'p> {
             if self.inputs.is_outdated() || halt.is_some_and(|halt| self.make_opaque(OLD, halt)) {
                 continue;
             }
-            if halt.is_some() || !old.violations.is_empty() {
+            // If no sizes avoid a subscript out of bounds, the element is undefined, and the rest can be compared.
+            let is_invalid = !old.violations.iter().all(|violation| violation.is_tolerable);
+            if halt.is_some() || is_invalid {
                 halt.filter(|_| old.violations.is_empty()).into_iter().for_each(|halt| self.record_halt(OLD, halt));
                 self.follow(OLD, &old, scenario);
                 return None;
             }
-            let new = self.execute(NEW, Some(&old));
+            let mut new = self.execute(NEW, Some(&old));
+            new.violations.retain(|violation| !violation.is_tolerable || old.violations.is_empty());
             let invented =
                 Vec::from_iter(new.violations.iter().filter(|violation| self.inputs.is_invented_bound(violation)));
             invented.iter().for_each(|violation| self.inputs.avoid(violation));
@@ -426,7 +462,7 @@ impl<'p> Search<'p> {
         let is_clean = findings.is_empty() && comparison.doubt.is_none();
         let (mut doubt, pinned) = (comparison.doubt, self.with_switches_pinned(&scenario, &[&runs[OLD], &runs[NEW]]));
         for (side, roots) in comparison.roots.into_iter().enumerate() {
-            self.coverage[side].count(&runs[side], &pinned, roots);
+            self.coverage[side].count(&runs[side], &self.inputs, &pinned, roots);
             self.follow(side, &runs[side], &scenario);
         }
         let executed = [OLD, NEW]

@@ -390,7 +390,9 @@ impl Witness<'_> {
         let reads = [OLD, NEW].map(|side| self.reads(side, traces[side]));
         let only = |side: usize| {
             let others = FxHashSet::from_iter(reads[1 - side].iter().map(|input| input.element.key));
-            let own = reads[side].iter().filter(|input| input.id.is_none() && !others.contains(&input.element.key));
+            let own = reads[side].iter().filter(|input| {
+                input.id.is_none() && !matches!(input.data, Data::Token(_)) && !others.contains(&input.element.key)
+            });
             let mut names = Vec::from_iter(own.map(|input| input.element.to_string()));
             if names.len() > MAX_REALS + 1 {
                 let count = names.drain(MAX_REALS..).count();

@@ -148,7 +148,8 @@ impl Inputs {
     /// Returns the string that a character input has, if it is one of those with which it is compared.
     pub(crate) fn text(&self, input: InputId) -> Option<Rc<[u8]>> {
         let DiscreteInput { variable, value, .. } = self.table[input];
-        self.roles.get(&variable)?.strings.get(usize::try_from(value).ok()?).cloned()
+        let role = self.roles.get(&variable)?;
+        role.strings[..role.settled_strings].get(usize::try_from(value).ok()?).cloned()
     }
 
     pub(crate) fn observe_threshold(&mut self, constant: Number) {

@@ -23,9 +23,11 @@ pub(super) struct Role {
     subscript_rank: Option<usize>,
     /// The values at which a comparison changes its outcome.
     constants: Vec<i64>,
-    /// The constants by which the variable is divided or limited.
-    moduli: Vec<i64>,
+    /// The constants by which the variable is divided or limited, each with the offset that was added to it first.
+    moduli: Vec<(i64, i64)>,
+    /// The strings with which the variable is compared, and how many of them were known when the run began.
     pub(super) strings: Vec<Rc<[u8]>>,
+    pub(super) settled_strings: usize,
     /// Whether the code asks for a status. Otherwise the variable is taken to be present or allocated.
     is_queried: bool,
     /// The class with which the present values were chosen.
@@ -54,7 +56,7 @@ impl Role {
     }
 
     pub(super) fn settle(&mut self) {
-        self.settled_class = self.class();
+        (self.settled_class, self.settled_strings) = (self.class(), self.strings.len());
     }
 
     pub(super) fn is_unsettled(&self) -> bool {
@@ -104,13 +106,15 @@ impl Inputs {
     }
 
     /// Returns the value of an integer that is neither a size nor compared with constants. It varies as the reals do.
-    fn plain_integer(&self, key: u64, moduli: &[i64]) -> i64 {
+    fn plain_integer(&self, key: u64, moduli: &[(i64, i64)]) -> i64 {
         let hash = mix(self.scenario.real_seed, key);
         let (small, choice) = ((hash % 5) as i64 + 1, (hash >> 32) as usize);
         match (self.scenario.reals, moduli.get(choice % moduli.len().max(1))) {
             (Reals::Signed, _) => 1 - small,
-            (Reals::Ties | Reals::Masks, Some(modulus)) => modulus.saturating_mul(1 + small % 2),
-            (Reals::MixedMagnitudes | Reals::NearConstants, Some(modulus)) => {
+            (Reals::Ties | Reals::Masks, Some((modulus, offset))) => {
+                modulus.saturating_mul(1 + small / 5).saturating_sub(*offset)
+            }
+            (Reals::MixedMagnitudes | Reals::NearConstants, Some((modulus, _))) => {
                 modulus.saturating_add(1 + (hash >> 8) as i64 % modulus.saturating_abs().max(1))
             }
             (Reals::Sparse, _) => 0,
@@ -118,16 +122,17 @@ impl Inputs {
         }
     }
 
-    /// Records a constant that divides, limits or masks an integer with these terms.
-    pub(crate) fn observe_modulus(&mut self, terms: &[(InputId, i64)], modulus: i64) {
+    /// Records a constant that divides, limits or masks an integer with these terms and this value.
+    pub(crate) fn observe_modulus(&mut self, terms: &[(InputId, i64)], value: i64, modulus: i64) {
         for &(input, _) in terms {
+            let offset = value.saturating_sub(self.value(input));
             if self.is_size(input) {
                 self.observe_tile_size(modulus);
             } else if let moduli = &mut self.role(input).moduli
                 && moduli.len() < MAX_CONSTANTS
-                && !moduli.contains(&modulus)
+                && moduli.iter().all(|known| known.0 != modulus)
             {
-                moduli.push(modulus);
+                moduli.push((modulus, offset));
             }
         }
     }
@@ -140,9 +145,14 @@ impl Inputs {
             (InputKind::Logical | InputKind::Status, _) => vec![0, 1],
             (InputKind::Text, _) => Vec::from_iter(0..=role.map_or(0, |role| role.strings.len()) as i64),
             (InputKind::LowerBound, _) => Vec::new(),
-            (InputKind::Integer | InputKind::UpperBound(_), []) => {
-                [1, 2, 3, 4, 6].into_iter().chain(role.into_iter().flat_map(|role| role.moduli.clone())).collect()
-            }
+            (InputKind::Integer | InputKind::UpperBound(_), []) => [1, 2, 3, 4, 6]
+                .into_iter()
+                .chain(
+                    role.into_iter()
+                        .flat_map(|role| &role.moduli)
+                        .map(|(modulus, offset)| modulus.saturating_sub(*offset)),
+                )
+                .collect(),
             (InputKind::Integer | InputKind::UpperBound(_), constants) => {
                 constants.iter().flat_map(|&value| [value, value.saturating_add(1), value.saturating_sub(1)]).collect()
             }

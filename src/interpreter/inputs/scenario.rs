@@ -80,9 +80,9 @@ impl Scenario {
             }
             Reals::NearConstants if !constants.is_empty() && !choice.is_multiple_of(3) => {
                 let constant = constants[choice / 3 % constants.len()];
-                match mix(hash, 1) % 3 {
-                    0 => return constant,
-                    1 => constant.float * (0.98 + 0.04 * unit),
+                match mix(hash, 1) % 4 {
+                    0 | 1 => return constant,
+                    2 => constant.float * (0.98 + 0.04 * unit),
                     _ => constant.float * (0.25 + 2.0 * unit),
                 }
             }

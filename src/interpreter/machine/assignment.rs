@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::names::SymbolKind;
 use camfort_syntax::*;
 
 use super::calls::Actual;
@@ -14,6 +15,16 @@ use crate::value::{Data, Operand, Type, Value};
 impl<'p> Machine<'p> {
     /// Executes an assignment statement.
     pub(super) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
+        let symbol =
+            self.file.names.symbol_at(self.statement, target.parts[0].name.name).map(|id| self.file.names.symbol(id));
+        if let Some(symbol) = symbol.filter(|symbol| {
+            symbol.is_doubtful || symbol.type_.is_none() && !matches!(symbol.kind, SymbolKind::AssociateName { .. })
+        }) {
+            return self.not_modelled(format!(
+                "an assignment to '{}', whose declaration is missing,",
+                self.file.text(symbol.name)
+            ));
+        }
         let source = self.refer_expression(value)?;
         match self.refer(&target.parts)? {
             Referent::Value(_) | Referent::Procedure(_) => self.not_modelled("an assignment to this target"),

@@ -131,9 +131,7 @@ impl<'p> Machine<'p> {
                 matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. })
                     && symbol.intent != Some(Intent::In)
             });
-            let actual = Actual::positional(
-                self.invented_kind_argument(argument).map_or_else(|| self.refer_expression(expression), Ok)?,
-            );
+            let actual = Actual::positional(self.refer_expression(expression)?);
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
             let name = argument
                 .reference()
@@ -142,17 +140,6 @@ impl<'p> Machine<'p> {
             actuals.push(Actual { keyword, name, is_definable: actual.is_definable && is_variable, ..actual });
         }
         Ok(actuals)
-    }
-
-    /// Returns the value of an argument that is an integer constant which cannot be evaluated, as in `real(x, wp)`.
-    fn invented_kind_argument(&mut self, argument: &Argument) -> Option<Referent<'p>> {
-        let name = argument.reference()?.as_name().filter(|_| self.invents_inputs())?.name;
-        let id = self.file.names.symbol_at(self.statement, name)?;
-        let symbol = self.file.names.symbol(id);
-        let is_integer = symbol.type_.is_some_and(|type_| type_.is_integer()) && symbol.shape.is_none();
-        let is_unknown = matches!(symbol.kind, SymbolKind::Parameter(None)) && is_integer && self.slot_of(id).is_err();
-        is_unknown
-            .then(|| Referent::Value(crate::value::Data::integer(self.invented_kind(self.file.text(name))).into()))
     }
 
     /// Returns the specific procedure that a name denotes in the present scope.
@@ -197,9 +184,6 @@ impl<'p> Machine<'p> {
     }
 
     pub(super) fn call_function(&mut self, entity: Entity<'p>, list: &'p ArgumentList) -> Result<Referent<'p>> {
-        if entity.symbol().is_doubtful && !matches!(entity.symbol().kind, SymbolKind::Intrinsic) {
-            return self.not_modelled(format!("'{}', whose declaration is missing,", entity.name()));
-        }
         if let SymbolKind::StatementFunction { statement } = entity.symbol().kind {
             return self.statement_function(entity, statement, list);
         }

@@ -108,8 +108,10 @@ impl<'p> Machine<'p> {
 
     /// Evaluates a subscript, a bound or another integer on which the whole statement depends.
     pub(super) fn integer(&mut self, expression: &'p Expression) -> Result<Integer> {
-        let value = self.scalar(expression)?;
-        self.as_integer(&value)
+        let outer = std::mem::replace(&mut self.expects_integer, true);
+        let value = self.scalar(expression);
+        self.expects_integer = outer;
+        self.as_integer(&value?)
     }
 
     pub(super) fn as_integer(&mut self, value: &Value) -> Result<Integer> {
@@ -117,14 +119,18 @@ impl<'p> Machine<'p> {
         match value.data {
             Data::Integer(integer, _) => Ok(integer),
             Data::Undefined(_) => self.fault("an undefined integer is used"),
-            Data::Token(_) => self.not_modelled("a value whose declaration is missing"),
+            Data::Token(_) => {
+                let typed = self.typed(value.clone(), Type::Integer(4))?;
+                self.as_integer(&typed)
+            }
             _ => self.not_modelled("a subscript or bound that is not an integer"),
         }
     }
 
     /// Evaluates a scalar condition, and returns its value and origin.
     pub(super) fn condition(&mut self, expression: &'p Expression) -> Result<(bool, crate::trace::Trace)> {
-        let Value { data, trace } = self.scalar(expression)?;
+        let value = self.scalar(expression)?;
+        let Value { data, trace } = self.typed(value, Type::Logical)?;
         match data {
             Data::Logical(holds) => Ok((holds, trace)),
             // The compilers that accept an integer here agree on these two values.
@@ -176,7 +182,7 @@ impl<'p> Machine<'p> {
         let constant = self.program.entity_named(self.file, self.scope(), name);
         let slot = constant.and_then(|constant| self.static_slot(self.program.home(constant)).ok());
         match slot.map(|slot| self.value_of(Referent::Whole(slot))).transpose()?.map(|value| value.element(0).data) {
-            Some(Data::Integer(kind, _)) => self.intrinsic_type(category, kind.value, 0),
+            Some(Data::Integer(kind, _)) if !kind.form.has_terms() => self.intrinsic_type(category, kind.value, 0),
             _ if self.invents_inputs() => self.intrinsic_type(category, self.invented_kind(name), 0),
             _ => self.not_modelled(format!("the kind '{name}', whose declaration is missing,")),
         }

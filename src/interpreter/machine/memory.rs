@@ -340,6 +340,7 @@ impl<'p> Machine<'p> {
             let Data::Record(target, _) = self.load_cell(address, view.type_)?.data else { return Ok(()) };
             return self.copy_record(key, *source, target);
         }
+        let value = self.typed(value, view.type_)?;
         let mut data = self.convert(value.data, view.type_)?;
         if let (Some((start, whole_length)), Data::Text(part)) = (view.substring, &data) {
             let whole = self.load_cell(address, Type::Character(whole_length))?;

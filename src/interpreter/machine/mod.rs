@@ -26,6 +26,7 @@ mod operators;
 mod overloads;
 mod records;
 mod references;
+mod undeclared;
 mod variables;
 
 use std::rc::Rc;
@@ -158,6 +159,8 @@ struct Machine<'p> {
     selectors: Vec<Trace>,
     /// The [boundary](crate::execution::Decision::boundary) of the present statement's latest comparison.
     boundary: Option<(InputId, i64)>,
+    /// Whether the expression that is being evaluated must be an integer.
+    expects_integer: bool,
     /// The arguments of the intrinsic function that is being evaluated.
     operation_span: Span,
 
@@ -201,6 +204,7 @@ impl<'p> Machine<'p> {
             control: Trace::NONE,
             selectors: Vec::new(),
             boundary: None,
+            expects_integer: false,
             operation_span: Span::new(0, 0),
             memory: Memory::default(),
             forms: Forms::default(),
@@ -261,14 +265,15 @@ impl<'p> Machine<'p> {
             return Err(self.halt(HaltKind::Budget("nested calls")));
         }
         let saved = (self.frame, self.file, self.statement, self.control, self.frames.len(), self.callees.len());
-        let selectors = std::mem::take(&mut self.selectors);
+        let (selectors, expects_integer) =
+            (std::mem::take(&mut self.selectors), std::mem::take(&mut self.expects_integer));
         self.depth += 1;
         let result = action(self);
         self.depth -= 1;
         (self.frame, self.file, self.statement, self.control) = (saved.0, saved.1, saved.2, saved.3);
         self.frames.truncate(saved.4);
         self.callees.truncate(saved.5);
-        self.selectors = selectors;
+        (self.selectors, self.expects_integer) = (selectors, expects_integer);
         result
     }
 
@@ -330,7 +335,8 @@ impl<'p> Machine<'p> {
         }
         let remedy =
             self.inputs.increase(self.forms.terms(slack.form), slack.value.saturating_neg(), slack.form.is_exact);
-        let violation = Violation { site: self.site(), message: message(), trace: self.context(), remedy };
+        let violation =
+            Violation { site: self.site(), message: message(), trace: self.context(), is_tolerable: false, remedy };
         self.execution.violations.push(violation);
         Ok(false)
     }

@@ -119,7 +119,13 @@ impl<'p> Machine<'p> {
             let shown_name = actual.name.filter(|_| dummy.is_none()).unwrap_or(&name);
             let source = Source::new(shown_name, position.map_or(hash_text(&name), |position| position as u64));
             let takes_sequence = dummy.map_or(callee.takes_sequences, |dummy| dummy.is_array);
+            let known_count = observation.outputs.len();
             let view = self.observe_argument(&actual.referent, takes_sequence, &source, &mut observation)?;
+            if let Some(view) = view.as_ref().filter(|_| dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out))) {
+                // The callee cannot use the values that are left in the argument.
+                observation.outputs.truncate(known_count);
+                observation.add(&source.property("size", None), Data::integer(view.length() as i64), Trace::NONE, None);
+            }
             // Without an interface, nothing converts an argument whose kind has changed.
             if let (None, true, Some((Type::Integer(kind) | Type::Real(kind), _))) =
                 (dummy, callee.takes_sequences, self.describe(&actual.referent))

@@ -19,8 +19,12 @@ use ArithmeticOperation::{Add, Divide, Multiply, Power, Subtract};
 const STRING_SEARCH: usize = 24;
 
 impl Machine<'_> {
-    pub(super) fn unary(&mut self, operator: UnaryOperator, operand: Operand) -> Result<Operand> {
-        if matches!(operator, UnaryOperator::Defined(_)) || matches!(operand.type_(), Type::Derived(_)) {
+    pub(super) fn unary(&mut self, operator: UnaryOperator, mut operand: Operand) -> Result<Operand> {
+        if operator == UnaryOperator::Not {
+            operand = self.typed_operand(operand, Type::Logical)?;
+        }
+        if matches!(operator, UnaryOperator::Defined(_)) || matches!(operand.type_(), Type::Derived(_) | Type::Unknown)
+        {
             return self.defined_operation(OperatorName::unary(operator), vec![operand], false);
         }
         self.elementwise(&[&operand], &mut |machine, values| {
@@ -46,6 +50,8 @@ impl Machine<'_> {
         right: Operand,
         span: Span,
     ) -> Result<Operand> {
+        let types = [self.operand_type(operator, right.type_()), self.operand_type(operator, left.type_())];
+        let (left, right) = (self.typed_operand(left, types[0])?, self.typed_operand(right, types[1])?);
         let is_numeric = |type_: Type| matches!(type_, Type::Integer(_) | Type::Real(_) | Type::Complex(_));
         if let (BinaryOperator::Defined(name), Type::Logical) = (operator, left.type_())
             && self.file.text(name) == "xor"
@@ -229,7 +235,7 @@ impl Machine<'_> {
     /// Records a constant that divides or limits an integer which depends on the inputs.
     pub(super) fn observe_tile_size(&mut self, index: Integer, size: Integer) {
         if size.form == Form::CONSTANT {
-            self.inputs.observe_modulus(self.forms.terms(index.form), size.value);
+            self.inputs.observe_modulus(self.forms.terms(index.form), index.value, size.value);
         }
     }
 

@@ -70,7 +70,11 @@ impl<'p> Machine<'p> {
         if matches!(kind, SymbolKind::Intrinsic) || is_overloaded && intrinsics::procedure(name).is_some() {
             return self.call_intrinsic(name, actuals, is_function, span);
         }
-        let callee = if is_overloaded { Callee::unknown(name) } else { self.callee(entity)? };
+        let mut callee = if is_overloaded { Callee::unknown(name) } else { self.callee(entity)? };
+        if is_function && entity.symbol().is_doubtful && !matches!(kind, SymbolKind::Intrinsic) {
+            // The name may also be an array, whose elements are read as a pure function is called.
+            callee = Callee { is_pure: true, takes_sequences: false, ..Callee::unknown(name) };
+        }
         match intrinsics::procedure(&callee.name) {
             // An intrinsic procedure was passed as an argument, or is an extension that the program does not define.
             Some(_) if callee.body.is_none() && callee.interface.is_none() => {
@@ -291,7 +295,8 @@ impl<'p> Machine<'p> {
         is_relational: bool,
     ) -> Result<Operand> {
         let spellings = operator.spellings(&self.file.tree.names);
-        let actuals = Vec::from_iter(operands.into_iter().map(|operand| Actual::positional(Referent::Value(operand))));
+        let actuals =
+            Vec::from_iter(operands.iter().map(|operand| Actual::positional(Referent::Value(operand.clone()))));
         for spelling in &spellings {
             if let Some(callee) = self.overload(spelling, &actuals)?
                 && let Some(result) = self.invoke(&callee, actuals.clone(), true)?
@@ -302,11 +307,8 @@ impl<'p> Machine<'p> {
         if !actuals.iter().any(|actual| matches!(self.describe(&actual.referent), Some((Type::Unknown, _)))) {
             return self.not_modelled("an operation on these types");
         }
-        // A library defines the operation, as for a type of dates.
         let name = format!("operator({})", spellings.first().map_or("", String::as_str));
         let result_type = if is_relational { Type::Logical } else { Type::Unknown };
-        let result = self.invoke(&Callee { is_pure: true, result_type, ..Callee::unknown(&name) }, actuals, true)?;
-        let Some(result) = result else { return self.not_modelled(name) };
-        self.value_of(result)
+        self.opaque_operation(&name, operands, result_type)
     }
 }

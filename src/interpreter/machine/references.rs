@@ -112,6 +112,10 @@ impl<'p> Machine<'p> {
             (Type::Unknown, _) if let Some(arguments) = lists.split_off_first() => {
                 return self.call_bound_function(object, name, arguments);
             }
+            (Type::Unknown, _) => {
+                let object = self.load_all(&view)?;
+                return self.opaque_operation(&format!("%{name}"), vec![object], Type::Unknown).map(Referent::Value);
+            }
             _ => return self.not_modelled(format!("the component '{name}' of a type whose declaration is missing")),
         };
         let type_ = self.record_type(key)?;
@@ -276,7 +280,10 @@ impl<'p> Machine<'p> {
         let range = match &item.value {
             ArgumentValue::Section(range) => range,
             ArgumentValue::Expression(expression) => {
-                let operand = self.evaluate(expression)?;
+                let outer = std::mem::replace(&mut self.expects_integer, true);
+                let operand = self.evaluate(expression);
+                self.expects_integer = outer;
+                let operand = operand?;
                 let (mut indices, mut is_valid) = (Vec::new(), true);
                 for value in operand.elements() {
                     let index = self.as_integer(value)?;
@@ -342,7 +349,12 @@ impl<'p> Machine<'p> {
             })?;
         }
         if !is_valid {
-            return self.substitute(view.type_, &dimensions);
+            let violation = self.execution.violations.last_mut().filter(|violation| violation.remedy.terms.is_empty());
+            let Some(violation) = violation.filter(|_| dimensions.is_empty()) else {
+                return self.substitute(view.type_, &dimensions);
+            };
+            violation.is_tolerable = true;
+            return self.new_view(view.type_, &[]);
         }
         let parent = (dimensions.is_empty() && view.is_contiguous()).then(|| Rc::clone(view));
         let part = View { list: view.list.clone(), offset, dimensions, parent, assumed_size: None, ..**view };

@@ -263,11 +263,13 @@ impl<'p> Machine<'p> {
             (Some(KindSelector::Kind(kind)), _) => {
                 let context =
                     ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
-                match context.integer_constant(kind).map_or_else(|| self.integer(kind).map(|kind| kind.value), Ok) {
-                    Err(_) if self.invents_inputs() && category != TypeCategory::Character => {
-                        self.invented_kind(&context.text(kind.span))
-                    }
-                    result => result?,
+                match context
+                    .integer_constant(kind)
+                    .map_or_else(|| self.integer(kind), |kind| Ok(Integer::constant(kind)))
+                {
+                    Ok(kind) if !kind.form.has_terms() => kind.value,
+                    Err(halt) if !self.invents_inputs() => return Err(halt),
+                    _ => self.invented_kind(&context.text(kind.span)),
                 }
             }
             (None, _) => default_kind,
@@ -354,7 +356,8 @@ impl<'p> Machine<'p> {
         for index in 0..view.length() {
             match initial.element(index) {
                 value @ Value { data: Data::Record(..), .. } => self.store(view, index, value)?,
-                Value { data, trace } => {
+                value => {
+                    let Value { data, trace } = self.typed(value, view.type_)?;
                     let data = self.convert(data, view.type_)?;
                     self.initialise(view.address(index), Value { data, trace });
                 }

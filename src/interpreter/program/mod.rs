@@ -19,7 +19,7 @@ pub use self::derived::{Component, DerivedType, TypeKey};
 pub(crate) use self::effects::Effects;
 pub use self::file::{Declaration, File};
 pub(crate) use self::search::{Located, component_allocation, global_variable_count};
-use self::search::{Mention, WordIndex};
+use self::search::{SearchResults, WordIndex};
 
 define_index_type! {
     /// Index of a file in a [`Program`]. It is the same in all configurations.
@@ -173,7 +173,7 @@ pub struct Program<'p> {
     words: Arc<OnceLock<WordIndex>>,
     effects: Mutex<FxHashMap<UnitKey, Arc<Effects>>>,
     /// The results of searches for the statements that assign or allocate a variable.
-    mentions: Mutex<FxHashMap<(EntityKey, Mention), Option<Arc<[Site]>>>>,
+    mentions: Mutex<SearchResults>,
 }
 
 impl<'p> Program<'p> {

@@ -11,7 +11,7 @@ use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
-use super::{Entity, File, FileId, Program, ProgramUnit, Site};
+use super::{Entity, EntityKey, File, FileId, Program, ProgramUnit, Site};
 use crate::exact::{hash_text, mix};
 
 /// The maximum number of files that are parsed to answer one question.
@@ -27,6 +27,9 @@ pub(super) enum Mention {
     /// Before a parenthesis, in an ALLOCATE statement.
     Allocated,
 }
+
+/// The statements that mention a variable in one way, or `None` if the search was given up.
+pub(super) type SearchResults = FxHashMap<(EntityKey, Mention), Option<Arc<[Site]>>>;
 
 /// For each word and kind of mention, the files that have it.
 #[derive(Debug, Default)]

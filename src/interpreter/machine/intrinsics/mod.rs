@@ -45,7 +45,8 @@ impl<'p> Machine<'p> {
         let kind = match row.position("kind").and_then(|position| arguments[position].take()) {
             Some(kind) => {
                 let kind = self.value_of(kind)?.element(0);
-                let kind = self.as_integer(&kind)?.value;
+                let kind = self.as_integer(&kind)?;
+                let kind = if kind.form.has_terms() { 8 } else { kind.value };
                 Some(if matches!(kind, 1 | 2 | 4 | 8) {
                     kind as u8
                 } else {
@@ -65,6 +66,18 @@ impl<'p> Machine<'p> {
             let values =
                 arguments.into_iter().map(|argument| argument.map(|argument| self.value_of(argument)).transpose());
             let values = values.collect::<Result<Vec<_>>>()?;
+            if values.iter().flatten().any(|value| value.type_() == Type::Unknown) {
+                let operands =
+                    values.into_iter().flatten().chain(kind.map(|kind| Data::integer(kind.into()).into())).collect();
+                let result_type = match row.name {
+                    "real" => Type::Real(kind.unwrap_or(4)),
+                    "int" | "nint" | "floor" | "ceiling" => Type::Integer(kind.unwrap_or(4)),
+                    _ => Type::Unknown,
+                };
+                return self
+                    .opaque_operation(row.name, operands, result_type)
+                    .map(|value| Some(Referent::Value(value)));
+            }
             self.operation_span = span;
             match row.class {
                 IntrinsicClass::Elemental => self.elemental_intrinsic(row.name, &values, kind)?,
