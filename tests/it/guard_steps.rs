@@ -3,8 +3,19 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 10] =
-    ["rules", "base", "snapshot", "record", "align", "layout", "footprint", "compare", "comments", "findings"];
+const STEPS: [&str; 11] = [
+    "rules",
+    "base",
+    "snapshot",
+    "record",
+    "align",
+    "layout",
+    "footprint",
+    "compare",
+    "comments",
+    "results",
+    "findings",
+];
 
 #[test]
 fn steps_import_only_earlier_steps() {

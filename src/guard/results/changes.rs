@@ -115,10 +115,10 @@ fn statement_hashes(unit: ProgramUnit<'_>, side: usize, surroundings: &Surroundi
     let hash = |id: StatementId| {
         let (statement, mut hasher) = (&tree.statements[id], FxHasher::default());
         (statement.label, statement.construct_name.map(|name| file.text(name.name))).hash(&mut hasher);
-        match &statement.kind {
-            StatementKind::End { .. } => {}
-            StatementKind::Unparsed(_) => tree.source.text(&tree.source.statements[id.index()]).hash(&mut hasher),
-            kind => statement_text(kind, &tree.names, Style::Fortran).hash(&mut hasher),
+        if let StatementKind::Unparsed(_) = statement.kind {
+            tree.source.text(&tree.source.statements[id.index()]).hash(&mut hasher);
+        } else if !matches!(statement.kind, StatementKind::End { .. }) {
+            statement_text(&statement.kind, &tree.names, Style::Fortran).hash(&mut hasher);
         }
         if let StatementKind::InputOutput(_) = statement.kind.executed_statement() {
             formats.hash(&mut hasher);
