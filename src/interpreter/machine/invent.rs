@@ -22,6 +22,9 @@ use crate::value::{Data, Fingerprint, Integer, Number, Operand, Type, Value};
 /// The length of an invented string whose declaration gives none.
 const STRING_LENGTH: u32 = 16;
 
+/// The number of components after which a chain of invented objects ends. A linked list would otherwise be endless.
+const MAX_CHAIN: usize = 10;
+
 /// The name of a variable or a component, with the hashes from which its values are invented.
 #[derive(Clone, Debug)]
 pub(super) struct Source {
@@ -345,7 +348,9 @@ impl<'p> Machine<'p> {
         let view = self.new_view(type_, &bounds)?;
         if slot.storage != Storage::Fixed {
             let function = if slot.storage == Storage::Pointer { "associated" } else { "allocated" };
-            slot.allocation = self.invent_status(&source.property(function, None));
+            let ends_chain = matches!(type_, Type::Derived(_)) && source.name.matches('%').count() >= MAX_CHAIN;
+            slot.allocation =
+                if ends_chain { Status::known(false) } else { self.invent_status(&source.property(function, None)) };
         }
         slot.input = Some((self.memory.regions.len(), slot.allocation.holds));
         self.execution.unshared.extend(source.unshared);
