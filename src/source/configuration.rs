@@ -66,7 +66,7 @@ impl Configuration {
 }
 
 /// Joins items with commas and a final "and".
-fn join_with_and(mut phrases: Vec<String>) -> String {
+pub fn join_with_and(mut phrases: Vec<String>) -> String {
     let last = phrases.pop().unwrap_or_default();
     if phrases.is_empty() { last } else { format!("{} and {last}", phrases.join(", ")) }
 }

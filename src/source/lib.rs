@@ -35,7 +35,7 @@ mod tests;
 
 pub use classes::indentation;
 pub use comments::is_conditional_line;
-pub use configuration::{Configuration, MacroOverride, MacroSetting};
+pub use configuration::{Configuration, MacroOverride, MacroSetting, join_with_and};
 pub use dump::dump;
 pub use headers::HeaderCache;
 pub use lookback::hollerith_length;

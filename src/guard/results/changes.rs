@@ -110,13 +110,13 @@ fn statement_hashes(unit: ProgramUnit<'_>, side: usize, surroundings: &Surroundi
         .iter()
         .filter(is_operator)
         .flat_map(|construct| construct.headers[0].index()..construct.last.index());
-    let operators = Vec::from_iter(definitions.map(|index| tree.source.text(&tree.source.statements[index])));
+    let operators = Vec::from_iter(definitions.map(|index| file.source_text(StatementId::new(index))));
     let mut declarations = FxHashMap::default();
     let hash = |id: StatementId| {
         let (statement, mut hasher) = (&tree.statements[id], FxHasher::default());
         (statement.label, statement.construct_name.map(|name| file.text(name.name))).hash(&mut hasher);
         if let StatementKind::Unparsed(_) = statement.kind {
-            tree.source.text(&tree.source.statements[id.index()]).hash(&mut hasher);
+            file.source_text(id).hash(&mut hasher);
         } else if !matches!(statement.kind, StatementKind::End { .. }) {
             statement_text(&statement.kind, &tree.names, Style::Fortran).hash(&mut hasher);
         }
@@ -397,10 +397,8 @@ pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPa
         }
     }
     let describe = |mut variants: Vec<Variant<'p>>| {
-        let initial_values = |unit: ProgramUnit<'p>| {
-            let source = &unit.file.tree.source;
-            Vec::from_iter(unit.statements().iter().map(|id| source.text(&source.statements[id.index()])))
-        };
+        let initial_values =
+            |unit: ProgramUnit<'p>| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id)));
         let untestable_change = match variants[0].units {
             [old, new] if !is_procedure(new) => {
                 (initial_values(old) != initial_values(new)).then_some("the initial values in COMMON may have changed")

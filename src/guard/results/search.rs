@@ -9,7 +9,6 @@ use camfort_interpreter::exact::mix;
 use camfort_interpreter::inputs::{Assumption, Comparisons, Inputs, Reals, Scenario};
 use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};
-use camfort_syntax::StatementId;
 use rustc_hash::FxHashSet;
 
 use super::changes::{Variant, location};
@@ -130,15 +129,12 @@ impl<'p> Search<'p> {
     }
 
     fn add_goals(&mut self, side: usize, unit: ProgramUnit<'p>) {
-        let text = |unit: ProgramUnit<'p>, id: StatementId| {
-            unit.file.tree.source.text(&unit.file.tree.source.statements[id.index()])
-        };
         let other = self.variant.units[1 - side];
         let other_texts = FxHashSet::from_iter(
-            with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| text(other, id)),
+            with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
         );
         for id in self.variant.changed_statements(side, unit) {
-            self.coverage[side].add(unit, id, other_texts.contains(text(unit, id)));
+            self.coverage[side].add(unit, id, other_texts.contains(unit.file.source_text(id)));
         }
     }
 
@@ -243,7 +239,7 @@ impl<'p> Search<'p> {
         self.steps > MAX_STEPS || differences.count() >= MAX_FINDINGS || self.is_refuted()
     }
 
-    /// Returns whether so many runs have shown other results that further ones are unlikely to add a cause.
+    /// Returns whether enough runs have shown other results. Further runs are unlikely to find another cause.
     fn is_refuted(&self) -> bool {
         self.differing_runs >= MAX_DIFFERING_RUNS
     }
@@ -276,7 +272,7 @@ impl<'p> Search<'p> {
             return None;
         }
         let (lead, attempts) = (goal.lead.clone(), goal.attempts);
-        // The goals behind one obstacle share their attempts.
+        // The goals with the same obstacle share their attempts.
         let goals = self.coverage[side].goals.values_mut();
         goals
             .filter(|goal| goal.lead.as_ref().map(|own| own.obstacle) == lead.as_ref().map(|own| own.obstacle))

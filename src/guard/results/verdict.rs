@@ -157,8 +157,8 @@ type Position = (usize, PathBuf, LineColumn, Vec<u8>);
 
 fn position(variant: &Variant<'_>, side: usize, site: Site) -> Option<Position> {
     let file = variant.pair.programs[side].file(site.file)?;
-    let (Location { path, start, .. }, source) = (location(file, site.statement), &file.tree.source);
-    Some((side, path, start, source.text(&source.statements[site.statement.index()]).to_vec()))
+    let Location { path, start, .. } = location(file, site.statement);
+    Some((side, path, start, file.source_text(site.statement).to_vec()))
 }
 
 /// Runs a procedure in the configurations that its changed statements need.

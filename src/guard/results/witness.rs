@@ -9,7 +9,7 @@ use camfort_interpreter::inputs::Inputs;
 use camfort_interpreter::program::{File, ProgramUnit, Site};
 use camfort_interpreter::trace::{Step, Trace};
 use camfort_interpreter::value::{Data, Fingerprint};
-use camfort_source::Span;
+use camfort_source::{Span, join_with_and};
 use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
 use serde::Serialize;
@@ -62,14 +62,6 @@ pub(super) fn spelling(unit: ProgramUnit<'_>) -> String {
     let tree = &unit.file.tree;
     tree.subprogram(unit.id)
         .map_or_else(|| unit.path(), |own| tree.spelling(tree.units[unit.id].first, own.name).into_owned())
-}
-
-/// Joins words as in `a, b and c`.
-fn in_words(items: &[String]) -> String {
-    match items {
-        [rest @ .., last] if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
-        _ => items.concat(),
-    }
 }
 
 /// Formats two values with as few digits as show that they differ.
@@ -355,7 +347,7 @@ impl Witness<'_> {
         finding.add_remark(if settings.is_empty() {
             format!("In one run, {sentence}")
         } else {
-            format!("With {}, {sentence}", in_words(&settings))
+            format!("With {}, {sentence}", join_with_and(settings))
         });
         if is_forced {
             finding.add_remark("This run forced comparisons of reals or the arguments of functions, so real data may not reach this case");
@@ -398,7 +390,7 @@ impl Witness<'_> {
                 let count = names.drain(MAX_REALS..).count();
                 names.push(format!("{count} more"));
             }
-            (!names.is_empty()).then(|| in_words(&names))
+            (!names.is_empty()).then(|| join_with_and(names))
         };
         match (only(NEW), only(OLD)) {
             (Some(new), Some(old)) => {

@@ -81,12 +81,7 @@ fn may_be_logical(expression: &Expression) -> bool {
         ExpressionKind::Parenthesised(inner) => may_be_logical(inner),
         ExpressionKind::Binary(chain) => match chain.rest[..] {
             [(operator, _)] if operator.is_relational() => true,
-            _ => {
-                chain.rest.iter().all(|(operator, _)| {
-                    use BinaryOperator::{And, Equivalent, NotEquivalent, Or};
-                    matches!(operator, And | Or | Equivalent | NotEquivalent)
-                }) && chain.operands().all(may_be_logical)
-            }
+            _ => chain.rest.iter().all(|(operator, _)| operator.is_logical()) && chain.operands().all(may_be_logical),
         },
         _ => false,
     }

@@ -228,8 +228,7 @@ impl<'p> Machine<'p> {
             }
             // The function is applied to samples only to learn the type of its result.
             let samples = Vec::from_iter(values.iter().map(|value| Value::from(sample(value.data.type_()))));
-            let trace =
-                values.iter().fold(crate::trace::Trace::NONE, |joined, value| machine.join(joined, value.trace));
+            let trace = machine.join_all(values.iter().map(|value| value.trace));
             Ok(Value { data: Data::Undefined(function(machine, &samples)?.data.type_()), trace })
         };
         let arguments =

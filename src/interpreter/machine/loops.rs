@@ -107,8 +107,7 @@ impl<'p> Machine<'p> {
 
     /// Records whether the loop of the present statement runs, given the selectors of its bounds.
     fn record_loop(&mut self, runs: bool) {
-        let bounds =
-            self.selectors.clone().into_iter().fold(Trace::NONE, |joined, selector| self.join(joined, selector));
+        let bounds = self.join_all(self.selectors.clone());
         self.record_decision(runs, bounds);
     }
 

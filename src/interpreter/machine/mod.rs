@@ -98,7 +98,6 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
     machine.assumptions = trial.assumptions;
     machine.calls = CallLog::new(trial.earlier_calls);
     machine.execution.traces = Traces::recording();
-    machine.step_limit = MAX_PROCEDURE_STEPS;
     let call_count = 1 + u64::from(machine.inputs.scenario.is_called_twice);
     let result = (0..call_count).try_for_each(|call| machine.run_with_invented_arguments(procedure, call));
     Execution { halt: result.err().map(|halt| *halt), ..machine.execution }
@@ -183,7 +182,6 @@ struct Machine<'p> {
 
     calls: CallLog<'p>,
     printed: Vec<u8>,
-    step_limit: u64,
     depth: usize,
     execution: Execution,
 }
@@ -219,7 +217,6 @@ impl<'p> Machine<'p> {
             procedures: FxHashMap::default(),
             calls: CallLog::new(None),
             printed: Vec::new(),
-            step_limit: MAX_PROGRAM_STEPS,
             depth: 0,
             execution: Execution::default(),
         }
@@ -256,7 +253,8 @@ impl<'p> Machine<'p> {
 
     fn spend(&mut self, steps: usize) -> Result<()> {
         self.execution.steps = self.execution.steps.saturating_add(steps as u64);
-        if self.execution.steps > self.step_limit { Err(self.halt(HaltKind::Budget("steps"))) } else { Ok(()) }
+        let limit = if self.invents_inputs() { MAX_PROCEDURE_STEPS } else { MAX_PROGRAM_STEPS };
+        if self.execution.steps > limit { Err(self.halt(HaltKind::Budget("steps"))) } else { Ok(()) }
     }
 
     /// Runs `action` one level deeper, and then restores the place at which names are looked up.
@@ -302,6 +300,10 @@ impl<'p> Machine<'p> {
         self.execution.traces.join(first, second)
     }
 
+    fn join_all(&mut self, traces: impl IntoIterator<Item = Trace>) -> Trace {
+        traces.into_iter().fold(Trace::NONE, |joined, trace| self.join(joined, trace))
+    }
+
     /// Records that the present statement depends on a subscript or on a pointer's association.
     fn note_selector(&mut self, trace: Trace) {
         if trace != Trace::NONE && !self.selectors.iter().rev().take(8).any(|&known| known == trace) {
@@ -312,7 +314,7 @@ impl<'p> Machine<'p> {
     /// Returns the origin of everything but the operands on which the present statement depends.
     fn context(&mut self) -> Trace {
         let selectors = std::mem::take(&mut self.selectors);
-        let joined = selectors.iter().fold(Trace::NONE, |joined, &selector| self.join(joined, selector));
+        let joined = self.join_all(selectors.iter().copied());
         self.selectors = selectors;
         self.selectors.clear();
         self.note_selector(joined);

@@ -206,18 +206,14 @@ impl<'p> Machine<'p> {
             view = self.rest_of_array(&view);
         }
         // The callee sees positions, and not the caller's subscripts. A sequence has no shape either.
-        let flat = view.is_contiguous().then(|| {
+        let flat = (view.assumed_size.is_some() && view.is_contiguous()).then(|| {
             let bounds = [(crate::value::Integer::constant(1), crate::value::Integer::constant(view.length() as i64))];
             View { dimensions: View::contiguous(0, view.type_, &bounds).dimensions, ..View::clone(&view) }
         });
         let layout = Layout { dimensions: (0..view.dimensions.len()).map(|dimension| (dimension, true)).collect() };
         let source = Source { layout: Some(Rc::new(layout)), ..source.clone() };
         let start = observation.outputs.len();
-        self.observe_view(
-            flat.as_ref().filter(|_| view.assumed_size.is_some()).unwrap_or(&view),
-            &source,
-            observation,
-        )?;
+        self.observe_view(flat.as_ref().unwrap_or(&view), &source, observation)?;
         if !matches!(view.type_, Type::Derived(_)) && !view.dimensions.is_empty() {
             observation.outputs[start..]
                 .iter_mut()
@@ -289,7 +285,7 @@ impl<'p> Machine<'p> {
                 (salt, *self.calls.labels.entry(salt.exact).or_insert(label))
             }
         };
-        let operands = arguments.iter().fold(Trace::NONE, |joined, output| self.join(joined, output.value.trace));
+        let operands = self.join_all(arguments.iter().map(|output| output.value.trace));
         let (site, context_trace) = (self.site(), self.context());
         let is_foreign = counterpart.is_none() && self.calls.is_foreign(name, &arguments);
         let step = if is_foreign { Step::UnmatchedCall(site) } else { Step::Statement(site) };

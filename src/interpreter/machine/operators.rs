@@ -59,15 +59,7 @@ impl Machine<'_> {
             operator = BinaryOperator::NotEquivalent;
         }
         let is_intrinsic = match (left.type_(), right.type_()) {
-            (Type::Logical, Type::Logical) => {
-                matches!(
-                    operator,
-                    BinaryOperator::And
-                        | BinaryOperator::Or
-                        | BinaryOperator::Equivalent
-                        | BinaryOperator::NotEquivalent
-                )
-            }
+            (Type::Logical, Type::Logical) => operator.is_logical(),
             (Type::Character(_), Type::Character(_)) => {
                 operator == BinaryOperator::Concatenate || operator.is_relational()
             }
@@ -111,15 +103,7 @@ impl Machine<'_> {
         right: &Value,
         span: Span,
     ) -> Result<Value> {
-        let arithmetic = match operator {
-            BinaryOperator::Add => Some(Add),
-            BinaryOperator::Subtract => Some(Subtract),
-            BinaryOperator::Multiply => Some(Multiply),
-            BinaryOperator::Divide => Some(Divide),
-            BinaryOperator::Power => Some(Power),
-            _ => None,
-        };
-        if let Some(operation) = arithmetic {
+        if let Some(operation) = ArithmeticOperation::from_operator(operator) {
             return self.arithmetic(operation, left, right, span);
         }
         let data = match (operator, &left.data, &right.data) {

@@ -43,9 +43,8 @@ impl<'p> Machine<'p> {
 
     /// Returns the type of an undeclared operand, given the operator and the type of the other operand.
     pub(super) fn operand_type(&self, operator: BinaryOperator, other: Type) -> Type {
-        use BinaryOperator::{And, Equivalent, NotEquivalent, Or};
         match other {
-            _ if matches!(operator, And | Or | Equivalent | NotEquivalent) => Type::Logical,
+            _ if operator.is_logical() => Type::Logical,
             Type::Real(_) | Type::Character(_) => other,
             Type::Integer(_) if operator.is_relational() => other,
             Type::Integer(_) | Type::Unknown if self.expects_integer && operator.is_numeric() => Type::Integer(4),

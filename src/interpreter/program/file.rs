@@ -155,6 +155,11 @@ impl File {
         self.tree.names.text(name)
     }
 
+    /// Returns the source text of a statement.
+    pub fn source_text(&self, id: StatementId) -> &[u8] {
+        self.tree.source.text(&self.tree.source.statements[id.index()])
+    }
+
     /// Returns the site of a statement of this file.
     pub fn site(&self, statement: StatementId) -> Site {
         Site { file: self.id, statement }

@@ -142,10 +142,7 @@ impl Program<'_> {
             let Some(name) = file.tree.names.get(variable.name()) else { continue };
             let is_variable = |symbol| Entity { file, id: symbol }.qualified_name() == qualified_name;
             for (id, statement) in file.tree.statements.iter_enumerated() {
-                if !contains_word(
-                    file.tree.source.text(&file.tree.source.statements[id.index()]),
-                    variable.name().as_bytes(),
-                ) {
+                if !contains_word(file.source_text(id), variable.name().as_bytes()) {
                     continue;
                 }
                 if let (StatementKind::Namelist(groups), Mention::Assigned) = (&statement.kind, mention)

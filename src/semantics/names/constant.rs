@@ -9,8 +9,7 @@ use std::sync::Arc;
 use camfort_source::limits;
 use camfort_syntax::intrinsics::{self, ArithmeticOperation, Evaluation, Intrinsic};
 use camfort_syntax::{
-    ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable,
-    UnaryOperator,
+    ArgumentList, ArgumentValue, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable, UnaryOperator,
 };
 use serde::{Deserialize, Serialize};
 
@@ -150,7 +149,7 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
         ExpressionKind::Binary(operations) => {
             let mut chain = Vec::with_capacity(operations.rest.len());
             for (operator, operand) in &operations.rest {
-                let Some(operation) = integer_operation(*operator) else { return Constant::Unknown };
+                let Some(operation) = ArithmeticOperation::from_operator(*operator) else { return Constant::Unknown };
                 chain.push((operation, convert(operand, names, depth + 1)));
             }
             Constant::Chain(Box::new(convert(&operations.first, names, depth + 1)), chain)
@@ -196,17 +195,6 @@ fn convert_arguments(function: Name, actuals: &ArgumentList, names: &NameTable, 
         }
     }
     arguments
-}
-
-fn integer_operation(operator: BinaryOperator) -> Option<ArithmeticOperation> {
-    match operator {
-        BinaryOperator::Add => Some(ArithmeticOperation::Add),
-        BinaryOperator::Subtract => Some(ArithmeticOperation::Subtract),
-        BinaryOperator::Multiply => Some(ArithmeticOperation::Multiply),
-        BinaryOperator::Divide => Some(ArithmeticOperation::Divide),
-        BinaryOperator::Power => Some(ArithmeticOperation::Power),
-        _ => None,
-    }
 }
 
 fn convert_literal(literal: &Literal, names: &NameTable) -> Constant<Name> {

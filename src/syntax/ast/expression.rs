@@ -167,6 +167,14 @@ impl BinaryOperator {
         )
     }
 
+    /// Returns whether the operator is `.and.`, `.or.`, `.eqv.` or `.neqv.`.
+    pub fn is_logical(&self) -> bool {
+        matches!(
+            self,
+            BinaryOperator::And | BinaryOperator::Or | BinaryOperator::Equivalent | BinaryOperator::NotEquivalent
+        )
+    }
+
     /// Returns whether this is a relational operator (R1014).
     pub fn is_relational(&self) -> bool {
         matches!(

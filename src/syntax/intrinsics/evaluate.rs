@@ -4,6 +4,8 @@
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 
+use crate::BinaryOperator;
+
 /// The binary operations of arithmetic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each is named after its operator")]
@@ -16,6 +18,18 @@ pub enum ArithmeticOperation {
 }
 
 impl ArithmeticOperation {
+    /// Returns the operation of `+`, `-`, `*`, `/` or `**`, and `None` for any other operator.
+    pub fn from_operator(operator: BinaryOperator) -> Option<Self> {
+        match operator {
+            BinaryOperator::Add => Some(ArithmeticOperation::Add),
+            BinaryOperator::Subtract => Some(ArithmeticOperation::Subtract),
+            BinaryOperator::Multiply => Some(ArithmeticOperation::Multiply),
+            BinaryOperator::Divide => Some(ArithmeticOperation::Divide),
+            BinaryOperator::Power => Some(ArithmeticOperation::Power),
+            _ => None,
+        }
+    }
+
     /// Returns the result of the operation on integers; a quotient is truncated toward zero.
     pub fn apply(self, left: i64, right: i64) -> Option<i64> {
         match self {

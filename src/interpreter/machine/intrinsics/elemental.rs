@@ -10,7 +10,6 @@ use crate::inputs::{Comparisons, Form};
 use crate::machine::memory::to_integer;
 use crate::machine::operators::function_value;
 use crate::machine::{Machine, Result};
-use crate::trace::Trace;
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 impl Machine<'_> {
@@ -40,7 +39,7 @@ impl Machine<'_> {
             let Some(data) = data else {
                 return machine.not_modelled(format!("{} of these arguments", name.to_uppercase()));
             };
-            let others = values[1..].iter().fold(Trace::NONE, |joined, value| machine.join(joined, value.trace));
+            let others = machine.join_all(values[1..].iter().map(|value| value.trace));
             Ok(machine.computed(data, [values[0].trace, others], machine.operation_span))
         })
     }
