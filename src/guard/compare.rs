@@ -1,7 +1,5 @@
 //! Compares the snapshots of two program versions: finds the arrays that changed and classifies their uses.
 
-use std::cell::LazyCell;
-
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::disambiguate;
@@ -11,8 +9,11 @@ use crate::footprint::{self, FootprintComparison};
 use crate::layout::array_report::{ArrayReport, ComparedUse, UseClass};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::edited_values::EditedValues;
+use crate::layout::helpers::{inline_allocations, report_unknown_allocations};
+use crate::layout::loops::UnitLoops;
 use crate::layout::mentions::report_mentions;
-use crate::layout::statement::{ComparedStatement, UnitLoops};
+use crate::layout::new_dimensions::NewDimensions;
+use crate::layout::statement::ComparedStatement;
 use crate::layout::{ChangedArrays, allocations};
 use crate::snapshot::affine::SumText;
 use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
@@ -36,6 +37,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     disambiguate::disambiguate_units(old, new);
     let units = matching::match_units(old, new);
     disambiguate::disambiguate_common_blocks(old, new, &units);
+    let unknown_allocations = [&mut *old, &mut *new].map(inline_allocations);
     let (old, new) = (&*old, &*new);
     let mut versions = AlignedVersions::new(old, new, units);
     let mut changes = ChangedArrays::new(&versions);
@@ -52,21 +54,32 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
             let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
             ArrayReport::entry(&mut arrays, &declaration.array).uses.push(report);
         }
-        let loops = LazyCell::new(|| UnitLoops::new(unit));
-        let old_loops = LazyCell::new(|| UnitLoops::new(pairs.as_ref().map_or(unit, |(old_unit, _)| old_unit)));
+        let is_concerned = |array_use: &ArrayUse| {
+            changes.is_changed(&array_use.array)
+                || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
+        };
+        if !unit.statements.iter().flat_map(|statement| &statement.uses).any(is_concerned) {
+            continue;
+        }
+        let loops = &UnitLoops::new(unit, pairs.as_ref(), &changes);
+        let new_dimensions = &NewDimensions::new(loops, &changes);
         for (index, statement) in unit.statements.iter().enumerate() {
-            let old_version = pairs.as_ref().and_then(|(old_unit, pairs)| Some((*old_unit, pairs.old_index(index)?)));
-            let is_concerned = |array_use: &ArrayUse| {
-                changes.is_changed(&array_use.array)
-                    || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
-            };
-            if statement.uses.iter().any(is_concerned) {
-                let loops = (&*old_loops, &*loops);
-                ComparedStatement { changes: &changes, calls: &calls, edits: &edits, unit, index, old_version, loops }
-                    .classify_uses(&mut arrays);
+            if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
+                ComparedStatement {
+                    changes: &changes,
+                    calls: &calls,
+                    edits: &edits,
+                    unit,
+                    loops,
+                    new_dimensions,
+                    index,
+                }
+                .classify_uses(&mut arrays);
             }
         }
+        loops.report_counter_terms(&edits, &mut arrays);
     }
+    report_unknown_allocations(&unknown_allocations, &versions.renamings, &mut arrays);
     report_mentions(new, &changes, &mut arrays);
     report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
     count_removed_uses(&versions, &changes, &mut arrays);
@@ -93,7 +106,8 @@ fn report_redefined_bounds(
     let mut reported_names = FxHashSet::default();
     for unit in &versions.new.units {
         let declarations = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
-        for (array, bounds, location) in declarations.chain(allocations(unit)) {
+        let allocations = allocations(unit).map(|(own, bounds)| (&*own.array, bounds, &own.provenance));
+        for (array, bounds, location) in declarations.chain(allocations) {
             // The uses of a changed array are compared, but only a changed file has all of them recorded.
             if changes.is_changed(array) && unit.footprints.is_some() || changes.bounds(array).is_none() {
                 continue;

@@ -57,6 +57,11 @@ fn reads_and_ranges_are_compared_in_normal_form() {
 }
 
 #[test]
+fn each_copy_of_a_loop_is_compared_with_the_original() {
+    run_table("copies.txt", &[], |line| line.contains(" G0"));
+}
+
+#[test]
 fn every_use_of_a_changed_array_is_accounted_for() {
     run_table("layouts.txt", &[], |line| {
         line.contains(" error: ") || line.contains(" warning: ") && line.contains(" G0")

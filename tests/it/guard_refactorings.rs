@@ -545,6 +545,7 @@ fn snapshot(text: &str) -> Snapshot {
     Snapshot {
         units: analyse::<Guard>(&project.view(Path::new("program.f90"), text.as_bytes()), GuardOptions::default())
             .units,
+        ..Snapshot::default()
     }
 }
 

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name, subscripts_text};
+use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name};
 
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
 pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, target: &str) -> Option<&'f F> {
@@ -143,7 +143,7 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
     let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {
         let declaration = unit.arrays.iter().find(|declaration| declaration.array == array)?;
-        Some(subscripts_text(Some(&declaration.bounds)))
+        Some(declaration.written_bounds.text.to_string())
     };
     // Find the old declaration of each array, by its new declaration and for each unit.
     let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
@@ -152,15 +152,15 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
     let mut old_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
     for unit in &old.units {
         for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
-            let old_bounds = subscripts_text(Some(&declaration.bounds));
+            let old_bounds = declaration.written_bounds.text.to_string();
             groups.entry(declaration.array.clone()).or_default().insert(old_bounds.clone());
-            old_group_by_member.insert((unit.name.clone(), declaration.array.clone()), old_bounds);
+            old_group_by_member.entry((unit.name.clone(), declaration.array.clone())).or_insert(old_bounds);
         }
     }
     for is_matched in [true, false] {
         for (new_index, unit) in new.units.iter().enumerate() {
             for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
-                let new_bounds = subscripts_text(Some(&declaration.bounds));
+                let new_bounds = declaration.written_bounds.text.to_string();
                 let old_bounds =
                     old_of.get(&new_index).and_then(|&old_index| bounds(&old.units[old_index], &declaration.array));
                 if old_bounds.is_some() != is_matched {

@@ -175,6 +175,10 @@ pub(super) fn match_statements(
         let loops: Vec<&Arc<str>> = statement.loops.iter().map(|enclosing_loop| &enclosing_loop.variable).collect();
         (renamed_text(&statement.head, names), arrays.join(","), loops)
     });
+    // The rest may be further copies of old statements, as when a loop is copied into both branches of an IF.
+    let originals: FxHashMap<u64, usize> = old_tokens.iter().copied().zip(0..).collect();
+    let is_copy = |&new: &usize| Some((*originals.get(&new_tokens[new])?, new));
+    matching.pairs.extend(matching.new_unmatched.iter().filter_map(is_copy));
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
     matching.pairs
 }
@@ -258,7 +262,7 @@ pub(crate) fn match_uses(
 /// count as reads.
 fn kind_group(role: &UseKind) -> UseKind {
     match role {
-        UseKind::Argument(..) | UseKind::InputOutput | UseKind::Sequence => UseKind::Read,
+        UseKind::Argument(..) | UseKind::InputOutput | UseKind::Namelist | UseKind::Sequence => UseKind::Read,
         UseKind::Inquiry(..) => UseKind::Inquiry("".into(), 0),
         other_kind => other_kind.clone(),
     }

@@ -19,7 +19,7 @@ use crate::snapshot::{
 };
 
 /// For each statement in the new version of a program unit, the corresponding statement in the old version.
-pub(super) enum StatementPairs {
+pub(crate) enum StatementPairs {
     /// No statement was added or removed, so the indices are equal.
     InOrder,
     /// A map from the indices of new statements to the indices of old statements.
@@ -53,7 +53,7 @@ pub(super) struct AlignedVersions<'s> {
 
 /// The units and arrays that were renamed.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Renamings {
+pub(crate) struct Renamings {
     /// A map from old unit names to new unit names.
     units: FxHashMap<String, String>,
     /// A map from old array names to new array names.
@@ -90,6 +90,8 @@ impl<'s> AlignedVersions<'s> {
             versions.units.iter().map(|&(old_index, new_index)| (&old.units[old_index], &new.units[new_index]));
         let renamings: Vec<_> = unit_pairs.flat_map(|(old, new)| versions.renamed_arrays(old, new)).collect();
         versions.renamings.arrays.extend(renamings);
+        let moves = versions.moved_arrays();
+        versions.renamings.arrays.extend(moves);
         versions.align(None);
         versions
     }
@@ -185,6 +187,37 @@ impl<'s> AlignedVersions<'s> {
             pair_by(&is_identical).or_else(|| pair_by(&has_same_kind))
         };
         removed_arrays.iter().filter_map(find_renaming).collect()
+    }
+
+    /// Finds the arrays that are now declared in another scope. A unit must have used a removed array, and now use an
+    /// added array of the same name. An array that was split, or merged with another, is not paired.
+    fn moved_arrays(&self) -> Vec<(String, String)> {
+        let declared_arrays =
+            |program: &'s Snapshot| program.units.iter().flat_map(|unit| &unit.arrays).map(|own| &own.array);
+        let old_arrays: FxHashSet<String> =
+            declared_arrays(self.old).map(|array| self.renamings.current_name(array)).collect();
+        let new_arrays: FxHashSet<&str> = declared_arrays(self.new).map(String::as_str).collect();
+        let is_removed = |array: &&str| {
+            let name = self.renamings.current_name(array);
+            old_arrays.contains(&name) && !new_arrays.contains(name.as_str())
+        };
+        let is_added = |array: &&str| new_arrays.contains(array) && !old_arrays.contains(*array);
+        let used_arrays = |unit: &'s UnitSnapshot| -> FxHashSet<&'s str> {
+            unit.statements.iter().flat_map(|statement| &statement.uses).map(|array_use| &*array_use.array).collect()
+        };
+        let mut moves = FxHashSet::default();
+        for &(old, new) in &self.units {
+            for added in used_arrays(&self.new.units[new]).into_iter().filter(is_added) {
+                let namesakes = used_arrays(&self.old.units[old])
+                    .into_iter()
+                    .filter(|array| unqualified_name(array) == unqualified_name(added));
+                moves.extend(namesakes.filter(is_removed).map(|removed| (removed, added)));
+            }
+        }
+        let is_unique = |(removed, added): &&(&str, &str)| {
+            moves.iter().filter(|other| other.0 == *removed || other.1 == *added).count() == 1
+        };
+        moves.iter().filter(is_unique).map(|&(removed, added)| (removed.to_owned(), added.to_owned())).collect()
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.

@@ -87,7 +87,7 @@ fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
     [old_texts, vec![String::new()], new_texts].concat()
 }
 
-/// Compares two paired footprints, together with the `leftovers` that are parts or copies of them.
+/// Compares two paired footprints, together with the `leftovers` that are parts of them.
 pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Vec<FootprintChange> {
     let ((old_footprint, merged_iterations), (new_footprint, peeled_iterations)) =
         (with_peeled_iterations(old, new, &leftovers.old), with_peeled_iterations(new, old, &leftovers.new));
@@ -104,12 +104,6 @@ pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetF
     let lost_specification = stencil_change.as_ref().and_then(|_| lost_specification(old, new));
     let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), stencil_change, lost_specification];
     changes.extend(pairs.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
-    // A statement that moved into a branch may have been copied into the other branches too.
-    let is_copy = |copy: &&Footprint| {
-        let is_moved = old.region_hash != new.region_hash && copy.region_hash != new.region_hash;
-        is_moved && copy.range.len() == old.range.len() && !old.reads.is_empty() && copy.reads == old.reads
-    };
-    changes.extend(leftovers.new.iter().filter(is_copy).map(|copy| compare_ranges(old, copy)));
     changes.into_iter().flatten().collect()
 }
 

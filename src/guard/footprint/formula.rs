@@ -91,7 +91,7 @@ impl FootprintFormula {
 pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     let (old_formula, new_formula) = (old.formula_for_comparison(new)?, new.formula_for_comparison(old)?);
     let [old_elements, new_elements] =
-        [&old_formula, &new_formula].map(|formula| BTreeSet::from_iter(&formula.elements));
+        [&old_formula, &new_formula].map(|formula| BTreeSet::from_iter(formula.used_elements()));
     let has_moved = |lost: &&ElementRead| new_elements.difference(&old_elements).any(|gained| gained.name == lost.name);
     if old_formula.fingerprint() == new_formula.fingerprint() || old_elements.difference(&new_elements).any(has_moved) {
         return None;

@@ -13,6 +13,7 @@
 //! Pointwise formulas and conditions, and the order of statements, are ignored. So equal footprints do not imply equal
 //! results.
 
+mod copies;
 mod difference;
 mod formula;
 mod pairing;
@@ -73,8 +74,13 @@ pub(crate) fn compare(
         }
         let reshaped_arrays =
             arrays_of(units[1]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();
-        let old = &renamed_footprints(old, &names);
-        let mut changes = UnitVersions { units, old, new, reshaped_arrays, calls }.changes();
+        let mut old = renamed_footprints(old, &names);
+        for (name, _) in
+            arrays_of(units[1]).filter(|(_, array)| arrays.is_reconfigured(array)).collect::<FxHashSet<_>>()
+        {
+            old.footprints.retain(|footprint| footprint.kind != FootprintKind::Bounds || footprint.target != name);
+        }
+        let mut changes = UnitVersions { units, old: &old, new, reshaped_arrays, calls }.changes();
         changes.retain(|change| !has_same_text || change.finding.rule == &FORMULA_CHANGED);
         result.changes.extend((!has_same_text || !changes.is_empty()).then_some(changes));
     }
@@ -163,7 +169,11 @@ impl UnitVersions<'_, '_> {
                 changes.extend(self.changed_arguments(&target, rest));
                 continue;
             }
-            for (old, new) in self.pair_footprints(&mut rest) {
+            let mut pairs = self.pair_footprints(&mut rest);
+            if kind == FootprintKind::ASSIGNMENT {
+                copies::pair_copies(&mut pairs, &mut rest);
+            }
+            for (old, new) in pairs {
                 match kind {
                     FootprintKind::OPERANDS => changes.extend(difference::compare_operands(&old, &new, &rest)),
                     FootprintKind::Root(RootKind::Accumulation) => {

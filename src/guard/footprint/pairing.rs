@@ -105,7 +105,7 @@ impl TargetFootprints {
 }
 
 /// Returns a score that grows with the likeness of two footprints, or `None` if they are unrelated.
-fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
+pub(super) fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     let elements = |footprint: &Footprint, counterpart| {
         footprint.reads_for_comparison(counterpart).into_keys().map(|read| (read.name, read.indices)).collect()
     };

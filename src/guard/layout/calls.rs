@@ -139,7 +139,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 }
 
-fn procedures_by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>> {
+pub(super) fn procedures_by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>> {
     let mut by_name: FxHashMap<&str, Vec<&UnitSnapshot>> = FxHashMap::default();
     for unit in snapshot.units.iter().filter(|unit| !unit.dummies.is_empty()) {
         by_name.entry(plain_name(&unit.name)).or_default().push(unit);
@@ -168,7 +168,7 @@ pub(crate) fn dummy_name<'s>(unit: &'s UnitSnapshot, position: &str) -> Option<&
 }
 
 /// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.
-fn find_callee<'s>(
+pub(super) fn find_callee<'s>(
     procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
     caller: &UnitSnapshot,
     procedure: &str,

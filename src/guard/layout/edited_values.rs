@@ -6,14 +6,19 @@
 //! Variables that may share their storage define each other. The analysis
 //! ignores the order of statements, and it identifies module variables and components by their names alone. It may
 //! therefore find too many variables, which only turns an error into a warning.
+//!
+//! A variable is *opaque* if it may have been adapted without such an edit: it is read from a file, is computed from a
+//! real number, is a counter, or comes from an unknown procedure. The sizes of the shifted arrays are never opaque,
+//! because they are not indices.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
 use super::calls::{ProceduresByName, dummy_name};
+use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
 use crate::snapshot::affine::names_in;
-use crate::snapshot::{IntegerDefinition, LoopBounds, MentionKind, Target, UnitSnapshot, unqualified_name};
+use crate::snapshot::{IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, unqualified_name};
 
 /// A variable of the new program.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -37,6 +42,14 @@ impl<'s> Variable<'s> {
             Target::Argument(..) | Target::Tested(_) => return None,
         };
         Some(Variable { unit, name, is_assigned: true })
+    }
+
+    fn is_among(&self, counters: &[&LoopBounds]) -> bool {
+        counters.iter().any(|counter| *counter.variable == *self.name)
+    }
+
+    fn quoted_name(self) -> String {
+        format!("'{}'", self.name.trim_start_matches('%'))
     }
 
     /// Returns the variables that the names in a text may denote in a unit.
@@ -63,12 +76,52 @@ fn host_of(unit: &str) -> &str {
     unit.rsplit_once("::").map_or("", |(host, _)| host)
 }
 
+/// Returns whether a text converts a real number to an integer.
+fn rounds_real(text: &str) -> bool {
+    names_in(text).any(|name| matches!(name, "int" | "nint" | "floor" | "ceiling" | "ifix" | "idint" | "idnint"))
+}
+
+/// Returns the variables that one of their own definitions makes opaque.
+fn opaque_sources<'s>(program: &'s Snapshot, calls: &ProceduresByName<'_, 's>) -> Vec<Variable<'s>> {
+    let (mut sources, mut assigned_variables, mut unknown_arguments) = (Vec::new(), FxHashSet::default(), Vec::new());
+    for unit in &program.units {
+        for definition in &unit.definitions {
+            assigned_variables.extend(Variable::assigned(unit, &definition.target));
+            if definition.is_opaque || rounds_real(&definition.text) {
+                sources.extend(defined_variable(unit, definition, calls).filter(|&own| own != Variable::UNKNOWN_DUMMY));
+            }
+            if let Target::Argument(procedure, _, Some(actual)) = &definition.target
+                && calls.callee(unit, procedure).is_none()
+            {
+                let is_dummy = |variable: &Variable<'_>| unit.dummies.iter().any(|dummy| dummy == variable.name);
+                unknown_arguments.extend(Variable::assigned(unit, actual).filter(|actual| !is_dummy(actual)));
+            }
+        }
+    }
+    sources.extend(unknown_arguments.into_iter().filter(|actual| !assigned_variables.contains(actual)));
+    sources
+}
+
+/// Returns the variable or the dummy argument that a definition in a unit gives a value.
+fn defined_variable<'s>(
+    unit: &'s UnitSnapshot,
+    definition: &'s IntegerDefinition,
+    calls: &ProceduresByName<'_, 's>,
+) -> Option<Variable<'s>> {
+    let Target::Argument(procedure, position, _) = &definition.target else {
+        return Variable::assigned(unit, &definition.target);
+    };
+    let Some(callee) = calls.callee(unit, procedure) else { return Some(Variable::UNKNOWN_DUMMY) };
+    Some(Variable { unit: &callee.name, name: dummy_name(callee, position)?, is_assigned: false })
+}
+
 /// The variables whose values may have been adapted to a new layout.
 #[derive(Default)]
 pub(crate) struct EditedValues<'s> {
     variables: FxHashSet<Variable<'s>>,
     /// The variables with a definition that was replaced, and those that are computed from them.
     redefined_variables: FxHashSet<Variable<'s>>,
+    opaque_variables: FxHashSet<Variable<'s>>,
     /// The unit and the name of each variable in an edited condition.
     tested_variables: FxHashSet<(&'s str, &'s str)>,
     /// The plain names of the arrays that were shifted or resized, each with whether it was resized.
@@ -85,22 +138,19 @@ impl<'s> EditedValues<'s> {
             changes.changed_arrays().filter(|(_, layout)| layout.shifts_indices() || layout.is_resized());
         let moved_arrays =
             moved_arrays.map(|(array, layout)| (unqualified_name(array).to_owned(), layout.is_resized()));
+        let sizes = changes.sizes_of_shifted_arrays();
         let mut edits = EditedValues { moved_arrays: moved_arrays.collect(), ..EditedValues::default() };
         let (mut pending, mut replaced, mut dependents) = (Vec::new(), Vec::new(), FxHashMap::<_, Vec<_>>::default());
         let mut add_edge = |source, target| dependents.entry(source).or_default().push(target);
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
-            let target_of = |definition: &'s IntegerDefinition| {
-                let Target::Argument(procedure, position, _) = &definition.target else {
-                    return Variable::assigned(unit, &definition.target);
-                };
-                let Some(callee) = calls.callee(unit, procedure) else { return Some(Variable::UNKNOWN_DUMMY) };
-                Some(Variable { unit: &callee.name, name: dummy_name(callee, position)?, is_assigned: false })
-            };
+            let target_of = |definition| defined_variable(unit, definition, calls);
             let old = pairs.iter().flat_map(|(old_unit, _)| &old_unit.definitions).collect::<FxHashSet<_>>();
             let new = FxHashSet::from_iter(&unit.definitions);
             for &definition in old.symmetric_difference(&new) {
                 pending.extend(target_of(definition));
-                if let Target::Tested(name) = &definition.target {
+                if let Target::Tested(name) = &definition.target
+                    && !sizes.contains(&**name)
+                {
                     edits.tested_variables.insert((&unit.name, name));
                 }
             }
@@ -126,18 +176,36 @@ impl<'s> EditedValues<'s> {
                 }
             }
         }
-        let closure = |mut pending: Vec<Variable<'s>>, follows_calls: bool| {
+        let closure = |mut pending: Vec<Variable<'s>>, is_followed: &dyn Fn(&Variable<'_>) -> bool| {
             let mut variables = FxHashSet::default();
             while let Some(variable) = pending.pop() {
                 if variables.insert(variable) {
                     pending.push(Variable { is_assigned: false, ..variable });
-                    let targets = dependents.get(&variable).into_iter().flatten();
-                    pending.extend(targets.filter(|target| follows_calls || is_computed(target)));
+                    pending
+                        .extend(dependents.get(&variable).into_iter().flatten().filter(|target| is_followed(target)));
                 }
             }
             variables
         };
-        EditedValues { variables: closure(pending, true), redefined_variables: closure(replaced, false), ..edits }
+        let is_index = |variable: &Variable<'_>| !sizes.contains(variable.name.trim_start_matches('%'));
+        let opaque_sources = changes
+            .changed_arrays()
+            .any(|(_, layout)| layout.shifts_indices())
+            .then(|| opaque_sources(versions.new, calls));
+        EditedValues {
+            variables: closure(pending, &|_| true),
+            redefined_variables: closure(replaced, &is_computed),
+            opaque_variables: closure(opaque_sources.into_iter().flatten().filter(is_index).collect(), &is_index),
+            ..edits
+        }
+    }
+
+    /// Describes an opaque value in the text of an index. The variables in `counters` do not count.
+    pub(super) fn opaque_value(&self, unit: &UnitSnapshot, text: &str, counters: &[&LoopBounds]) -> Option<String> {
+        let is_opaque =
+            |variable: &Variable<'_>| self.opaque_variables.contains(variable) && !variable.is_among(counters);
+        let variable = Variable::read_in(unit, text).find(is_opaque).map(Variable::quoted_name);
+        variable.or_else(|| rounds_real(text).then(|| "a real number".to_owned()))
     }
 
     /// Returns the name of an array whose changed bounds or size a text may ask for.
@@ -153,14 +221,21 @@ impl<'s> EditedValues<'s> {
         variable.map(|variable| variable.name.trim_start_matches('%'))
     }
 
-    /// Describes a value in the text of an index that may have changed. The variables in `counters` do not count.
-    pub(super) fn changed_value(&self, unit: &UnitSnapshot, text: &str, counters: &[&LoopBounds]) -> Option<String> {
+    /// Describes a value in the text of an index that may have changed. The variables in `counters` do not count, unless
+    /// a test of them was edited. Even that does not count if their loop is shifted, since such tests are compared.
+    pub(super) fn changed_value(
+        &self,
+        unit: &UnitSnapshot,
+        text: &str,
+        counters: &[&LoopBounds],
+        change: &LoopChange,
+    ) -> Option<String> {
         let is_edited = |variable: &Variable<'_>| {
-            self.variables.contains(variable) && counters.iter().all(|counter| *counter.variable != *variable.name)
+            self.variables.contains(variable) && !variable.is_among(counters)
                 || self.tested_variables.contains(&(variable.unit, variable.name))
+                    && !change.shift.contains_key(variable.name)
         };
-        let variable = Variable::read_in(unit, text).find(is_edited);
-        let variable = variable.map(|variable| format!("'{}'", variable.name.trim_start_matches('%')));
+        let variable = Variable::read_in(unit, text).find(is_edited).map(Variable::quoted_name);
         self.inquired_array(text).map(|array| format!("a bound of '{array}'")).or(variable)
     }
 }

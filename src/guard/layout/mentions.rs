@@ -107,7 +107,10 @@ impl ChangedArray<'_> {
             {
                 format!("This may allocate '{name}' with bounds that are not shifted")
             }
-            MentionKind::Structure | MentionKind::Constructor
+            MentionKind::Namelist if is_owner && self.layout.shifts_indices() && self.array.contains('%') => {
+                format!("The subscripts of '{name}' in namelist input now select other elements")
+            }
+            MentionKind::Structure | MentionKind::Namelist | MentionKind::Constructor
                 if is_owner && is_reshaped && self.array.contains('%') =>
             {
                 format!("This structure includes '{name}', which now has a different number or order of elements")

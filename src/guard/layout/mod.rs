@@ -11,11 +11,16 @@
 pub(crate) mod array_report;
 pub(crate) mod calls;
 pub(crate) mod edited_values;
+pub(crate) mod helpers;
+pub(crate) mod loops;
 pub(crate) mod mentions;
+pub(crate) mod new_dimensions;
 pub(crate) mod repair;
+mod sections;
 mod shape;
 pub(crate) mod statement;
 mod subscripts;
+mod written;
 
 use std::collections::BTreeMap;
 
@@ -23,19 +28,23 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 use self::subscripts::{LoopChange, UsePair};
+use self::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, names_in};
+use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
 };
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
 /// declaration per unit.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct ProgramDeclarations<'s> {
     declarations: Vec<&'s ArrayDeclaration>,
     allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
+    /// The source text of each allocation, or `None` if a callee allocates the array.
+    written_allocations: Vec<Option<&'s WrittenBounds>>,
 }
 
 /// The old and new declarations of an array.
@@ -43,6 +52,8 @@ struct ProgramDeclarations<'s> {
 struct DeclarationPair<'s> {
     old: ProgramDeclarations<'s>,
     new: ProgramDeclarations<'s>,
+    /// Whether the old declarations were replaced by the new ones, because only their configurations differ.
+    is_reconfigured: bool,
 }
 
 /// The arrays whose declarations or allocations differ between the two program versions.
@@ -62,6 +73,10 @@ impl<'s> ChangedArrays<'s> {
         let old_name = |array: &str| versions.renamings.current_name(array);
         add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
         add_declarations(&mut declarations, versions.new, &str::to_owned, |pair| &mut pair.new);
+        let sources = SourceVersions::new([&versions.old.source, &versions.new.source]);
+        for pair in declarations.values_mut().filter(|pair| pair.differs_only_by_configuration(&sources)) {
+            (pair.old, pair.is_reconfigured) = (pair.new.clone(), true);
+        }
         let moved_arrays = versions.arrays_with_changed_subscripts();
         let (mut bounds, mut bound_names) = (FxHashMap::default(), BoundNames::default());
         for (array, pair) in &declarations {
@@ -92,6 +107,24 @@ impl<'s> ChangedArrays<'s> {
     /// Returns whether the subscripts of an array have to change.
     pub(super) fn moves_indices(&self, array: &str) -> bool {
         self.layouts.get(array).is_some_and(LayoutChange::moves_indices)
+    }
+
+    /// Returns whether the bounds of an array differ only because the versions were read in other configurations.
+    pub(super) fn is_reconfigured(&self, array: &str) -> bool {
+        self.declarations.get(array).is_some_and(|pair| pair.is_reconfigured)
+    }
+
+    /// Returns whether the indices of an array are higher or lower than before.
+    pub(super) fn shifts_indices(&self, array: &str) -> bool {
+        self.layouts.get(array).is_some_and(LayoutChange::shifts_indices)
+    }
+
+    /// Returns the variables and the components, without their parents, in the bounds of the shifted arrays.
+    fn sizes_of_shifted_arrays(&self) -> FxHashSet<String> {
+        let shifted_arrays = self.layouts.keys().filter(|array| self.shifts_indices(array));
+        let bounds = shifted_arrays.filter_map(|array| self.bounds(array)).flatten();
+        let text: String = bounds.map(|bounds| subscripts_text(Some(bounds))).collect();
+        names_in(&text).map(|name| unqualified_name(name).to_owned()).collect()
     }
 
     /// Returns the bounds of an array's declaration or allocation in both versions.
@@ -166,6 +199,21 @@ impl<'s> ChangedArrays<'s> {
 }
 
 impl<'s> DeclarationPair<'s> {
+    /// Returns whether the bounds differ although their source text does not.
+    fn differs_only_by_configuration(&self, sources: &SourceVersions<'_>) -> bool {
+        let differs =
+            self.bounds().is_some_and(|[old, new]| old != new) && self.old.all_bounds().ne(self.new.all_bounds());
+        let declarations =
+            |side: &ProgramDeclarations<'s>| Vec::from_iter(side.declarations.iter().map(|own| &own.written_bounds));
+        let allocations =
+            |side: &ProgramDeclarations<'s>| side.written_allocations.iter().copied().collect::<Option<Vec<_>>>();
+        differs
+            && sources.are_alike([&declarations(&self.old), &declarations(&self.new)])
+            && allocations(&self.old)
+                .zip(allocations(&self.new))
+                .is_some_and(|(old, new)| sources.are_alike([&old, &new]))
+    }
+
     /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
     /// declaration.
     fn changed_declaration(&self) -> Option<&'s ArrayDeclaration> {
@@ -291,13 +339,19 @@ fn add_declarations<'s>(
         for declaration in &unit.arrays {
             side(declarations.entry(name(&declaration.array)).or_default()).declarations.push(declaration);
         }
-        for (array, bounds, location) in allocations(unit) {
-            side(declarations.entry(name(array)).or_default()).allocations.entry(bounds).or_insert(location);
+        for (allocation, bounds) in allocations(unit) {
+            let side = side(declarations.entry(name(&allocation.array)).or_default());
+            side.allocations.entry(bounds).or_insert(&allocation.provenance);
+            side.written_allocations.push(allocation.written_bounds.as_deref());
         }
     }
 }
 
 impl<'s> ProgramDeclarations<'s> {
+    fn all_bounds(&self) -> impl Iterator<Item = &[SymbolicSubscript]> {
+        self.declarations.iter().map(|declaration| &*declaration.bounds).chain(self.allocations.keys().copied())
+    }
+
     /// Returns the bounds of a declaration. For a deferred shape, returns those of an allocation, preferably one that
     /// the other version lacks.
     fn distinctive_bounds(&self, declaration: &'s ArrayDeclaration, other_version: &Self) -> &'s [SymbolicSubscript] {
@@ -314,11 +368,11 @@ fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
     bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE)
 }
 
-/// Returns the array, the bounds and the location of each allocation in a unit.
-pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
+/// Returns each allocation in a unit, with its bounds.
+pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&ArrayUse, &[SymbolicSubscript])> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     uses.filter(|array_use| array_use.role == UseKind::Allocate)
-        .filter_map(|array_use| Some((&*array_use.array, array_use.subscripts.as_deref()?, &array_use.provenance)))
+        .filter_map(|array_use| Some((array_use, array_use.subscripts.as_deref()?)))
 }
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.

@@ -142,6 +142,9 @@ impl ShapeChange {
             UseKind::Sequence if new.operands.shares_bounds && self.is_shifted() => {
                 format!("'{text}' may pass its shifted bounds to a component")
             }
+            UseKind::Namelist if self.is_shifted() => {
+                format!("The subscripts of '{text}' in namelist input now select other elements")
+            }
             UseKind::Argument(_, position) if !position.is_empty() => return None,
             // A loop up to the size follows an array that only grows or shrinks at its upper end.
             UseKind::Argument(name, _) | UseKind::Inquiry(name, _)
@@ -158,7 +161,7 @@ impl ShapeChange {
                 return Some(intrinsic_verdict(is_accepted, new, name));
             }
             _ if !self.is_changed() => return Some(UseVerdict::up_to_date()),
-            UseKind::InputOutput => format!("I/O of '{text}' now transfers {other_elements}"),
+            UseKind::InputOutput | UseKind::Namelist => format!("I/O of '{text}' now transfers {other_elements}"),
             UseKind::Data => format!("The initialisation of '{text}' now fills {other_elements}"),
             UseKind::Sequence | UseKind::Equivalence => format!("'{text}' now supplies {other_elements}"),
             UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::Reshape => {

@@ -5,66 +5,35 @@ use std::sync::Arc;
 
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
-use thin_vec::ThinVec;
 
 use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, UseClass};
 use super::calls::ProceduresByName;
 use super::edited_values::EditedValues;
+use super::loops::UnitLoops;
+use super::new_dimensions::NewDimensions;
+use super::sections::ConvertedUse;
 use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
-use crate::snapshot::affine::{
-    SymbolicSubscript, is_negative, is_offset_from, is_zero, names_in, renamed_sum, replace_references,
-};
+use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, names_in, renamed_sum, replace_references};
 use crate::snapshot::footprints::{range_ends, swept_range};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;
 
-pub(crate) struct UnitLoops<'s> {
-    unit: &'s UnitSnapshot,
-    /// For each statement, the index of the statement that opens its innermost enclosing loop.
-    innermost_loops: Vec<Option<usize>>,
-}
-
-impl<'s> UnitLoops<'s> {
-    pub(crate) fn new(unit: &'s UnitSnapshot) -> Self {
-        let mut open_loops: Vec<usize> = Vec::new();
-        let enclosing_loops = unit.statements.iter().enumerate().map(|(position, statement)| {
-            while open_loops.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
-            let enclosing_loop = open_loops.last().copied();
-            if !statement.loops.is_empty() {
-                open_loops.push(position);
-            }
-            enclosing_loop
-        });
-        UnitLoops { unit, innermost_loops: enclosing_loops.collect() }
-    }
-
-    /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
-    fn enclosing_loops(&self, position: usize) -> Vec<&'s LoopBounds> {
-        let groups = std::iter::successors(Some(position), |&position| self.innermost_loops[position])
-            .map(|position| &self.unit.statements[position].loops);
-        let groups: Vec<&ThinVec<LoopBounds>> = groups.collect();
-        groups.into_iter().rev().flatten().collect()
-    }
-}
-
-/// A statement that uses an array whose dimensions changed.
+/// A statement that uses an array whose dimensions changed, or is in a loop that was shifted with one.
 pub(crate) struct ComparedStatement<'a, 's> {
     pub changes: &'a ChangedArrays<'s>,
     pub calls: &'a ProceduresByName<'a, 's>,
     pub edits: &'a EditedValues<'s>,
     pub unit: &'s UnitSnapshot,
+    pub loops: &'a UnitLoops<'a, 's>,
+    pub new_dimensions: &'a NewDimensions<'s>,
     /// The index of the statement in its unit.
     pub index: usize,
-    /// The old version of the statement's unit, and the statement's index in that unit.
-    pub old_version: Option<(&'s UnitSnapshot, usize)>,
-    /// The loops in the old and in the new version of the statement's unit.
-    pub loops: (&'a UnitLoops<'s>, &'a UnitLoops<'s>),
 }
 
 /// The context that all array uses of one statement share.
@@ -82,6 +51,19 @@ struct UseContext<'s> {
     moves_indices: bool,
     /// The operand sets that have a resized array.
     resized_sets: FxHashSet<u32>,
+}
+
+impl UseContext<'_> {
+    /// Returns the text of an index, followed by the bounds of the loops that it depends on.
+    fn dependencies(&self, index: &SymbolicSubscript) -> String {
+        let mut text = index.to_string();
+        for LoopBounds { variable, bounds } in self.new_loops.iter().rev() {
+            if names_in(&text).any(|name| *name == **variable) {
+                text += &format!(",{bounds}");
+            }
+        }
+        text
+    }
 }
 
 /// A map from the index of a new use in its statement to the index of its old version.
@@ -118,9 +100,8 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Returns the context of the uses, or `None` if the statement is new.
     fn context(&self) -> Option<UseContext<'s>> {
-        let ((old_unit, old_position), uses) = (self.old_version?, &self.statement().uses);
-        let (old_loops, new_loops) =
-            (self.loops.0.enclosing_loops(old_position), self.loops.1.enclosing_loops(self.index));
+        let ((old_unit, old_position), uses) = (self.loops.old_version(self.index)?, &self.statement().uses);
+        let (old_loops, new_loops) = (self.loops.around_old(self.index)?, self.loops.around(self.index));
         let is_resized = |array_use: &&ArrayUse| {
             self.changes.layout(&array_use.array, 0).is_resized()
                 || self.calls.dummy_layout(self.unit, array_use).is_some_and(|layout| layout.is_resized())
@@ -135,7 +116,7 @@ impl<'s> ComparedStatement<'_, 's> {
             loop_change: LoopChange::between(&old_loops, &new_loops),
             old_loops,
             new_loops,
-            moves_indices: uses.iter().any(moves_indices),
+            moves_indices: uses.iter().any(moves_indices) || self.loops.is_in_shifted_loop(self.index),
             resized_sets: uses.iter().filter(is_resized).map(|array_use| array_use.operands.number).collect(),
         })
     }
@@ -157,24 +138,17 @@ impl<'s> ComparedStatement<'_, 's> {
             Some("another declaration of the array still has the old bounds")
         } else if layout.moves_storage() && is_by_storage {
             Some("the use may depend on the order of the elements in memory")
+        } else if array_use.role == UseKind::Allocate && array_use.written_bounds.is_none() {
+            Some("the bounds are arguments of a call")
         } else if is_edited {
             Some("the statement or a loop around it was edited too")
-        } else if subscripts.any(|index| self.changed_value(index, context).is_some()) {
+        } else if subscripts.any(|index| {
+            self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
+        }) {
             Some("a variable in the subscripts was edited too")
         } else {
             None
         }
-    }
-
-    /// Describes a value that an index depends on, and that may differ from the old version although its text does not.
-    fn changed_value(&self, index: &SymbolicSubscript, context: &UseContext<'_>) -> Option<String> {
-        let mut text = index.to_string();
-        for LoopBounds { variable, bounds } in context.new_loops.iter().rev() {
-            if names_in(&text).any(|name| *name == **variable) {
-                text += &format!(",{bounds}");
-            }
-        }
-        self.edits.changed_value(self.unit, &text, &context.new_loops)
     }
 
     /// Classifies the uses. Uses inside subscripts move with these, so their order may be no guide to their old
@@ -195,7 +169,7 @@ impl<'s> ComparedStatement<'_, 's> {
             let fit = |&position: &usize| {
                 let (old, new) = (&old.uses[old_nested[position]], &new.uses[index]);
                 (self.changes.renamings.current_name(&old.array) == *new.array)
-                    .then(|| self.verdict(old, new, context).0.class)
+                    .then(|| self.verdict(self.pair(old, new, &self.layout(new), context), context).0.class)
             };
             let best = (0..old_nested.len()).rev().filter(|position| fit(position).is_some()).max_by_key(fit);
             pairs.remove(&index);
@@ -220,17 +194,30 @@ impl<'s> ComparedStatement<'_, 's> {
         let update = |subscripts: &Arc<[SymbolicSubscript]>| {
             subscripts.iter().map(|subscript| subscript.map(&|sum| replace_references(sum, &replacements))).collect()
         };
-        let verdict_for = |(index, new): (usize, &ArrayUse)| {
-            let Some(old) = pairs.get(&index).map(|&old_index| &old.uses[old_index]) else {
-                return (self.new_use_verdict(new), None);
-            };
+        let old_use = |index: usize| {
+            let old = &old.uses[*pairs.get(&index)?];
             let (subscripts, values) = (old.subscripts.as_ref().map(update), old.values.as_ref().map(update));
-            let (verdict, shape) = self.verdict(&ArrayUse { subscripts, values, ..old.clone() }, new, context);
-            (verdict, Some(shape))
+            Some((ArrayUse { subscripts, values, ..old.clone() }, self.layout(&uses[index])))
         };
-        let (mut verdicts, shapes): (Vec<_>, Vec<_>) = uses.iter().enumerate().map(verdict_for).unzip();
+        let old_uses = Vec::from_iter((0..uses.len()).map(old_use));
+        let use_pairs = old_uses
+            .iter()
+            .zip(uses)
+            .map(|(old, new)| old.as_ref().map(|(old, layout)| self.pair(old, new, layout, context)));
+        let all_pairs = Vec::from_iter(use_pairs.clone().flatten());
+        let verdict_for = |(pair, new): (Option<UsePair<'_>>, &ArrayUse)| {
+            let Some(pair) = pair else { return (self.new_use_verdict(new), None) };
+            let converted = ConvertedUse::new(pair, &all_pairs).filter(|_| context.moves_indices);
+            let (verdict, shape) =
+                self.verdict(UsePair { old: converted.as_ref().map_or(pair.old, |own| &own.old), ..pair }, context);
+            match converted {
+                Some(converted) => (converted.verdict(pair, verdict), Some(shape)),
+                None => (verdict, Some(shape)),
+            }
+        };
+        let (mut verdicts, shapes): (Vec<_>, Vec<_>) = use_pairs.zip(uses).map(verdict_for).unzip();
         self.check_conformity(&shapes, &mut verdicts);
-        self.check_new_dimensions(&context.new_loops, &mut verdicts);
+        self.new_dimensions.check(uses, &context.new_loops, self.changes, &mut verdicts);
         verdicts
     }
 
@@ -241,10 +228,20 @@ impl<'s> ComparedStatement<'_, 's> {
         self.changes.layout(&array_use.array, rank.unwrap_or(array_use.spanned_dimensions.count_ones() as usize))
     }
 
-    fn verdict(&self, old: &ArrayUse, new: &ArrayUse, context: &UseContext<'_>) -> (UseVerdict, ShapeChange) {
-        let (layout, bounds) = (&self.layout(new), self.changes.bounds(&new.array));
-        let may_resize = context.resized_sets.contains(&new.operands.number);
-        let pair = UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize };
+    fn pair<'p>(
+        &'p self,
+        old: &'p ArrayUse,
+        new: &'p ArrayUse,
+        layout: &'p LayoutChange,
+        context: &'p UseContext<'_>,
+    ) -> UsePair<'p> {
+        let (bounds, may_resize) =
+            (self.changes.bounds(&new.array), context.resized_sets.contains(&new.operands.number));
+        UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize }
+    }
+
+    fn verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> (UseVerdict, ShapeChange) {
+        let UsePair { old, new, layout, .. } = pair;
         let shape = ShapeChange::new(pair);
         let subscripts = context.moves_indices.then(|| self.subscript_verdict(pair, context));
         let is_shared = new.role == UseKind::Equivalence && layout.moves_storage();
@@ -279,14 +276,30 @@ impl<'s> ComparedStatement<'_, 's> {
         };
         let has_same_names =
             || names(old, &context.loop_change.renamings).is_subset(&names(new, &FxHashMap::default()));
+        let is_shifted =
+            |dimension: usize| pair.layout.bounds.get(dimension).is_some_and(|change| !is_zero(&change.shift));
+        let is_wrong = |dimension: usize| by_value.wrong_subscripts.iter().any(|(wrong, _)| *wrong == dimension);
         let is_doubtful = |dimension: usize| match by_value.class {
-            UseClass::UpToDate => pair.layout.bounds.get(dimension).is_some_and(|change| !is_zero(&change.shift)),
-            _ => pair.layout.moves_indices() && by_value.wrong_subscripts.iter().any(|(wrong, _)| *wrong == dimension),
+            UseClass::UpToDate => is_shifted(dimension),
+            _ => pair.layout.moves_indices() && is_wrong(dimension),
         };
         let indices = new.subscripts.iter().flat_map(|subscripts| subscripts.iter()).enumerate();
         let mut doubtful_indices = indices.filter(|(dimension, _)| !pair.is_bounds() && is_doubtful(*dimension));
+        let changed_value = |(dimension, index): (usize, &SymbolicSubscript)| {
+            let (text, loops) = (context.dependencies(index), &context.new_loops);
+            let opaque_value = || {
+                let written_index = pair
+                    .new
+                    .subscripts
+                    .as_ref()?
+                    .get(dimension)
+                    .filter(|_| is_shifted(dimension) && is_wrong(dimension))?;
+                self.edits.opaque_value(self.unit, &format!("{written_index},{text}"), loops)
+            };
+            self.edits.changed_value(self.unit, &text, loops, &context.loop_change).or_else(opaque_value)
+        };
         let text = pair.new.text();
-        if let Some(value) = doubtful_indices.find_map(|(_, index)| self.changed_value(index, context)) {
+        if let Some(value) = doubtful_indices.find_map(changed_value) {
             UseVerdict::not_compared(format!("'{text}' depends on {value}, which may have changed with the layout"))
         } else if by_text.class == UseClass::UnexplainedChange
             && by_value.class != UseClass::UpToDate
@@ -310,7 +323,7 @@ impl<'s> ComparedStatement<'_, 's> {
     fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
         let is_bounds = matches!(array_use.role, UseKind::Allocate | UseKind::Reshape);
         let [_, bounds] = self.changes.bounds(&array_use.array).filter(|_| layout.is_resized() && !is_bounds)?;
-        let loops = self.loops.1.enclosing_loops(self.index);
+        let loops = self.loops.around(self.index);
         // Returns the distance from each end of the dimension to the indices, in terms of the loops' bounds.
         let clearances = |index: &SymbolicSubscript, bounds: &SymbolicSubscript| {
             let index = match index {
@@ -382,44 +395,6 @@ impl<'s> ComparedStatement<'_, 's> {
             let culprit = if self.changes.is_changed(&uses[index].array) { index } else { first };
             if verdict.class < verdicts[culprit].class {
                 verdicts[culprit] = verdict;
-            }
-        }
-    }
-
-    /// Reports an index in a new dimension that is a neighbour of the statement's own, such as `k+1` beside `k`. The
-    /// statement's own indices are those of its left side, and those with the smallest offset.
-    fn check_new_dimensions(&self, loops: &[&LoopBounds], verdicts: &mut [UseVerdict]) {
-        let uses = &self.statement().uses;
-        let offsets = |array_use: &'s ArrayUse| {
-            let subscripts = array_use.values.iter().flat_map(|values| values.iter()).enumerate();
-            subscripts.filter_map(|(dimension, subscript)| {
-                let SymbolicSubscript::Index(index) = subscript else { return None };
-                let counter = loops.iter().find(|around| is_offset_from(index, &around.variable))?;
-                Some((dimension, (&counter.variable, index.constant_term())))
-            })
-        };
-        let all_offsets: FxHashSet<_> = uses.iter().flat_map(offsets).map(|(_, offset)| offset).collect();
-        let target = uses.iter().find(|array_use| array_use.role == UseKind::Write);
-        for (array_use, verdict) in uses.iter().zip(verdicts).filter(|(_, verdict)| verdict.class == UseClass::UpToDate)
-        {
-            let added_dimensions = self.changes.layout(&array_use.array, 0).added_dimensions();
-            let is_neighbour = |&(dimension, own @ (counter, offset)): &(usize, (&Arc<str>, i64))| {
-                let is_nearer =
-                    |other: &(&Arc<str>, i64)| other.0 == counter && other.1.unsigned_abs() < offset.unsigned_abs();
-                let mut target_offsets =
-                    target.into_iter().filter(|&target| !std::ptr::eq(target, array_use)).flat_map(offsets);
-                added_dimensions.contains(&dimension)
-                    && all_offsets.iter().any(is_nearer)
-                    && !target_offsets.any(|(_, other)| other == own)
-            };
-            if let Some((dimension, _)) = offsets(array_use).find(is_neighbour) {
-                let message = format!(
-                    "'{}' differs from the rest of the statement in the new dimension {}",
-                    array_use.text(),
-                    dimension + 1
-                );
-                let wrong_subscripts = vec![(dimension, String::new())];
-                *verdict = UseVerdict { wrong_subscripts, ..UseVerdict::new(UseClass::UnexplainedChange, message) };
             }
         }
     }

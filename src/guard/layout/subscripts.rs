@@ -10,6 +10,7 @@ use super::array_report::UseClass;
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, plus_scaled, renamed_sum};
+use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 
 /// The verdict on one use of an array.
@@ -46,13 +47,17 @@ pub(super) struct LoopChange {
     pub renamings: FxHashMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
     pub shift: FxHashMap<String, TextualSum>,
+    /// The new loops that match no old one.
+    pub added_loops: Vec<LoopBounds>,
+    /// The old loops that match no new one.
+    pub removed_loops: Vec<LoopBounds>,
 }
 
 impl LoopChange {
     /// Computes the change from the old loops to the new loops. Loops are matched by variable and bounds, then by
     /// bounds, and then by variable. The variable comes first if the bounds name a dimension, which may have moved.
     pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
-        let mut change = LoopChange::default();
+        let mut pairs = Vec::new();
         let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
         let criteria: [fn(&LoopBounds, &LoopBounds) -> bool; 4] = [
             |old_loop, new_loop| old_loop == new_loop,
@@ -65,36 +70,61 @@ impl LoopChange {
                 let Some(position) = new_left.iter().position(|new_loop| is_match(old_loop, new_loop)) else {
                     return true;
                 };
-                change.add(old_loop, new_left.remove(position));
+                pairs.push((*old_loop, new_left.remove(position)));
                 false
             });
         }
+        let [removed_loops, added_loops] = [old_left, new_left].map(|loops| loops.into_iter().cloned().collect());
+        let mut change = LoopChange { added_loops, removed_loops, ..LoopChange::default() };
+        // The bounds of a loop may depend on the loops around it.
+        pairs.sort_by_key(|(_, new_loop)| new.iter().position(|own| own == new_loop));
+        pairs.into_iter().for_each(|(old_loop, new_loop)| change.add(old_loop, new_loop));
         change
     }
 
     fn add(&mut self, old_loop: &LoopBounds, new_loop: &LoopBounds) {
+        let gain = |old: &TextualSum, new: &TextualSum| {
+            normal_form(&minus(new, &self.expected_index(old, &TextualSum::default())))
+        };
+        if let (
+            SymbolicSubscript::Section(Some(old_first), Some(old_last), old_step),
+            SymbolicSubscript::Section(Some(first), Some(last), step),
+        ) = (&*old_loop.bounds, &*new_loop.bounds)
+            && step == old_step
+            && let shift = gain(old_first, first)
+            && shift == gain(old_last, last)
+            && !is_zero(&shift)
+        {
+            self.shift.insert(new_loop.variable.to_string(), shift);
+        }
         if old_loop.variable != new_loop.variable {
             self.renamings.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
         }
-        if let (
-            SymbolicSubscript::Section(Some(old_first), Some(old_last), step),
-            SymbolicSubscript::Section(Some(from_now), Some(to_now), step_now),
-        ) = (&*old_loop.bounds, &*new_loop.bounds)
-            && step == step_now
-            && let lower = minus(from_now, old_first)
-            && lower == minus(to_now, old_last)
-            && !is_zero(&lower)
-        {
-            self.shift.insert(new_loop.variable.to_string(), lower);
-        }
     }
 
-    /// Returns the subscript that should replace `old`, in an array whose indices increased by `shift`.
-    fn expected_subscript(&self, old: &TextualSum, shift: &TextualSum) -> TextualSum {
-        let renamed_index = renamed_sum(old, &self.renamings);
-        self.shift.iter().fold(plus_scaled(&renamed_index, 1, shift), |index, (variable, loop_shift)| {
-            plus_scaled(&index, renamed_index.coefficient(variable).saturating_neg(), loop_shift)
-        })
+    /// Returns the renaming and the shift of the loop with this new variable.
+    pub(super) fn of_loop(&self, variable: &str) -> Self {
+        let mut change = LoopChange::merged([self]);
+        change.renamings.retain(|_, name| name == variable);
+        change.shift.retain(|name, _| name == variable);
+        change
+    }
+
+    /// Combines the renamings and the shifts of different loops.
+    pub(super) fn merged<'c>(changes: impl IntoIterator<Item = &'c LoopChange>) -> Self {
+        let mut merged = LoopChange::default();
+        for change in changes {
+            merged.renamings.extend(change.renamings.clone());
+            merged.shift.extend(change.shift.clone());
+        }
+        merged
+    }
+
+    /// Returns the index that should replace `old`, in an array whose indices increased by `shift`.
+    pub(super) fn expected_index(&self, old: &TextualSum, shift: &TextualSum) -> TextualSum {
+        let index = renamed_sum(old, &self.renamings);
+        let old_value = |variable: &str| Some(minus(&TextualSum::atom(variable.to_owned()), self.shift.get(variable)?));
+        plus_scaled(&if self.shift.is_empty() { index } else { with_values(&index, &old_value) }, 1, shift)
     }
 }
 
@@ -181,7 +211,7 @@ impl<'s> UsePair<'s> {
                     .map(&|bound| plus_scaled(bound, 1, shift))
             }
             UseKind::Allocate => old,
-            _ => old.map(&|index| self.loop_change.expected_subscript(index, shift)),
+            _ => old.map(&|index| self.loop_change.expected_index(index, shift)),
         })
     }
 
@@ -214,7 +244,7 @@ impl<'s> UsePair<'s> {
     fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
         let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
         let is_wrong = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
-            (Some(expected), new) if expected == new => false,
+            (Some(expected), new) if expected == new || expected.map(&normal_form) == new.map(&normal_form) => false,
             (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Section(..)) if !self.is_bounds() => {
                 !self.may_resize && self.growth(dimension) != Some(Growth::default())
             }
@@ -243,7 +273,19 @@ impl<'s> UsePair<'s> {
         let text = self.new.text();
         // The variable in a shift may have another name or value here.
         let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
-        let (class, message) = if differing_dimensions.iter().any(has_unknown_shift) {
+        let may_be_equal = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
+            (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Index(new)) => {
+                let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
+                is_shifted && may_vanish(&normal_form(&minus(expected, new)))
+            }
+            _ => false,
+        };
+        let (class, message) = if differing_dimensions.iter().all(may_be_equal) {
+            (
+                UseClass::NotCompared,
+                format!("'{text}' may differ from '{expected_text}', which the new layout requires"),
+            )
+        } else if differing_dimensions.iter().any(has_unknown_shift) {
             (
                 UseClass::NotCompared,
                 format!("The indices of '{text}' shift by a variable, which may require '{expected_text}'"),

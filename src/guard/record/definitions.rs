@@ -5,7 +5,7 @@ use std::sync::Arc;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::{PartClass, TypeCategory};
 use camfort_source::Span;
-use camfort_syntax::forms::as_reference;
+use camfort_syntax::forms::{as_reference, designator_form};
 use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
 use camfort_syntax::*;
 
@@ -64,6 +64,11 @@ pub(super) fn integer_definitions(
         StatementKind::If { condition, .. }
         | StatementKind::IfThen(condition)
         | StatementKind::ElseIf(condition, _) => recorder.restrict(condition, condition.span),
+        StatementKind::Namelist(groups) => {
+            for member in groups.iter().flat_map(|group| &group.entities) {
+                recorder.add_opaque(recorder.variable(member.name.name));
+            }
+        }
         StatementKind::Case { .. } => {
             let header = file.tree.constructs_around(id).next().and_then(|construct| construct.headers.first());
             if let Some(StatementKind::SelectCase(selector)) = header.map(|&id| &file.tree.statements[id].kind) {
@@ -91,8 +96,29 @@ struct DefinitionRecorder<'r, 't> {
 
 impl DefinitionRecorder<'_, '_> {
     fn add(&mut self, target: Option<Target>, text: impl FnOnce() -> String) {
-        self.definitions
-            .extend(target.map(|target| IntegerDefinition { target, text: self.file.texts.intern(text()) }));
+        self.definitions.extend(target.map(|target| IntegerDefinition {
+            target,
+            text: self.file.texts.intern(text()),
+            is_opaque: false,
+        }));
+    }
+
+    /// Records that a variable gets a value whose origin is unknown.
+    fn add_opaque(&mut self, target: Option<Target>) {
+        let text = self.file.texts.intern("");
+        self.definitions.extend(target.map(|target| IntegerDefinition { target, text, is_opaque: true }));
+    }
+
+    /// Returns whether an assignment counts, as `n = n + 1` does, or computes its value from a real number.
+    fn is_opaque(&self, target: &Reference, value: &Expression) -> bool {
+        let context = self.file.context(self.id);
+        let is_real = |operand| context.type_of(operand).is_some_and(|type_| type_.category == TypeCategory::Real);
+        let mut is_opaque = is_real(value);
+        walk_subexpressions(value, &mut |operand| {
+            is_opaque |= as_reference(operand).is_some_and(|read| designator_form(read) == designator_form(target))
+                || is_real(operand) && context.is_scalar(operand);
+        });
+        is_opaque
     }
 
     /// Records that the text in a span determines a variable.
@@ -140,6 +166,13 @@ impl DefinitionRecorder<'_, '_> {
         };
         if is_defined {
             self.add_span(self.designator(reference), statement.span);
+        }
+        let assignment = assignment_of(&statement.kind).filter(|_| access == Access::Assigned);
+        if (assignment.is_some() || access == Access::Input)
+            && let Some(target) = self.designator(reference)
+            && assignment.is_none_or(|(_, value, _)| self.is_opaque(reference, value))
+        {
+            self.add_opaque(Some(target));
         }
         if file.resolved.classify(file.tree, self.id, reference).last() == Some(&PartClass::StructureConstructor) {
             self.define_components(reference);

@@ -10,6 +10,7 @@ mod footprints;
 mod lexical_mentions;
 pub(crate) mod spelling;
 mod units;
+mod written;
 
 use std::ops::ControlFlow;
 use std::path::PathBuf;
@@ -28,7 +29,9 @@ use self::branches::{add_configuration, configuration_views};
 use self::lexical_mentions::add_lexical_mentions;
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::units::record_units;
+use self::written::unexpanded_source;
 use crate::rules;
+use crate::snapshot::written::UnexpandedSource;
 use crate::snapshot::{Snapshot, UnitSnapshot};
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
 use camfort_stencil::slips;
@@ -46,6 +49,7 @@ pub struct GuardOptions {
 #[derive(Debug)]
 pub struct RecordedFile {
     pub units: Vec<UnitSnapshot>,
+    pub source: UnexpandedSource,
     /// The letter case of the names in the file.
     pub spellings: Vec<NameSpelling>,
     pub suppressions: Suppressions,
@@ -76,6 +80,7 @@ impl Analysis for Guard {
         let tree = view.tree();
         RecordedFile {
             units: record_units(tree, view.names(), &paths::text(view.path())),
+            source: UnexpandedSource::default(),
             spellings: name_spellings(tree),
             suppressions: Suppressions::read(&tree.source, self.options.rules),
         }
@@ -89,6 +94,7 @@ impl Analysis for Guard {
             result.suppressions.merge(configuration.suppressions);
         }
         add_lexical_mentions(&views, &mut result.units);
+        result.source = unexpanded_source(&views);
         result.units.retain(|unit| !unit.is_empty());
         result
     }
@@ -175,11 +181,12 @@ impl ProgramRecorder<'_> {
             |file, result| {
                 (self.progress)(1);
                 match result {
-                    Ok((RecordedFile { units, spellings, suppressions }, coverage, slips)) => {
+                    Ok((RecordedFile { units, source, spellings, suppressions }, coverage, slips)) => {
                         recording.slips.extend(slips);
                         recording.coverage.add(&coverage);
                         all_spellings.extend(spellings);
                         recording.snapshot.units.extend(units);
+                        recording.snapshot.source.merge(source);
                         recording.suppressions.merge(suppressions);
                     }
                     Err(failure) => recording.failures.push(failure.message(&file.path)),

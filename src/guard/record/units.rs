@@ -2,7 +2,7 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
-use std::cell::LazyCell;
+use std::cell::{LazyCell, OnceCell};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -18,6 +18,7 @@ use rustc_hash::FxHashMap;
 use super::collect::UseCollector;
 use super::definitions::integer_definitions;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
+use super::written::Branches;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, TextualSum, sum_of};
 use crate::snapshot::{
     ArrayDeclaration, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
@@ -85,6 +86,8 @@ pub(super) struct FileRecorder<'t> {
     common_blocks: FxHashMap<(UnitId, Name), String>,
     /// The paths of the file and of its included files, in the order of their texts.
     paths: Vec<Arc<PathBuf>>,
+    /// The preprocessor branches of each of these files, which are found on first use.
+    pub branches: Vec<OnceCell<Branches>>,
     /// The interned strings of all array uses in the file.
     pub texts: Interner<str>,
     /// The interned subscripts and array bounds.
@@ -97,7 +100,8 @@ impl<'t> FileRecorder<'t> {
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (texts, subscripts, bounds) = (Interner::default(), Interner::default(), Interner::default());
         let paths = tree.source.texts.all().iter().map(|text| Arc::new(text.path.clone())).collect();
-        FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, texts, subscripts, bounds }
+        let branches = tree.source.texts.all().iter().map(|_| OnceCell::new()).collect();
+        FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, branches, texts, subscripts, bounds }
     }
 
     /// Returns the name of the derived type whose definition contains a statement.
@@ -209,7 +213,7 @@ impl<'t> FileRecorder<'t> {
         let name = entity.name.name;
         let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names));
         let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
-        let provenance = self.provenance(entity.span);
+        let (provenance, written_bounds) = (self.provenance(entity.span), self.written_bounds(id, shape.span, &bounds));
         if let Some(type_name) = self.defined_type(id) {
             let kind = match shape.dimensions.first() {
                 Some(DimensionSpec::Colon(_)) => "deferred shape",
@@ -217,7 +221,15 @@ impl<'t> FileRecorder<'t> {
             };
             let array = format!("{type_name}%{}", self.text(name));
             let (type_, kind) = (self.texts.intern(""), self.texts.intern(kind));
-            return Some(ArrayDeclaration { array, type_, kind, bounds, constant_bounds: None, provenance });
+            return Some(ArrayDeclaration {
+                array,
+                type_,
+                kind,
+                bounds,
+                constant_bounds: None,
+                written_bounds,
+                provenance,
+            });
         }
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
@@ -232,7 +244,15 @@ impl<'t> FileRecorder<'t> {
         };
         let named_bounds = symbol.shape.as_ref().filter(|shape| shape.has_named_bounds);
         let constant_bounds = named_bounds.and_then(|shape| shape.bounds.iter().map(values).collect());
-        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, constant_bounds, provenance })
+        Some(ArrayDeclaration {
+            array: self.array_name(symbol_id),
+            type_,
+            kind,
+            bounds,
+            constant_bounds,
+            written_bounds,
+            provenance,
+        })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
@@ -305,7 +325,7 @@ fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
 
 /// Returns a short description of a statement, such as `b=`, `call step` or `do`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
-fn statement_head(kind: &StatementKind, names: &NameTable) -> String {
+pub(super) fn statement_head(kind: &StatementKind, names: &NameTable) -> String {
     let path = |reference: &Reference| {
         let identifiers: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();
         identifiers.join("%")

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use camfort_stencil::computations::RootKind;
-use camfort_stencil::formula::{ElementId, Formula, NodeId, Operation, text_hash};
+use camfort_stencil::formula::{CHOICE, ElementId, Formula, NodeId, Operation, text_hash};
+use camfort_syntax::BinaryOperator;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -23,6 +24,37 @@ pub struct UnitFootprints {
     pub(crate) bounds: BTreeMap<String, Vec<SymbolicSubscript>>,
     /// The local arrays that only assignments define.
     pub(crate) temporaries: FxHashSet<String>,
+    pub(crate) counter_terms: Vec<CounterTerm>,
+    pub(crate) allocating_calls: Vec<AllocatingCall>,
+}
+
+/// A sum or a comparison with a loop variable that is not in a subscript: `i - 0.5` or `k == n`.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct CounterTerm {
+    /// The description of the statement, as in [`super::StatementSnapshot::head`].
+    pub head: String,
+    pub comparison: Option<BinaryOperator>,
+    /// The value without its numbers. For a comparison, it is the left side minus the right side.
+    pub sum: TextualSum,
+    /// The sum of the numbers.
+    pub offset: f64,
+    /// The header of the innermost loop around the term.
+    pub header: Provenance,
+    pub location: Provenance,
+}
+
+/// A whole array that is passed to an allocatable or pointer dummy argument.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct AllocatingCall {
+    /// The name of the specific procedure.
+    pub procedure: String,
+    pub dummy: String,
+    /// Whether the dummy argument has INTENT(OUT), so that the array loses its bounds.
+    pub is_output: bool,
+    /// The values of the integer arguments, by the names of their dummy arguments.
+    pub integers: BTreeMap<String, TextualSum>,
+    /// The location of the array.
+    pub location: Provenance,
 }
 
 impl UnitFootprints {
@@ -98,6 +130,8 @@ pub(crate) struct FootprintFormula {
     pub formula: Arc<Formula>,
     pub elements: IndexVec<ElementId, ElementRead>,
     pub locations: Arc<IndexVec<NodeId, Provenance>>,
+    /// The region in which each value of a choice is assigned.
+    pub regions: FxHashMap<NodeId, u64>,
 }
 
 impl FootprintFormula {
@@ -110,6 +144,14 @@ impl FootprintFormula {
     pub(crate) fn fingerprints_of(&self, formula: &Formula) -> IndexVec<NodeId, u64> {
         let hashes: IndexVec<ElementId, u64> = self.elements.iter().map(|element| text_hash(&element.text())).collect();
         formula.fingerprints(&|element| hashes[element])
+    }
+
+    /// Returns the elements that the value depends on.
+    pub(crate) fn used_elements(&self) -> impl Iterator<Item = &ElementRead> {
+        self.formula.used_nodes().filter_map(|(_, node)| match node.operation {
+            Operation::Element(element) => Some(&self.elements[element]),
+            _ => None,
+        })
     }
 
     /// Returns whether two formulas differ, and not because one has a function inlined that the other only names.
@@ -133,6 +175,14 @@ impl FootprintFormula {
                 *name = renamed_text(name, names).into();
             }
         }
+    }
+}
+
+/// Returns the values that an operation chooses from. There are none if it is not a choice.
+pub(crate) fn choices(operation: &Operation) -> &[NodeId] {
+    match operation {
+        Operation::Opaque(name, values) if &**name == CHOICE => values,
+        _ => &[],
     }
 }
 

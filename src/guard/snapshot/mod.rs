@@ -5,6 +5,8 @@
 
 pub(crate) mod affine;
 pub(crate) mod footprints;
+pub(crate) mod nonlinear;
+pub(crate) mod written;
 
 use std::borrow::Borrow;
 use std::cell::RefCell;
@@ -20,12 +22,14 @@ use thin_vec::ThinVec;
 
 use self::affine::SymbolicSubscript;
 use self::footprints::UnitFootprints;
+use self::written::{UnexpandedSource, WrittenBounds};
 
 /// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Snapshot {
     /// The program units, sorted by name, kind and file.
     pub units: Vec<UnitSnapshot>,
+    pub source: UnexpandedSource,
 }
 
 /// A program unit, subprogram or interface body.
@@ -99,6 +103,7 @@ pub struct ArrayDeclaration {
     pub bounds: Arc<[SymbolicSubscript]>,
     /// The values of the bounds, if they are all constant and some are named.
     pub constant_bounds: Option<Arc<[SymbolicSubscript]>>,
+    pub written_bounds: WrittenBounds,
     pub provenance: Provenance,
 }
 
@@ -138,6 +143,8 @@ pub struct ArrayUse {
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
     /// The subscripts with the values of index scalars in place of their names: `i-1` for `im1`.
     pub values: Option<Arc<[SymbolicSubscript]>>,
+    /// The source text of the bounds, if the use is an allocation.
+    pub written_bounds: Option<Box<WrittenBounds>>,
     /// The dimensions that a section or a vector subscript spans, with bit 0 for the first. A whole array spans all.
     pub spanned_dimensions: u16,
     /// The text of the use, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
@@ -207,6 +214,8 @@ pub enum UseKind {
     Inquiry(Arc<str>, u32),
     /// The array is an item of an I/O statement.
     InputOutput,
+    /// The array is in a namelist group, whose input may give subscripts.
+    Namelist,
     Data,
     Equivalence,
     /// The array is assigned the result of RESHAPE. The subscripts of the use are the requested shape.
@@ -221,6 +230,9 @@ pub struct IntegerDefinition {
     pub(crate) target: Target,
     /// The text that determines the value, without the subscripts of arrays.
     pub(crate) text: Arc<str>,
+    /// Whether the value can change although no integer in the text does: it is read from a file, is computed from a
+    /// real number, or counts how often the statement was executed.
+    pub(crate) is_opaque: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -257,6 +269,8 @@ pub(crate) enum MentionKind {
     CommonBlock,
     /// A derived type whose components are stored or transferred together.
     Structure,
+    /// A derived type in a namelist group.
+    Namelist,
     /// A derived type in a structure constructor.
     Constructor,
     /// A procedure that gets arguments which cannot be compared, for example through a generic name.

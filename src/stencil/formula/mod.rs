@@ -136,7 +136,7 @@ pub enum Operation {
 }
 
 /// The name of the opaque operation that takes the value of one of its operands.
-pub(crate) const CHOICE: &str = "a choice between several values";
+pub const CHOICE: &str = "a choice between several values";
 /// The name of the opaque operation whose operands are conditions, each with its value, and then a last value.
 pub(crate) const CONDITIONAL: &str = "a conditional expression";
 /// The name of the opaque operation that raises its first operand to the power of its second.

@@ -79,7 +79,7 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
         let is_opening = tree.unit_of[self.id].is_some_and(|unit| tree.units[unit].opening == Some(self.id));
         match (&tree.statements[self.id].kind, access) {
             // A namelist group stands for the I/O of its arrays.
-            (StatementKind::Namelist(_), Access::Listed) => self.record_whole_use(name, UseKind::InputOutput),
+            (StatementKind::Namelist(_), Access::Listed) => self.record_whole_use(name, UseKind::Namelist),
             (StatementKind::ModuleProcedure { .. } | StatementKind::Use { .. }, Access::Named)
             | (StatementKind::TypeBoundProcedure { .. }, _)
                 if !is_opening =>
@@ -249,10 +249,8 @@ impl<'r, 't> UseCollector<'r, 't> {
                     );
                     for Entity { name, .. } in &group.entities {
                         let symbol = self.recorder.resolved.symbol_at(self.id, name.name);
-                        self.mention_structure(
-                            symbol.and_then(|id| self.recorder.resolved.symbol(id).type_),
-                            name.span,
-                        );
+                        let type_ = symbol.and_then(|id| self.recorder.resolved.symbol(id).type_);
+                        self.mention_structure(MentionKind::Structure, type_, name.span);
                     }
                 }
             }
@@ -327,11 +325,16 @@ impl<'r, 't> UseCollector<'r, 't> {
     fn record_whole_use(&mut self, name: Identifier, role: UseKind) {
         let (recorder, text) = (self.recorder, self.recorder.text(name.name));
         let symbol = recorder.resolved.symbol_at(self.id, name.name);
+        let kind = if role == UseKind::Namelist { MentionKind::Namelist } else { MentionKind::Structure };
+        let variable =
+            symbol.filter(|_| recorder.defined_type(self.id).is_none()).map(|id| recorder.resolved.symbol(id));
+        if let Some(variable) = variable.filter(|variable| variable.shape.is_none() || role == UseKind::Namelist) {
+            self.mention_structure(kind, variable.type_, name.span);
+        }
         let array = match (recorder.defined_type(self.id), symbol) {
             (Some(type_name), _) => format!("{type_name}%{text}"),
             (None, Some(symbol)) if recorder.resolved.symbol(symbol).shape.is_some() => recorder.array_name(symbol),
-            (None, Some(symbol)) => return self.mention_structure(recorder.resolved.symbol(symbol).type_, name.span),
-            (None, None) => return,
+            (None, _) => return,
         };
         self.consume(role.clone(), |collector| collector.record_use(role, array, (text, name.span), None, u16::MAX));
     }
@@ -345,10 +348,10 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.mention(MentionKind::Reallocation, &name, array.span());
     }
 
-    fn mention_structure(&mut self, type_: Option<SymbolType>, span: Span) {
+    fn mention_structure(&mut self, kind: MentionKind, type_: Option<SymbolType>, span: Span) {
         let resolved = self.recorder.resolved;
         for id in type_.into_iter().flat_map(|type_| resolved.contained_types(type_)) {
-            resolved.ancestors(id).for_each(|table| self.mention(MentionKind::Structure, &table.name, span));
+            resolved.ancestors(id).for_each(|table| self.mention(kind, &table.name, span));
         }
     }
 
@@ -434,7 +437,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             if part.lists.is_empty() && access != Access::Called && symbol.is_some_and(is_procedure) {
                 self.mention(MentionKind::Procedure, name, span);
             } else if is_last && depends_on_storage(&role) {
-                self.mention_structure(type_, span);
+                self.mention_structure(MentionKind::Structure, type_, span);
             }
         }
     }
@@ -485,7 +488,9 @@ impl<'r, 't> UseCollector<'r, 't> {
         let arguments = list.map(|list| list.items.as_slice()).unwrap_or_default();
         let nested_text = (self.consumer.is_in_subscript && list.is_some()).then(|| self.text(span));
         self.masked_spans.extend(list.map(|list| list.span));
+        let bounds = list.zip(subscripts.as_ref()).filter(|_| role == UseKind::Allocate);
         self.uses.push(ArrayUse {
+            written_bounds: bounds.map(|(list, bounds)| Box::new(recorder.written_bounds(self.id, list.span, bounds))),
             role,
             array: recorder.texts.intern(array),
             name: recorder.texts.intern(path),

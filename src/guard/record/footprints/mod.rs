@@ -3,6 +3,8 @@
 //! Entry point: [`record_footprints`], for each version of a changed file. [`crate::footprint`] defines the terms. The
 //! reads and formulas come from [`camfort_stencil::computations`], as they do for `check`.
 
+mod allocating_calls;
+mod counter_terms;
 mod region;
 mod target;
 mod values;
@@ -22,12 +24,14 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Reference, StatementId, StatementKind, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::allocating_calls::allocating_calls;
+use self::counter_terms::counter_terms;
 use self::target::{Target, root_footprint};
 pub(super) use self::values::{UnitValues, comparison_context, comparison_flow};
-use super::branches::configuration_views;
+use super::branches::{configuration_views, extend_with_new};
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in};
-use crate::snapshot::footprints::{ElementRead, Footprint, FootprintKind, UnitFootprints};
+use crate::snapshot::footprints::{ElementRead, FootprintKind, UnitFootprints};
 use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
 
 /// An array of a file: the symbol of its first name, and all its names.
@@ -39,10 +43,9 @@ pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrar
     for view in configuration_views(view) {
         for (name, footprints) in configuration_footprints(&FileRecorder::new(view.tree(), view.names()), library) {
             let unit = by_name.entry(name).or_default();
-            let known_locations: FxHashSet<_> =
-                unit.footprints.iter().map(|footprint| footprint.location.location()).collect();
-            let is_new = |footprint: &Footprint| !known_locations.contains(&footprint.location.location());
-            unit.footprints.extend(footprints.footprints.into_iter().filter(is_new));
+            extend_with_new(&mut unit.footprints, footprints.footprints, |footprint| footprint.location.location());
+            extend_with_new(&mut unit.counter_terms, footprints.counter_terms, |term| term.location.location());
+            extend_with_new(&mut unit.allocating_calls, footprints.allocating_calls, |call| call.location.location());
             unit.text_hashes.extend(footprints.text_hashes);
             unit.temporaries.extend(footprints.temporaries);
             unit.constants = footprints.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
@@ -78,8 +81,11 @@ fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrar
         let flow = comparison_flow(file, unit, statements.clone());
         let context = UnitContext::new(comparison_context(file, &flow, &no_bounds), &summaries, false);
         let values = UnitValues::new(file, &context.values);
-        let footprints =
-            UnitFootprints { text_hashes: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
+        let footprints = UnitFootprints {
+            text_hashes: FxHashSet::from_iter([fnv1a(&text)]),
+            counter_terms: counter_terms(&values),
+            ..UnitFootprints::default()
+        };
         let mut recorder = UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), footprints };
         flow.statements.indices().for_each(|position| recorder.record_statement(position));
         recorder.record_roots(&context, &specifications);
@@ -109,6 +115,7 @@ impl UnitRecorder<'_, '_> {
     fn record_statement(&mut self, position: FlowPosition) {
         let (values, file) = (self.values, self.values.file);
         let kind = &values.statement(position).kind;
+        self.footprints.allocating_calls.extend(allocating_calls(values, position));
         for (entity, shape) in kind.shapes() {
             let name = file.text(entity.name.name).to_owned();
             // A component has no symbol, but a variable may have the same name.

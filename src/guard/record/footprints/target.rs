@@ -7,6 +7,7 @@ use camfort_source::limits;
 use camfort_stencil::computations::{
     ArrayReference, Contribution, Reason, Root, RootKind, SplicedFormula, Subscript, SubscriptKind,
 };
+use camfort_stencil::formula::{Formula, NodeId};
 use camfort_stencil::indices::Index;
 use camfort_syntax::{Reference, StatementKind};
 use rustc_hash::FxHashMap;
@@ -16,7 +17,7 @@ use super::values::{UnitValues, as_counter, counter_atom, counters_in};
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{
-    ElementRead, Footprint, FootprintFormula, FootprintKind, inquiry_atom, origin_atom, substituted_subscript,
+    ElementRead, Footprint, FootprintFormula, FootprintKind, choices, inquiry_atom, origin_atom, substituted_subscript,
     swept_range, triplet,
 };
 
@@ -74,9 +75,20 @@ pub(super) fn root_footprint(
     footprint.formula = formula.map(|SplicedFormula { formula, elements, .. }| FootprintFormula {
         elements: elements.iter().map(|site| target.read(site, written)).collect(),
         locations: Arc::new(formula.nodes.iter().map(|node| file.provenance(node.span)).collect()),
+        regions: choice_regions(values, position, &formula),
         formula: Arc::new(formula),
     });
     footprint
+}
+
+/// Returns the region in which each value of a choice is assigned, for a formula at a position.
+fn choice_regions(values: &UnitValues<'_>, position: FlowPosition, formula: &Formula) -> FxHashMap<NodeId, u64> {
+    let region = |value: NodeId| {
+        let is_source = |&source: &FlowPosition| values.statement(source).span.encloses(formula.nodes[value].span);
+        let source = (0..position.index()).rev().map(FlowPosition::new).find(is_source)?;
+        Some((value, GuardedRegion::new(values, source).residual_hash))
+    };
+    formula.nodes.iter().flat_map(|node| choices(&node.operation)).copied().filter_map(region).collect()
 }
 
 /// Returns whether a read is neither another name for a read, nor a guess about the reads of a callee.

@@ -1,0 +1,86 @@
+//! Compares an assignment with its copies, after a loop was copied into the branches of an IF or was merged from them.
+
+use std::sync::Arc;
+
+use camfort_stencil::formula::{CHOICE, NodeId, Operation};
+use rustc_hash::FxHashSet;
+
+use super::pairing::{TargetFootprints, similarity};
+use crate::snapshot::footprints::{ElementRead, Footprint, FootprintFormula, choices};
+
+/// The old and the new version of an assignment.
+type FootprintPair = (Footprint, Footprint);
+
+/// Adds a pair for each leftover that is a further copy of an assignment which moved to another region. The original in
+/// each such pair is reduced to the values that it has in the region of the copy.
+pub(super) fn pair_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut TargetFootprints) {
+    let swap = |pairs: &mut Vec<FootprintPair>| pairs.iter_mut().for_each(|(old, new)| std::mem::swap(old, new));
+    add_copies(pairs, &mut leftovers.new);
+    swap(pairs);
+    add_copies(pairs, &mut leftovers.old);
+    swap(pairs);
+}
+
+/// Does the work of [`pair_copies`] in one direction. The first footprint of a pair is the original.
+fn add_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Vec<Footprint>) {
+    let mut candidates = Vec::new();
+    for (pair, (original, _)) in
+        pairs.iter().enumerate().filter(|(_, (own, moved))| own.region_hash != moved.region_hash)
+    {
+        for (leftover, copy) in leftovers.iter().enumerate() {
+            let has_same_reads = !original.reads.is_empty() && copy.reads == original.reads;
+            let score = similarity(original, copy).filter(|_| has_same_reads || copy.range == original.range);
+            let [own, other] = [original, copy].map(|own| own.formula.as_ref().map(FootprintFormula::fingerprint));
+            candidates.extend(score.map(|score| (own == other, score, pair, leftover)));
+        }
+    }
+    candidates.sort_by_key(|&(has_same_formula, score, ..)| std::cmp::Reverse((has_same_formula, score)));
+    let mut unpaired = Vec::from_iter(leftovers.drain(..).map(Some));
+    let mut groups = Vec::from_iter(pairs.drain(..).map(|(original, copy)| (original, vec![copy])));
+    for (_, _, pair, leftover) in candidates {
+        let (original, copies) = &mut groups[pair];
+        let is_elsewhere =
+            |copy: &mut Footprint| copies.iter().chain([&*original]).all(|other| other.region_hash != copy.region_hash);
+        let copy = unpaired[leftover].take_if(is_elsewhere);
+        copies.extend(copy);
+    }
+    leftovers.extend(unpaired.into_iter().flatten());
+    for (original, copies) in groups {
+        let regions = Vec::from_iter(copies.iter().map(|copy| copy.region_hash));
+        let reduce = |copy: Footprint| match regions.len() {
+            1 => (original.clone(), copy),
+            _ => (in_region(&original, copy.region_hash, &regions), copy),
+        };
+        pairs.extend(copies.into_iter().map(reduce));
+    }
+}
+
+/// Returns an assignment as it is executed in one of several regions that exclude each other.
+fn in_region(original: &Footprint, region: u64, regions: &[u64]) -> Footprint {
+    let is_excluded = |other: u64| other != region && regions.contains(&other);
+    let mut footprint = original.clone();
+    footprint.reads.retain(|read, _| !is_excluded(read.region_hash));
+    let Some(formula) = &mut footprint.formula else { return footprint };
+    let previous_elements = used_elements(formula);
+    for node in Arc::make_mut(&mut formula.formula).nodes.iter_mut() {
+        let values = choices(&node.operation).iter().copied();
+        let is_own = |value: &NodeId| formula.regions.get(value) == Some(&region);
+        let is_possible = |value: &NodeId| !formula.regions.get(value).copied().is_some_and(is_excluded);
+        let remaining: Vec<NodeId> = match values.clone().find(is_own) {
+            Some(value) => vec![value],
+            None => values.filter(is_possible).collect(),
+        };
+        match remaining[..] {
+            [] => {}
+            [value] => node.operation = Operation::Sum([value].into_iter().collect()),
+            _ => node.operation = Operation::Opaque(CHOICE.into(), remaining),
+        }
+    }
+    let lost_elements = &previous_elements - &used_elements(formula);
+    footprint.reads.retain(|read, _| !lost_elements.contains(&ElementRead { region_hash: 0, ..read.clone() }));
+    footprint
+}
+
+fn used_elements(formula: &FootprintFormula) -> FxHashSet<ElementRead> {
+    formula.used_elements().cloned().collect()
+}

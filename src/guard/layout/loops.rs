@@ -1,0 +1,178 @@
+//! The loops of a unit in both versions, and the values that must follow a loop which was shifted with an array.
+
+use std::collections::BTreeMap;
+
+use rustc_hash::FxHashMap;
+
+use super::ChangedArrays;
+use super::array_report::{ArrayReport, ComparedUse, UseClass};
+use super::edited_values::EditedValues;
+use super::subscripts::LoopChange;
+use crate::align::StatementPairs;
+use crate::snapshot::affine::{SumText, TextualSum, names_in};
+use crate::snapshot::footprints::CounterTerm;
+use crate::snapshot::{LoopBounds, UnitSnapshot, subscripts_text, unqualified_name};
+
+/// The nesting of the loops in one version of a unit.
+struct LoopNest<'s> {
+    unit: &'s UnitSnapshot,
+    /// For each statement, the index of the statement that opens its innermost enclosing loop.
+    innermost_loops: Vec<Option<usize>>,
+}
+
+impl<'s> LoopNest<'s> {
+    fn new(unit: &'s UnitSnapshot) -> Self {
+        let mut open_loops: Vec<usize> = Vec::new();
+        let enclosing_loops = unit.statements.iter().enumerate().map(|(position, statement)| {
+            while open_loops.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
+            let enclosing_loop = open_loops.last().copied();
+            if !statement.loops.is_empty() {
+                open_loops.push(position);
+            }
+            enclosing_loop
+        });
+        LoopNest { unit, innermost_loops: enclosing_loops.collect() }
+    }
+
+    /// Returns a statement and the headers of the loops around it, innermost first.
+    fn headers(&self, index: usize) -> impl Iterator<Item = usize> {
+        std::iter::successors(Some(index), |&index| self.innermost_loops[index])
+    }
+
+    /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
+    fn enclosing_loops(&self, index: usize) -> Vec<&'s LoopBounds> {
+        let headers = Vec::from_iter(self.headers(index));
+        headers.into_iter().rev().flat_map(|header| &self.unit.statements[header].loops).collect()
+    }
+}
+
+/// A loop whose variable is an index of a shifted array, and whose range moved.
+struct ShiftedLoop<'s> {
+    array: &'s str,
+    /// The change of this loop alone.
+    change: LoopChange,
+}
+
+/// The loops of both versions of a unit.
+pub(crate) struct UnitLoops<'a, 's> {
+    new: LoopNest<'s>,
+    /// The old version, unless the unit is new.
+    old: Option<(LoopNest<'s>, &'a StatementPairs)>,
+    /// The shifted loops, by the index of their header and their variable.
+    shifted_loops: BTreeMap<(usize, &'s str), ShiftedLoop<'s>>,
+}
+
+impl<'a, 's> UnitLoops<'a, 's> {
+    pub(crate) fn new(
+        unit: &'s UnitSnapshot,
+        old: Option<&'a (&'s UnitSnapshot, StatementPairs)>,
+        changes: &ChangedArrays<'_>,
+    ) -> Self {
+        let old = old.map(|(old_unit, pairs)| (LoopNest::new(old_unit), pairs));
+        let mut loops = UnitLoops { new: LoopNest::new(unit), old, shifted_loops: BTreeMap::new() };
+        for (index, statement) in unit.statements.iter().enumerate() {
+            for array_use in statement.uses.iter().filter(|array_use| changes.shifts_indices(&array_use.array)) {
+                let Some(change) = loops.change(index) else { continue };
+                let subscripts = subscripts_text(array_use.values.as_deref());
+                for header in loops.new.headers(index) {
+                    for variable in unit.statements[header].loops.iter().map(|own| &*own.variable) {
+                        if change.shift.contains_key(variable) && names_in(&subscripts).any(|name| name == variable) {
+                            let shifted_loop =
+                                ShiftedLoop { array: &array_use.array, change: change.of_loop(variable) };
+                            loops.shifted_loops.entry((header, variable)).or_insert(shifted_loop);
+                        }
+                    }
+                }
+            }
+        }
+        loops
+    }
+
+    pub(super) fn unit(&self) -> &'s UnitSnapshot {
+        self.new.unit
+    }
+
+    /// Returns the old version of the unit, and the index there of a statement that is not new.
+    pub(super) fn old_version(&self, index: usize) -> Option<(&'s UnitSnapshot, usize)> {
+        let (old, pairs) = self.old.as_ref()?;
+        Some((old.unit, pairs.old_index(index)?))
+    }
+
+    /// Returns the loops around a statement, outermost first.
+    pub(super) fn around(&self, index: usize) -> Vec<&'s LoopBounds> {
+        self.new.enclosing_loops(index)
+    }
+
+    /// Returns the loops around the old version of a statement.
+    pub(super) fn around_old(&self, index: usize) -> Option<Vec<&'s LoopBounds>> {
+        let (old, pairs) = self.old.as_ref()?;
+        Some(old.enclosing_loops(pairs.old_index(index)?))
+    }
+
+    /// Returns the change of the loops around a statement that is not new.
+    pub(super) fn change(&self, index: usize) -> Option<LoopChange> {
+        Some(LoopChange::between(&self.around_old(index)?, &self.around(index)))
+    }
+
+    fn shifted_around(&self, index: usize) -> impl Iterator<Item = &ShiftedLoop<'s>> {
+        let loops_of = |header: usize| self.shifted_loops.range((header, "")..(header + 1, ""));
+        self.new.headers(index).flat_map(loops_of).map(|(_, shifted_loop)| shifted_loop)
+    }
+
+    /// Returns whether a statement is in a loop that was shifted with an array.
+    pub(crate) fn is_in_shifted_loop(&self, index: usize) -> bool {
+        self.shifted_around(index).next().is_some()
+    }
+
+    /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
+    pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
+        let Some((old, _)) = self.old.as_ref().filter(|_| !self.shifted_loops.is_empty()) else { return };
+        let terms = |unit: &'s UnitSnapshot| unit.footprints.iter().flat_map(|footprints| &footprints.counter_terms);
+        let unit = self.unit();
+        let headers: FxHashMap<_, usize> =
+            unit.statements.iter().map(|own| own.provenance.location()).zip(0..).collect();
+        let mut new_terms = Vec::new();
+        for term in terms(unit) {
+            let Some(&header) = headers.get(&term.header.location()) else { continue };
+            let has_variable = |shifted_loop: &&ShiftedLoop<'_>| {
+                term.sum.atoms().any(|atom| shifted_loop.change.shift.contains_key(atom))
+            };
+            new_terms.push((term, header, Vec::from_iter(self.shifted_around(header).filter(has_variable))));
+        }
+        // Each old term explains one new term. The terms in other loops come first, because they are surely unchanged.
+        new_terms.sort_by_key(|(.., shifted_loops)| !shifted_loops.is_empty());
+        let mut old_terms = Vec::from_iter(terms(old.unit));
+        for (term, header, shifted_loops) in new_terms {
+            let change = LoopChange::merged(shifted_loops.iter().map(|shifted_loop| &shifted_loop.change));
+            if let Some(position) = old_terms.iter().position(|old| follows(old, term, &change)) {
+                old_terms.swap_remove(position);
+            } else if let Some(ShiftedLoop { array, change: own_change }) = shifted_loops.first() {
+                let is_unchanged = terms(old.unit).any(|old| follows(old, term, &LoopChange::default()));
+                let text = SumText(&term.sum).to_string();
+                let is_stale = is_unchanged
+                    && term.comparison.is_some()
+                    && edits.changed_value(unit, &text, &self.around(header), &change).is_none()
+                    && edits.opaque_value(unit, &text, &self.around(header)).is_none();
+                let variable = own_change.shift.keys().next().map_or("", String::as_str);
+                let cause = format!("the loop over '{variable}' was shifted with '{}'", unqualified_name(array));
+                let (class, message) = match is_stale {
+                    true => (UseClass::Stale, format!("This comparison was not updated, although {cause}")),
+                    false => (UseClass::NotCompared, format!("This may have another value now, because {cause}")),
+                };
+                ArrayReport::entry(arrays, array).uses.push(ComparedUse::new(
+                    class,
+                    &term.location,
+                    &unit.name,
+                    message,
+                ));
+            }
+        }
+    }
+}
+
+/// Returns whether a new term has the value of an old one after a change of the loops.
+fn follows(old: &CounterTerm, new: &CounterTerm, change: &LoopChange) -> bool {
+    let distance = || change.expected_index(&old.sum, &TextualSum::default()).distance_from(&new.sum);
+    (&old.head, old.comparison) == (&new.head, new.comparison)
+        && distance().is_some_and(|distance| (distance as f64 + old.offset - new.offset).abs() < 1e-9)
+}

@@ -1,0 +1,137 @@
+//! Checks the subscripts in a new dimension. They have no old version, so they are compared with each other.
+
+use std::sync::Arc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::ChangedArrays;
+use super::array_report::UseClass;
+use super::loops::UnitLoops;
+use super::subscripts::UseVerdict;
+use crate::align::dimensions::has_same_extent;
+use crate::snapshot::affine::{SymbolicSubscript, is_offset_from, names_in};
+use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
+
+/// The loops by which the old statements of a unit now index each new dimension, keyed by array and dimension.
+pub(crate) struct NewDimensions<'s>(FxHashMap<(&'s str, usize), Vec<&'s LoopBounds>>);
+
+impl<'s> NewDimensions<'s> {
+    pub(crate) fn new(loops: &UnitLoops<'_, 's>, changes: &ChangedArrays<'_>) -> Self {
+        let mut dimensions: FxHashMap<_, Vec<&LoopBounds>> = FxHashMap::default();
+        let statements = loops.unit().statements.iter().enumerate();
+        for (index, statement) in statements.filter(|&(index, _)| loops.old_version(index).is_some()) {
+            for array_use in statement.uses.iter().filter(|array_use| changes.moves_indices(&array_use.array)) {
+                for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
+                    let own_loops =
+                        loops.around(index).into_iter().filter(|around| indexed_by(array_use, around) == [dimension]);
+                    dimensions.entry((&*array_use.array, dimension)).or_default().extend(own_loops);
+                }
+            }
+        }
+        // If the uses disagree, the declaration shows which of them are right.
+        for ((array, dimension), own_loops) in &mut dimensions {
+            let bounds = changes.bounds(array).and_then(|[_, bounds]| bounds.get(*dimension));
+            let spans_dimension = |own: &&LoopBounds| bounds.is_some_and(|bounds| has_same_extent(bounds, &own.bounds));
+            if own_loops.iter().any(spans_dimension) {
+                own_loops.retain(spans_dimension);
+            }
+            own_loops.dedup();
+        }
+        NewDimensions(dimensions)
+    }
+
+    /// Reports the uses of a statement whose index in a new dimension disagrees with the other uses.
+    pub(super) fn check(
+        &self,
+        uses: &[ArrayUse],
+        loops: &[&LoopBounds],
+        changes: &ChangedArrays<'_>,
+        verdicts: &mut [UseVerdict],
+    ) {
+        let offsets = StatementOffsets::new(uses, loops);
+        for (array_use, verdict) in uses.iter().zip(verdicts).filter(|(_, verdict)| verdict.class == UseClass::UpToDate)
+        {
+            for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
+                let (text, number) = (array_use.text(), dimension + 1);
+                let message = if offsets.is_neighbour(array_use, dimension) {
+                    format!("'{text}' differs from the rest of the statement in the new dimension {number}")
+                } else if let Some(LoopBounds { variable, .. }) = self.ignored_loop(array_use, dimension, loops) {
+                    format!(
+                        "'{text}' does not follow the loop over '{variable}' in the new dimension {number}, as other uses do"
+                    )
+                } else {
+                    continue;
+                };
+                let wrong_subscripts = vec![(dimension, String::new())];
+                *verdict = UseVerdict { wrong_subscripts, ..UseVerdict::new(UseClass::UnexplainedChange, message) };
+            }
+        }
+    }
+
+    /// Returns an enclosing loop over a new dimension, if the index of a use in that dimension follows no such loop.
+    fn ignored_loop<'l>(
+        &self,
+        array_use: &ArrayUse,
+        dimension: usize,
+        loops: &[&'l LoopBounds],
+    ) -> Option<&'l LoopBounds> {
+        let is_element = array_use.role != UseKind::Allocate && !array_use.spans(dimension);
+        let own_loops = self.0.get(&(&*array_use.array, dimension)).filter(|_| is_element)?;
+        let is_over_dimension = |around: &&LoopBounds| {
+            own_loops.iter().any(|own| own.variable == around.variable || own.bounds == around.bounds)
+        };
+        let mut candidates = loops.iter().copied().filter(is_over_dimension);
+        if candidates.clone().any(|around| indexed_by(array_use, around) == [dimension]) {
+            return None;
+        }
+        candidates.find(|around| indexed_by(array_use, around).is_empty())
+    }
+}
+
+/// Returns the dimensions of a use whose subscripts depend on the variable of a loop.
+fn indexed_by(array_use: &ArrayUse, around: &LoopBounds) -> Vec<usize> {
+    let subscripts = array_use.values.iter().flat_map(|values| values.iter()).enumerate();
+    let has_variable =
+        |subscript: &SymbolicSubscript| names_in(&subscript.to_string()).any(|name| *name == *around.variable);
+    subscripts.filter(|(_, subscript)| has_variable(subscript)).map(|(dimension, _)| dimension).collect()
+}
+
+/// A loop variable, and the number that a subscript adds to it.
+type Offset<'l> = (&'l Arc<str>, i64);
+
+/// The offsets from the loop variables in the subscripts of one statement.
+struct StatementOffsets<'a> {
+    loops: &'a [&'a LoopBounds],
+    target: Option<&'a ArrayUse>,
+    all: FxHashSet<Offset<'a>>,
+}
+
+impl<'a> StatementOffsets<'a> {
+    fn new(uses: &'a [ArrayUse], loops: &'a [&'a LoopBounds]) -> Self {
+        let target = uses.iter().find(|array_use| array_use.role == UseKind::Write);
+        let offsets = StatementOffsets { loops, target, all: FxHashSet::default() };
+        let all = uses.iter().flat_map(|array_use| offsets.offsets(array_use)).flatten().collect();
+        StatementOffsets { all, ..offsets }
+    }
+
+    /// Returns the offset in each dimension of a use.
+    fn offsets(&self, array_use: &ArrayUse) -> Vec<Option<Offset<'a>>> {
+        let offset = |subscript: &SymbolicSubscript| {
+            let SymbolicSubscript::Index(index) = subscript else { return None };
+            let counter = self.loops.iter().find(|around| is_offset_from(index, &around.variable))?;
+            Some((&counter.variable, index.constant_term()))
+        };
+        array_use.values.iter().flat_map(|values| values.iter()).map(offset).collect()
+    }
+
+    /// Returns whether an index is a neighbour of the statement's own, such as `k+1` beside `k`. The statement's own
+    /// indices are those of its left side, and those with the smallest offset.
+    fn is_neighbour(&self, array_use: &ArrayUse, dimension: usize) -> bool {
+        let Some(own @ (counter, offset)) = self.offsets(array_use).get(dimension).copied().flatten() else {
+            return false;
+        };
+        let target = self.target.filter(|&target| !std::ptr::eq(target, array_use));
+        self.all.iter().any(|other| other.0 == counter && other.1.unsigned_abs() < offset.unsigned_abs())
+            && !target.is_some_and(|target| self.offsets(target).contains(&Some(own)))
+    }
+}

@@ -1,0 +1,203 @@
+//! Compares a section with the loop that replaces it, and a loop with the section that replaces it.
+//!
+//! The old use is first rewritten in the form of the new one, so that the usual comparison of subscripts applies. All
+//! operands of one array expression must be rewritten alike. The first of them that has the new form is their *guide*.
+
+use std::sync::Arc;
+
+use super::array_report::UseClass;
+use super::subscripts::{UsePair, UseVerdict};
+use crate::snapshot::ArrayUse;
+use crate::snapshot::LoopBounds;
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
+use crate::snapshot::footprints::{inquiry_atom, swept_range};
+
+/// An old use in the form of its new version.
+pub(super) struct ConvertedUse {
+    pub old: ArrayUse,
+    /// Whether the conversion depends on unknown bounds, so that a difference from the new use is not surely a fault.
+    is_uncertain: bool,
+    /// The verdict on the range of a new loop, unless it is that of the section. Only the guide has one.
+    range_verdict: Option<UseVerdict>,
+}
+
+impl ConvertedUse {
+    /// Converts the old version of a use. `statement` has all pairs of the statement. Returns `None` if no dimension
+    /// changed between a section and a loop.
+    pub(super) fn new(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<Self> {
+        as_loop(pair, statement).or_else(|| as_section(pair, statement))
+    }
+
+    /// Returns the final verdict, given the result of comparing the converted use with the new one.
+    pub(super) fn verdict(self, original: UsePair<'_>, verdict: UseVerdict) -> UseVerdict {
+        match verdict.class {
+            UseClass::UpToDate => self.range_verdict.unwrap_or(verdict),
+            UseClass::NotCompared => verdict,
+            _ if self.is_uncertain => UseVerdict::not_compared(format!(
+                "'{}' may select other elements than '{}' did",
+                original.new.text(),
+                original.old.text()
+            )),
+            _ => {
+                let message = verdict
+                    .message
+                    .replace(&format!("was '{}'", self.old.text()), &format!("was '{}'", original.old.text()));
+                UseVerdict { message, repair: None, ..verdict }
+            }
+        }
+    }
+}
+
+/// A dimension that an old section spans.
+struct SectionAxis {
+    old_dimension: usize,
+    new_dimension: usize,
+    /// The first index, which is assumed to be 1 if `has_known_start` is false.
+    first: TextualSum,
+    has_known_start: bool,
+    /// The last index minus the first.
+    length: TextualSum,
+    stride: Option<TextualSum>,
+}
+
+/// Returns the axes of an old use, unless one of them is a vector subscript or was removed.
+fn section_axes(pair: UsePair<'_>) -> Option<Vec<SectionAxis>> {
+    let axis = |old_dimension: usize| {
+        let subscript =
+            pair.old.values.as_deref().map_or(Some(&SymbolicSubscript::WHOLE), |values| values.get(old_dimension));
+        let SymbolicSubscript::Section(first, last, stride) = subscript? else { return None };
+        let new_dimension = pair.layout.new_dimension(old_dimension)?;
+        let bounds = pair.bounds.and_then(|[bounds, _]| bounds.get(old_dimension));
+        let lower = bounds.map_or(TextualSum::constant(1), SymbolicSubscript::lower);
+        let size = TextualSum::atom(inquiry_atom("size", &pair.new.name, new_dimension));
+        let upper = bounds.and_then(SymbolicSubscript::upper).cloned();
+        let has_known_start = first.is_some() || upper.is_some();
+        let last = last.clone().or(upper).unwrap_or_else(|| plus_scaled(&shifted(&lower, -1), 1, &size));
+        let first = first.clone().unwrap_or(lower);
+        let length = minus(&last, &first);
+        Some(SectionAxis { old_dimension, new_dimension, first, has_known_start, length, stride: stride.clone() })
+    };
+    (0..pair.layout.old_rank).filter(|&dimension| pair.old.spans(dimension)).map(axis).collect()
+}
+
+/// Returns an index of a use, and the one among some loops that it depends on.
+fn loop_index<'u>(
+    array_use: &'u ArrayUse,
+    dimension: usize,
+    loops: &'u [LoopBounds],
+) -> Option<(&'u TextualSum, &'u LoopBounds)> {
+    let SymbolicSubscript::Index(index) = array_use.values.as_deref()?.get(dimension)? else { return None };
+    Some((index, loops.iter().find(|own| index.atoms().any(|atom| **atom == *own.variable))?))
+}
+
+/// Rewrites the sections of an old use as the indices that the guide's new loops give them.
+fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
+    let (axes, loops) = (section_axes(pair).filter(|_| !pair.is_bounds())?, &pair.loop_change.added_loops);
+    let operands = statement.iter().filter(|operand| operand.old.operands.number == pair.old.operands.number);
+    let operands = operands.filter_map(|&operand| Some((operand, section_axes(operand)?)));
+    let operands = Vec::from_iter(operands.filter(|(_, own_axes)| own_axes.len() == axes.len()));
+    let mut converted = ConvertedUse { old: with_subscripts(pair), is_uncertain: false, range_verdict: None };
+    for (position, axis) in axes.iter().enumerate() {
+        let guide = operands.iter().find_map(|(operand, own_axes)| {
+            Some((operand, &own_axes[position], loop_index(operand.new, own_axes[position].new_dimension, loops)?))
+        });
+        let Some((guide, guide_axis, (index, own_loop))) = guide else { continue };
+        let old_index = minus(index, &guide.layout.bounds[guide_axis.new_dimension].shift);
+        let offset = minus(&axis.first, &guide_axis.first);
+        let has_known_offset = pair.old.name == guide.old.name || axis.has_known_start && guide_axis.has_known_start;
+        converted.is_uncertain |=
+            !has_known_offset || offset.as_constant().is_none() || axis.stride != guide_axis.stride;
+        replace_subscript(
+            &mut converted.old,
+            axis.old_dimension,
+            SymbolicSubscript::Index(plus_scaled(&old_index, 1, &offset)),
+        );
+        if std::ptr::eq(guide.new, pair.new) {
+            let lengths = operands.iter().map(|(_, own_axes)| &own_axes[position].length);
+            let range = swept_range(&SymbolicSubscript::Index(old_index), &own_loop.variable, &own_loop.bounds);
+            let verdict = || range_verdict(pair, axis, &range, lengths.collect());
+            converted.range_verdict = converted.range_verdict.or_else(verdict);
+        } else if axis.stride != guide_axis.stride {
+            let message = format!("'{}' replaces a section with another stride", pair.new.text());
+            replace_subscript(
+                &mut converted.old,
+                axis.old_dimension,
+                pair.new.values.as_deref()?.get(axis.new_dimension)?.clone(),
+            );
+            converted.range_verdict = Some(UseVerdict::not_compared(message));
+        }
+    }
+    (converted.old.spanned_dimensions != pair.old.spanned_dimensions).then_some(converted)
+}
+
+/// Compares the old indices that a new loop runs through with the section. `lengths` are those of all operands.
+fn range_verdict(
+    pair: UsePair<'_>,
+    axis: &SectionAxis,
+    range: &SymbolicSubscript,
+    lengths: Vec<&TextualSum>,
+) -> Option<UseVerdict> {
+    let SymbolicSubscript::Section(Some(first), Some(last), stride) = range else { return None };
+    let start = first.distance_from(&axis.first);
+    let end = lengths
+        .iter()
+        .filter_map(|length| minus(last, first).distance_from(length))
+        .min_by_key(|gap| gap.unsigned_abs());
+    let (new, old) = (pair.new.text(), pair.old.text());
+    let verdict = match (start, end) {
+        (Some(0), Some(0)) if *stride == axis.stride => return None,
+        (Some(_), Some(_)) if axis.has_known_start && stride.is_none() && axis.stride.is_none() => UseVerdict::new(
+            UseClass::UnexplainedChange,
+            format!("The loop around '{new}' covers other elements than '{old}' did"),
+        ),
+        _ => UseVerdict::not_compared(format!("The loop around '{new}' may cover other elements than '{old}' did")),
+    };
+    // The footprints compare the range of any other array.
+    pair.layout
+        .moves_indices()
+        .then(|| UseVerdict { wrong_subscripts: vec![(axis.new_dimension, String::new())], ..verdict })
+}
+
+/// Rewrites the indices of an old use as the sections that they swept in the loops which were removed.
+fn as_section(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
+    let loops = &pair.loop_change.removed_loops;
+    let swept_dimensions = |operand: &UsePair<'_>| {
+        let dimensions = operand.layout.common_dimensions().into_iter().filter(|&(_, new)| operand.new.spans(new));
+        let sweep = |(old, new)| {
+            let (index, own_loop) = loop_index(operand.old, old, loops)?;
+            let range = swept_range(&SymbolicSubscript::Index(index.clone()), &own_loop.variable, &own_loop.bounds);
+            Some((old, new, Arc::clone(&own_loop.variable), range))
+        };
+        Vec::from_iter(dimensions.filter_map(sweep))
+    };
+    let dimensions = swept_dimensions(&pair);
+    let operands = statement.iter().filter(|operand| operand.new.operands.number == pair.new.operands.number);
+    let guide = operands.map(swept_dimensions).find(|guide| !guide.is_empty())?;
+    if !dimensions.iter().map(|own| &own.2).eq(guide.iter().map(|own| &own.2)) {
+        return None;
+    }
+    let mut old = with_subscripts(pair);
+    dimensions.iter().for_each(|(dimension, _, _, range)| replace_subscript(&mut old, *dimension, range.clone()));
+    let is_known = |dimension: usize| {
+        let growth = UsePair { old: &old, ..pair }.growth(dimension);
+        growth.is_some_and(|growth| growth.iter().all(|gain| gain.as_constant().is_some()))
+    };
+    let is_uncertain = !dimensions.iter().all(|&(_, dimension, ..)| is_known(dimension));
+    Some(ConvertedUse { old, is_uncertain, range_verdict: None })
+}
+
+/// Returns the old use, with `:` in each dimension if it is a whole array.
+fn with_subscripts(pair: UsePair<'_>) -> ArrayUse {
+    let whole = || Some(vec![SymbolicSubscript::WHOLE; pair.layout.old_rank].into());
+    let ArrayUse { subscripts, values, .. } = pair.old.clone();
+    ArrayUse { subscripts: subscripts.or_else(whole), values: values.or_else(whole), ..pair.old.clone() }
+}
+
+fn replace_subscript(array_use: &mut ArrayUse, dimension: usize, subscript: SymbolicSubscript) {
+    let is_section = matches!(subscript, SymbolicSubscript::Section(..));
+    array_use.spanned_dimensions =
+        array_use.spanned_dimensions & !(1 << dimension) | u16::from(is_section) << dimension;
+    for subscripts in [&mut array_use.subscripts, &mut array_use.values].into_iter().flatten() {
+        Arc::make_mut(subscripts)[dimension] = subscript.clone();
+    }
+}

@@ -1,0 +1,138 @@
+//! Records the values that depend on a loop variable outside subscripts. They must follow a shift of the loop.
+
+use std::cell::RefCell;
+
+use camfort_semantics::flow::{FlowPosition, assignment_of};
+use camfort_semantics::names::PartClass;
+use camfort_source::Span;
+use camfort_syntax::forms::{as_name, as_reference};
+use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Name};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::values::UnitValues;
+use crate::record::units::statement_head;
+use crate::snapshot::affine::{TextualSum, minus, plus_scaled, sum_with, text_of};
+use crate::snapshot::footprints::CounterTerm;
+
+/// Returns the terms of a unit. A scalar such as `kp = k + 1` is replaced by its value where it is used.
+pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
+    let positions = || values.flow.statements.indices();
+    let assigned_name = |position| Some(assignment_of(&values.statement(position).kind)?.0.as_name()?.name);
+    let mut assignment_counts: FxHashMap<Name, usize> = FxHashMap::default();
+    positions().filter_map(assigned_name).for_each(|name| *assignment_counts.entry(name).or_default() += 1);
+    let is_abbreviation = |position, name: Name| {
+        let is_integer = |symbol| values.file.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer());
+        assignment_counts[&name] == 1
+            && values.symbol(position, name).is_some_and(|symbol| values.is_local(symbol) && is_integer(symbol))
+    };
+    let mut terms = Vec::new();
+    for position in positions() {
+        let counters = Vec::from_iter(values.active_counters(position).map(|counter| &values.counters[counter]));
+        let Some(innermost) = counters.first() else { continue };
+        let mut finder = TermFinder {
+            values,
+            position,
+            header: values.statement(innermost.header).span,
+            counters: counters.iter().map(|counter| values.file.text(counter.name)).collect(),
+            seen_names: RefCell::default(),
+            terms: &mut terms,
+        };
+        let assignment = assignment_of(&values.statement(position).kind);
+        let is_linear = |value| !finder.sum(value).atoms().any(|atom| atom.contains(['(', '*', '/']));
+        let abbreviation = assignment.map(|(_, value, _)| value).filter(|value| {
+            assigned_name(position).is_some_and(|name| is_abbreviation(position, name)) && is_linear(value)
+        });
+        finder.seen_names.take();
+        finder.add_statement(abbreviation.map(|value| value.span));
+    }
+    terms
+}
+
+struct TermFinder<'v, 't> {
+    values: &'v UnitValues<'t>,
+    position: FlowPosition,
+    /// The header of the innermost loop.
+    header: Span,
+    /// The variables of the enclosing loops.
+    counters: Vec<&'t str>,
+    /// The offsets of the names that depend on these variables, and that are part of a sum that was evaluated.
+    seen_names: RefCell<FxHashSet<u32>>,
+    terms: &'v mut Vec<CounterTerm>,
+}
+
+impl TermFinder<'_, '_> {
+    /// Adds the outermost sums and comparisons of the statement, except those in subscripts or in `skipped_span`.
+    fn add_statement(&mut self, skipped_span: Option<Span>) {
+        let (values, file) = (self.values, self.values.file);
+        let (id, kind) = (values.flow.statements[self.position], &values.statement(self.position).kind);
+        let mut skipped_spans = Vec::from_iter(skipped_span);
+        walk_references(&file.tree.names, kind, &mut |reference, _| {
+            let parts = reference.parts.iter().zip(file.resolved.classify(file.tree, id, reference));
+            let arrays = parts.filter(|(_, class)| matches!(class, PartClass::Array { .. }));
+            skipped_spans.extend(arrays.filter_map(|(part, _)| Some(part.lists.first()?.span)));
+        });
+        // An inner loop may be shifted itself, but it must keep its length.
+        for (_, first, last, _) in kind.loop_controls() {
+            self.add(Span::new(first.span.start, last.span.end), None, last, Some(first));
+        }
+        walk_expressions(&file.tree.names, kind, &mut |expression| match &expression.kind {
+            _ if skipped_spans.iter().any(|span| span.encloses(expression.span)) => {}
+            ExpressionKind::Binary(chain) if chain.rest[0].0.is_relational() => {
+                self.add(expression.span, Some(chain.rest[0].0), &chain.first, Some(&chain.rest[0].1));
+            }
+            _ => self.add(expression.span, None, expression, None),
+        });
+    }
+
+    /// Adds the term `left - right`, if it has a loop variable that is in no earlier term.
+    fn add(&mut self, span: Span, comparison: Option<BinaryOperator>, left: &Expression, right: Option<&Expression>) {
+        let seen_count = self.seen_names.borrow().len();
+        let value = minus(&self.sum(left), &right.map(|right| self.sum(right)).unwrap_or_default());
+        if self.seen_names.borrow().len() == seen_count {
+            return;
+        }
+        let (mut sum, mut offset) = (TextualSum::default(), value.constant_term() as f64);
+        for (atom, coefficient) in value.terms() {
+            match real_literal(atom) {
+                Some(number) => offset += coefficient as f64 * number,
+                None => sum = plus_scaled(&sum, coefficient, &TextualSum::atom(atom.clone())),
+            }
+        }
+        let file = self.values.file;
+        let head = statement_head(&self.values.statement(self.position).kind, &file.tree.names);
+        let (header, location) = (file.provenance(self.header), file.provenance(span));
+        self.terms.push(CounterTerm { head, comparison, sum, offset, header, location });
+    }
+
+    /// Evaluates an expression as a sum. A conversion to a real number does not change the value.
+    fn sum(&self, expression: &Expression) -> TextualSum {
+        let (file, id) = (self.values.file, self.values.flow.statements[self.position]);
+        sum_with(expression, &file.tree.names, &|operand| {
+            let conversion = as_reference(operand).filter(|call| {
+                matches!(file.text(call.parts[0].name.name), "real" | "dble" | "float")
+                    && file.resolved.classify(file.tree, id, call)[..] == [PartClass::Intrinsic]
+            });
+            if let Some(argument) = conversion.and_then(|call| call.arguments().next()?.expression()) {
+                return self.sum(argument);
+            }
+            let symbol = as_name(operand).and_then(|name| self.values.symbol(self.position, name));
+            let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
+            if !variable.is_some_and(|variable| variable.type_.is_some_and(|type_| type_.is_integer())) {
+                return TextualSum::atom(text_of(operand, &file.tree.names));
+            }
+            let value = self.values.evaluate_in_names(self.position, operand);
+            if value.atoms().any(|atom| self.counters.contains(&atom.as_str())) {
+                self.seen_names.borrow_mut().insert(operand.span.start);
+            }
+            value
+        })
+    }
+}
+
+/// Returns the value of an atom that is a real literal, such as `0.5d0` or `.5_wp`.
+fn real_literal(atom: &str) -> Option<f64> {
+    let (number, kind) = atom.split_once('_').unwrap_or((atom, ""));
+    let is_literal = atom.starts_with(|first: char| first.is_ascii_digit() || first == '.');
+    (is_literal && kind.bytes().all(camfort_source::is_name_byte)).then(|| number.replace('d', "e").parse().ok())?
+}

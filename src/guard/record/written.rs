@@ -1,0 +1,104 @@
+//! Records the source text of bounds and macros, without running the preprocessor.
+
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_project::workspace::FileView;
+use camfort_source::{LineRole, SourceText, Span, is_name_byte, line_role};
+use camfort_syntax::StatementId;
+
+use super::units::FileRecorder;
+use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::subscripts_text;
+use crate::snapshot::written::{MacroDefinition, UnexpandedSource, WrittenBounds};
+
+/// The preprocessor branches of one text.
+pub(super) struct Branches {
+    /// The first line of each run of lines, with a hash of the directives that select its innermost branch.
+    starts: Vec<(u32, u64)>,
+    macros: Vec<MacroDefinition>,
+}
+
+impl Branches {
+    pub(super) fn new(text: &SourceText) -> Self {
+        let (mut starts, mut macros, mut open_branches) = (Vec::new(), Vec::new(), Vec::<u64>::new());
+        let mut lines = (1..=text.line_count()).map(|number| (number, text.line(number).trim_ascii()));
+        while let Some((number, line)) = lines.next() {
+            let Some(mut directive) = line.strip_prefix(b"#").map(<[u8]>::to_vec) else { continue };
+            while directive.pop_if(|last| *last == b'\\').is_some() {
+                directive.extend(lines.next().into_iter().flat_map(|(_, line)| line));
+            }
+            let (keyword, rest) = split_name(&directive);
+            match keyword {
+                b"if" | b"ifdef" | b"ifndef" => open_branches.push(text_hash(&directive)),
+                b"elif" | b"else" => {
+                    let previous = open_branches.pop().unwrap_or(0);
+                    open_branches.push(previous.rotate_left(1) ^ text_hash(&directive));
+                }
+                b"endif" => drop(open_branches.pop()),
+                b"define" => macros.push(macro_definition(rest, open_branches.last().copied().unwrap_or(0))),
+                _ => {}
+            }
+            starts.push((number, open_branches.last().copied().unwrap_or(0)));
+        }
+        Branches { starts, macros }
+    }
+
+    fn branch_at(&self, line: u32) -> u64 {
+        self.starts[..self.starts.partition_point(|&(start, _)| start < line)].last().map_or(0, |&(_, hash)| hash)
+    }
+}
+
+fn split_name(text: &[u8]) -> (&[u8], &[u8]) {
+    let text = text.trim_ascii_start();
+    text.split_at(text.iter().take_while(|&&byte| is_name_byte(byte)).count())
+}
+
+fn macro_definition(text: &[u8], branch: u64) -> MacroDefinition {
+    let (name, rest) = split_name(text);
+    MacroDefinition { name: without_blanks(name), text: without_blanks(rest), branch }
+}
+
+fn without_blanks(text: &[u8]) -> String {
+    String::from_utf8_lossy(text).split_ascii_whitespace().collect()
+}
+
+fn text_hash(text: &[u8]) -> u64 {
+    fnv1a(without_blanks(text).as_bytes()) as u64
+}
+
+/// Returns the macros and the uncompiled lines of a file and of the files that it includes. `views` are its
+/// configurations, the primary one first.
+pub(super) fn unexpanded_source(views: &[FileView<'_>]) -> UnexpandedSource {
+    let (mut source, form) = (UnexpandedSource::default(), views[0].tree().source.form);
+    let defines = &views[0].project().options().defines;
+    source.macros.extend(defines.iter().map(|text| macro_definition(text.as_bytes(), 0)));
+    for text in views[0].all_texts().all() {
+        let Branches { starts, macros } = Branches::new(text);
+        source.macros.extend(macros.into_iter().filter(|definition| !definition.text.is_empty()));
+        let may_have_bounds = |line: &[u8]| line.contains(&b'(') && line_role(line, form) == LineRole::Code;
+        let lines = (1..=text.line_count()).filter(|&line| !starts.is_empty() && may_have_bounds(text.line(line)));
+        let uncompiled_lines = lines.filter(|&line| !views.iter().any(|view| view.is_active(&text.path, line)));
+        source.uncompiled_lines.extend(uncompiled_lines.map(|line| text_hash(text.line(line))));
+    }
+    source
+}
+
+impl FileRecorder<'_> {
+    /// Returns the source text of some bounds in a statement. `span` includes their parentheses.
+    pub(super) fn written_bounds(&self, id: StatementId, span: Span, bounds: &[SymbolicSubscript]) -> WrittenBounds {
+        let texts = &self.tree.source.texts;
+        let text = match texts.bytes(span) {
+            _ if !self.tree.is_from_macro(id) => subscripts_text(Some(bounds)),
+            list @ [b'(', .., b')'] => without_blanks(list),
+            _ => {
+                let statement = self.tree.statements[id].span;
+                let file = texts.text_at(statement.start);
+                let lines = file.line_at(statement.start)..=file.line_at(statement.end.saturating_sub(1));
+                lines.map(|line| without_blanks(file.line(line))).collect()
+            }
+        };
+        let file = texts.text_at(span.start);
+        let line = file.line_at(span.start);
+        let branch = self.branches[texts.index_at(span.start)].get_or_init(|| Branches::new(file)).branch_at(line);
+        WrittenBounds { text: self.texts.intern(text), line: text_hash(file.line(line)), branch }
+    }
+}

@@ -1,0 +1,80 @@
+//! Indices that are not sums, such as `min(i+1,n)`. A shift of the array or of a loop may be written inside them.
+
+use camfort_source::PrescanOptions;
+use camfort_source::prescan::prescan;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{StatementKind, nesting};
+
+use super::affine::{SumText, TextualSum, minus, names_in, plus_scaled, sum_of};
+use super::footprints::substituted;
+
+/// The intrinsic functions whose arguments are treated as indices.
+const FUNCTIONS: [&str; 8] = ["min", "max", "min0", "max0", "mod", "modulo", "merge", "abs"];
+
+/// Replaces variables in a sum, also inside products, quotients and the intrinsic functions of indices. The subscripts
+/// of an index array stay as they are, because they have their own verdict.
+pub(crate) fn with_values(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
+    map_atoms(sum, &|atom| match intrinsic_call(atom) {
+        Some((function, arguments)) => call(function, arguments.iter().map(|argument| with_values(argument, value))),
+        None if has_reference(atom) => TextualSum::atom(atom.to_owned()),
+        None => substituted(&TextualSum::atom(atom.to_owned()), value),
+    })
+}
+
+/// Returns a form in which `min(i+1,n)-1` equals `min(n-1,i)`, and `modulo(i+n,n)` equals `modulo(i,n)`.
+pub(crate) fn normal_form(sum: &TextualSum) -> TextualSum {
+    map_atoms(sum, &|atom| {
+        let Some((function, arguments)) = intrinsic_call(atom) else { return TextualSum::atom(atom.to_owned()) };
+        let arguments = Vec::from_iter(arguments.iter().map(normal_form));
+        match (function.trim_end_matches('0'), &arguments[..]) {
+            // The argument that is moved out is chosen by the differences, which no shift changes.
+            (function @ ("min" | "max"), _) => {
+                let differences = |base: &TextualSum| {
+                    let mut differences = Vec::from_iter(arguments.iter().map(|argument| minus(argument, base)));
+                    differences.sort_unstable();
+                    differences
+                };
+                let base = arguments.iter().min_by_key(|base| differences(base)).cloned().unwrap_or_default();
+                plus_scaled(&base, 1, &call(function, differences(&base)))
+            }
+            ("modulo", [index, period]) => {
+                let periods = period.terms().next().map_or(0, |(atom, factor)| index.coefficient(atom) / factor);
+                call(function, [plus_scaled(index, -periods, period), period.clone()])
+            }
+            _ => call(function, arguments),
+        }
+    })
+}
+
+/// Returns whether a difference of normal forms may be 0 although it has terms, as `mod(i+n,n)-mod(i,n)` may.
+pub(crate) fn may_vanish(difference: &TextualSum) -> bool {
+    let is_periodic = |name: &str| FUNCTIONS.contains(&name) && !name.starts_with("min") && !name.starts_with("max");
+    difference.atoms().any(|atom| atom.contains(['/', '*']) || names_in(atom).any(is_periodic))
+}
+
+fn map_atoms(sum: &TextualSum, value: &dyn Fn(&str) -> TextualSum) -> TextualSum {
+    let constant = TextualSum::constant(sum.constant_term());
+    sum.terms().fold(constant, |result, (atom, coefficient)| plus_scaled(&result, coefficient, &value(atom)))
+}
+
+/// Returns whether a text refers to an array or a function.
+fn has_reference(text: &str) -> bool {
+    text.as_bytes().windows(2).any(|pair| camfort_source::is_name_byte(pair[0]) && pair[1] == b'(')
+}
+
+fn call(function: &str, arguments: impl IntoIterator<Item = TextualSum>) -> TextualSum {
+    let texts = Vec::from_iter(arguments.into_iter().map(|argument| SumText(&argument).to_string()));
+    TextualSum::atom(format!("{function}({})", texts.join(",")))
+}
+
+/// Splits an atom that is a reference to one of [`FUNCTIONS`] into the name and the arguments.
+fn intrinsic_call(atom: &str) -> Option<(&str, Vec<TextualSum>)> {
+    let (function, _) = atom.split_once('(').filter(|(name, _)| FUNCTIONS.contains(name))?;
+    let source = prescan("index.f90", format!("x = {atom}\nend\n").into_bytes(), &PrescanOptions::default());
+    let tree = nesting::parse(source);
+    let StatementKind::Assignment { value, .. } = &tree.statements.first()?.kind else { return None };
+    let arguments = as_reference(value)?.arguments().map(|argument| {
+        argument.expression().filter(|_| argument.keyword.is_none()).map(|value| sum_of(value, &tree.names))
+    });
+    Some((function, arguments.collect::<Option<_>>()?))
+}

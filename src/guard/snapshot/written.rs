@@ -1,0 +1,52 @@
+//! The source text of bounds and macros, which is the same in all configurations of the preprocessor.
+//!
+//! Each version of a file gets the configurations that reach its own branches. So one declaration may be expanded in
+//! different ways in two versions, or be reached in only one. The source text shows that it did not change.
+
+use std::sync::Arc;
+
+use rustc_hash::FxHashSet;
+
+/// The bounds of a declaration or an allocation, before macros are expanded.
+#[derive(Clone, Debug)]
+pub struct WrittenBounds {
+    /// The bounds in parentheses and without blanks, or the whole statement if a macro supplies the parentheses.
+    pub(crate) text: Arc<str>,
+    /// A hash of the line on which the bounds start.
+    pub(crate) line: u64,
+    /// A hash of the directives that select the innermost preprocessor branch around the bounds.
+    pub(crate) branch: u64,
+}
+
+impl PartialEq for WrittenBounds {
+    /// Always returns true, so that formatting does not affect the comparison of snapshots.
+    fn eq(&self, _: &WrittenBounds) -> bool {
+        true
+    }
+}
+
+/// A `#define` line, or a macro that the user defines.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct MacroDefinition {
+    pub name: String,
+    /// The parameters and the body.
+    pub text: String,
+    /// A hash of the directives that select the innermost preprocessor branch around the definition.
+    pub branch: u64,
+}
+
+/// The parts of the source text that the analysed configurations do not show.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct UnexpandedSource {
+    /// The definitions of macros, in active and inactive branches.
+    pub(crate) macros: FxHashSet<MacroDefinition>,
+    /// The hashes of the lines that no configuration of some file compiles.
+    pub(crate) uncompiled_lines: FxHashSet<u64>,
+}
+
+impl UnexpandedSource {
+    pub(crate) fn merge(&mut self, other: UnexpandedSource) {
+        self.macros.extend(other.macros);
+        self.uncompiled_lines.extend(other.uncompiled_lines);
+    }
+}
