@@ -166,6 +166,8 @@ pub struct Execution {
     pub last_decision: Option<Site>,
     /// The [`Element::unshared`] hashes of all variables that the run used.
     pub unshared: Vec<u64>,
+    /// The names without a declaration that the run used.
+    pub undeclared: Vec<Rc<str>>,
     /// The arrays with initial values that the run used, each with its name, its length and a hash of its values.
     pub tables: Vec<(Rc<str>, usize, u64)>,
     /// The number of steps that the run took.

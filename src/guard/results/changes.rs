@@ -359,6 +359,8 @@ pub(super) struct ChangedProcedure<'p> {
     /// A change that no run can test, as a clause.
     pub(super) untestable_change: Option<&'static str>,
     has_changed_statements: bool,
+    /// The edited procedures of the same file that this one calls directly, unless it is edited itself.
+    pub(super) edited_callees: Vec<ProgramUnit<'p>>,
 }
 
 impl ChangedProcedure<'_> {
@@ -415,26 +417,26 @@ pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPa
         } else {
             variants.truncate(1)
         }
-        ChangedProcedure { variants, has_new_arguments, untestable_change, has_changed_statements }
+        ChangedProcedure {
+            variants,
+            has_new_arguments,
+            untestable_change,
+            has_changed_statements,
+            edited_callees: Vec::new(),
+        }
     };
-    let procedures = Vec::from_iter(all_variants.into_iter().map(describe));
-    let is_wanted = |index: usize| {
-        let unit = procedures[index].unit();
-        procedures[index].is_edited()
-            || unit.file.tree.subprogram(unit.id).is_some() && !edited_callees(index, &procedures).is_empty()
-    };
-    let verdicts = Vec::from_iter((0..procedures.len()).map(is_wanted));
-    procedures.into_iter().zip(verdicts).filter_map(|(procedure, is_wanted)| is_wanted.then_some(procedure)).collect()
-}
-
-/// Returns the edited procedures that a procedure calls directly, among those of its own file.
-pub(super) fn edited_callees(index: usize, procedures: &[ChangedProcedure<'_>]) -> Vec<usize> {
-    let caller = procedures[index].unit();
-    let names = called_names(caller);
-    let is_called = |callee: &ChangedProcedure<'_>| {
-        callee.is_edited() && callee.unit().file.id == caller.file.id && names.contains(callee.unit().name())
-    };
-    (0..procedures.len()).filter(|&callee| is_called(&procedures[callee])).collect()
+    let mut procedures = Vec::from_iter(all_variants.into_iter().map(describe));
+    let edited_units =
+        Vec::from_iter(procedures.iter().filter(|own| own.is_edited()).map(|own| own.variants[0].units[NEW]));
+    for caller in procedures.iter_mut().filter(|own| !own.is_edited()) {
+        let unit = caller.variants[0].units[NEW];
+        let names = called_names(unit);
+        let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
+        let callees = edited_units.iter().filter(|_| unit.file.tree.subprogram(unit.id).is_some()).filter(is_called);
+        caller.edited_callees = callees.copied().collect();
+    }
+    procedures.retain(|procedure| procedure.is_edited() || !procedure.edited_callees.is_empty());
+    procedures
 }
 
 /// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.

@@ -33,10 +33,14 @@ pub(super) struct RunComparison<'e> {
     pub(super) doubt: Option<String>,
     /// For each side, the origins of the outputs that were compared, and of those that could not be.
     pub(super) roots: [[Vec<Trace>; 2]; 2],
+    /// See [`compare_runs`].
+    has_new_words: [bool; 2],
 }
 
-pub(super) fn compare_runs(runs: &[Execution; 2]) -> RunComparison<'_> {
-    let mut comparison = RunComparison::default();
+/// Compares two runs. `has_new_words` says for each side whether its changed statements have a name or a number that
+/// those of the other side lack. It may be the value of a constant there whose declaration is missing.
+pub(super) fn compare_runs(runs: &[Execution; 2], has_new_words: [bool; 2]) -> RunComparison<'_> {
+    let mut comparison = RunComparison { has_new_words, ..RunComparison::default() };
     comparison.compare_calls(runs);
     for (name, length, hash) in &runs[NEW].tables {
         if runs[OLD].tables.iter().any(|old| (&old.0, &old.1) == (name, length) && old.2 != *hash) {
@@ -126,13 +130,22 @@ impl<'e> RunComparison<'e> {
                     Step::Input(input) => {
                         let element = &run.inputs[input as usize].element;
                         let is_foreign = element.unshared.is_some_and(|key| !runs[1 - side].unshared.contains(&key));
-                        is_foreign.then(|| {
-                            format!(
-                                "the result depends on '{}', which only the {} version has",
-                                element.variable,
-                                ["old", "new"][side]
-                            )
-                        })
+                        let [is_undeclared, is_shared] =
+                            [side, 1 - side].map(|own| runs[own].undeclared.contains(&element.variable));
+                        if is_undeclared && !is_shared && self.has_new_words[1 - side] {
+                            Some(format!(
+                                "the result depends on the value of '{}', whose declaration is missing",
+                                element.variable
+                            ))
+                        } else {
+                            let version = ["old", "new"][side];
+                            is_foreign.then(|| {
+                                format!(
+                                    "the result depends on '{}', which only the {version} version has",
+                                    element.variable
+                                )
+                            })
+                        }
                     }
                     step if matches!(step, Step::UnmatchedCall(_)) || lost_calls.contains(&trace) => {
                         let call = run.calls.iter().find(|call| call.trace == trace);

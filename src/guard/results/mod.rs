@@ -23,7 +23,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 
 use camfort_interpreter::inputs::Assumption;
-use camfort_interpreter::program::Program;
+use camfort_interpreter::program::{Program, ProgramUnit};
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::{Driver, OtherFiles, Project};
 use rustc_hash::FxHashSet;
@@ -149,12 +149,12 @@ impl ResultComparer<'_> {
         self.run_some(procedures, &edited, &mut results, progress)?;
         let mut doubtful_callers = Vec::new();
         for index in callers {
-            let callees = changes::edited_callees(index, procedures);
-            match callees
-                .iter()
-                .map(|callee| results.get(callee).map(|result| result.verdict))
-                .collect::<Option<Vec<_>>>()
-            {
+            let verdict = |callee: &ProgramUnit<'_>| {
+                let is_callee = |unit: ProgramUnit<'_>| unit.file.id == callee.file.id && unit.path() == callee.path();
+                let position = procedures.iter().position(|procedure| is_callee(procedure.unit()))?;
+                Some(results.get(&position)?.verdict)
+            };
+            match procedures[index].edited_callees.iter().map(verdict).collect::<Option<Vec<_>>>() {
                 Some(verdicts)
                     if !verdicts.contains(&Verdict::Differs) && !verdicts.contains(&Verdict::SameUpToRounding) =>
                 {

@@ -81,6 +81,8 @@ pub(super) struct Search<'p> {
     pub(super) tested_callees: [FxHashSet<UnitKey>; 2],
     /// The valid scenarios, each with the number of changed statements that it executed.
     scenarios: Vec<(usize, Scenario)>,
+    /// See [`compare_runs`].
+    has_new_words: [bool; 2],
     is_called_twice: bool,
     seed: u64,
     steps: u64,
@@ -101,6 +103,10 @@ pub(super) struct Search<'p> {
 
 impl<'p> Search<'p> {
     pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption]) -> Self {
+        let words = [OLD, NEW].map(|side| {
+            let texts = variant.own_changes(side).map(|id| variant.units[side].file.source_text(id));
+            FxHashSet::from_iter(texts.flat_map(camfort_source::words))
+        });
         let mut search = Search {
             variant,
             assumptions,
@@ -109,6 +115,7 @@ impl<'p> Search<'p> {
             coverage: Default::default(),
             tested_callees: Default::default(),
             scenarios: Vec::new(),
+            has_new_words: [OLD, NEW].map(|side| !words[side].is_subset(&words[1 - side])),
             is_called_twice: false,
             seed: 0,
             steps: 0,
@@ -448,7 +455,7 @@ impl<'p> Search<'p> {
             return;
         }
         self.run_count += 1;
-        let comparison = compare_runs(&runs);
+        let comparison = compare_runs(&runs, self.has_new_words);
         let mut findings = self.explain(&runs, &comparison.differences);
         self.differing_runs += usize::from(
             findings
@@ -489,7 +496,7 @@ impl<'p> Search<'p> {
             let mut scenario =
                 Scenario { comparisons: Comparisons::ForcedByOrder, real_seed: self.random(), ..scenario.clone() };
             self.valid_runs(&mut scenario).is_some_and(|runs| {
-                let comparison = compare_runs(&runs);
+                let comparison = compare_runs(&runs, self.has_new_words);
                 !comparison.differences.is_empty() || comparison.doubt.is_some() || fault(&runs[NEW]).is_some()
             })
         })

@@ -1,9 +1,8 @@
 //! Formatted input (Fortran 2023, 13.3 to 13.8): reads the fields of records by edit descriptors, as gfortran's runtime
 //! does.
 
-use camfort_syntax::intrinsics::largest_integer;
-
 use camfort_syntax::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
+use camfort_syntax::intrinsics::largest_integer;
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::truncated_string;

@@ -4,9 +4,8 @@
 //! Anything that depends on an unknown value is unknown, so a condition that is false here is false in the program.
 //! Processor-dependent results, such as integer overflow and inexact functions, are also unknown.
 
-use camfort_syntax::intrinsics::wrap_to_kind;
-
 use camfort_source::limits;
+use camfort_syntax::intrinsics::wrap_to_kind;
 use smallvec::SmallVec;
 
 use super::arithmetic::{Data, apply_operator, elements, map_elements, negate, zip_elements};

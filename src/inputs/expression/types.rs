@@ -1,8 +1,6 @@
 //! The types of expressions, and the conversion of values on assignment.
 
-use camfort_syntax::intrinsics::wrap_to_kind;
-
-use camfort_syntax::intrinsics::{self, ResultType};
+use camfort_syntax::intrinsics::{self, ResultType, wrap_to_kind};
 
 use super::tree::{DataExpression, DataOperator, DataVariable};
 use super::value::{DataType, Value};

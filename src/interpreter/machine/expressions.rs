@@ -108,10 +108,16 @@ impl<'p> Machine<'p> {
 
     /// Evaluates a subscript, a bound or another integer on which the whole statement depends.
     pub(super) fn integer(&mut self, expression: &'p Expression) -> Result<Integer> {
+        let value = self.expecting_integer(|machine| machine.scalar(expression))?;
+        self.as_integer(&value)
+    }
+
+    /// Runs an evaluation whose result must be an integer. This gives undeclared operands their type.
+    pub(super) fn expecting_integer<T>(&mut self, evaluate: impl FnOnce(&mut Self) -> T) -> T {
         let outer = std::mem::replace(&mut self.expects_integer, true);
-        let value = self.scalar(expression);
+        let result = evaluate(self);
         self.expects_integer = outer;
-        self.as_integer(&value?)
+        result
     }
 
     pub(super) fn as_integer(&mut self, value: &Value) -> Result<Integer> {

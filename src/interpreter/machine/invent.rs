@@ -7,6 +7,7 @@ use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::*;
 
+use super::allocation::written_bounds;
 use super::calls::Callee;
 use super::memory::{Region, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use super::observe::Root;
@@ -270,6 +271,7 @@ impl<'p> Machine<'p> {
         if !self.invents_inputs() {
             return self.not_modelled(format!("'{}', whose declaration is missing,", entity.name()));
         }
+        self.execution.undeclared.push(entity.name().into());
         let slot = Slot::empty(undeclared_type(entity.name()), 0, Storage::Fixed);
         self.invent_with_bounds(slot, Vec::new(), Source::new(entity.name(), hash_text(entity.name())))
     }
@@ -295,10 +297,7 @@ impl<'p> Machine<'p> {
         let mut bounds = self.declared_bounds(declaration)?;
         if let Some((file, statement, list)) = allocation.filter(|(_, _, list)| list.items.len() == bounds.len()) {
             for (item, bounds) in list.items.iter().zip(&mut bounds) {
-                let (lower, upper) = match &item.value {
-                    ArgumentValue::Section(range) => (range.lower.as_deref(), range.upper.as_deref()),
-                    _ => (None, item.expression()),
-                };
+                let (lower, upper) = written_bounds(item);
                 // A bound that needs the allocating procedure's own variables is invented.
                 let mut evaluate = |bound: Option<&'p Expression>| {
                     let bound = bound.filter(|bound| global_variable_count(file, statement, bound).is_some())?;

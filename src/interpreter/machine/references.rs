@@ -280,10 +280,7 @@ impl<'p> Machine<'p> {
         let range = match &item.value {
             ArgumentValue::Section(range) => range,
             ArgumentValue::Expression(expression) => {
-                let outer = std::mem::replace(&mut self.expects_integer, true);
-                let operand = self.evaluate(expression);
-                self.expects_integer = outer;
-                let operand = operand?;
+                let operand = self.expecting_integer(|machine| machine.evaluate(expression))?;
                 let (mut indices, mut is_valid) = (Vec::new(), true);
                 for value in operand.elements() {
                     let index = self.as_integer(value)?;

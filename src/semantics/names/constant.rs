@@ -286,14 +286,9 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
                 None => (evaluate_real(first, environment)?, &rest[..]),
             };
             for (operation, operand) in rest {
-                let operand = evaluate_real(operand, environment)?;
-                value = match operation {
-                    ArithmeticOperation::Add => value + operand,
-                    ArithmeticOperation::Subtract => value - operand,
-                    ArithmeticOperation::Multiply => value * operand,
-                    ArithmeticOperation::Divide => value / operand,
-                    ArithmeticOperation::Power => return None,
-                };
+                let operand =
+                    evaluate_real(operand, environment).filter(|_| *operation != ArithmeticOperation::Power)?;
+                value = operation.apply_to_reals(value, operand, 8);
             }
             value.is_finite().then_some(value)
         }

@@ -85,12 +85,13 @@ pub(super) fn doubt_about_unread(
 fn doubt_text(unknown_name: UnknownReason) -> String {
     let UnknownReason { subject, modules } = unknown_name;
     let quoted_modules: Vec<String> = modules.iter().map(|module| format!("'{module}'")).collect();
-    match quoted_modules.split_last() {
-        None => format!("{subject} is unknown: no declaration was found"),
-        Some((module, [])) => format!("{subject} is unknown, because module {module} was not found"),
-        Some((last, leading_modules)) => {
-            format!("{subject} is unknown, because modules {} and {last} were not found", leading_modules.join(", "))
-        }
+    match &quoted_modules[..] {
+        [] => format!("{subject} is unknown: no declaration was found"),
+        [module] => format!("{subject} is unknown, because module {module} was not found"),
+        _ => format!(
+            "{subject} is unknown, because modules {} were not found",
+            camfort_source::join_with_and(quoted_modules)
+        ),
     }
 }
 
