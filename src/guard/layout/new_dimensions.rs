@@ -18,13 +18,16 @@ pub(crate) struct NewDimensions<'s>(FxHashMap<(&'s str, usize), Vec<&'s LoopBoun
 impl<'s> NewDimensions<'s> {
     pub(crate) fn new(loops: &UnitLoops<'_, 's>, changes: &ChangedArrays<'_>) -> Self {
         let mut dimensions: FxHashMap<_, Vec<&LoopBounds>> = FxHashMap::default();
-        let statements = loops.unit().statements.iter().enumerate();
-        for (index, statement) in statements.filter(|&(index, _)| loops.old_version(index).is_some()) {
+        for (index, statement) in loops.unit().statements.iter().enumerate() {
+            let Some((old_unit, old_index)) = loops.old_version(index) else { continue };
             for array_use in statement.uses.iter().filter(|array_use| changes.moves_indices(&array_use.array)) {
+                // A loop that indexed the array before is there only by mistake.
+                let old_uses = || old_unit.statements[old_index].uses.iter().filter(|old| old.name == array_use.name);
+                let is_new = |around: &&LoopBounds| old_uses().all(|old| indexed_by(old, around).is_empty());
                 for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
                     let own_loops =
                         loops.around(index).into_iter().filter(|around| indexed_by(array_use, around) == [dimension]);
-                    dimensions.entry((&*array_use.array, dimension)).or_default().extend(own_loops);
+                    dimensions.entry((&*array_use.array, dimension)).or_default().extend(own_loops.filter(is_new));
                 }
             }
         }

@@ -21,6 +21,7 @@ use camfort_diagnostics::{Finding, Registry, Rule, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
+use camfort_source::Configuration;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -29,7 +30,7 @@ use self::branches::{add_configuration, configuration_views};
 use self::lexical_mentions::add_lexical_mentions;
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::units::record_units;
-use self::written::unexpanded_source;
+use self::written::{uncompiled_lines, unexpanded_source};
 use crate::rules;
 use crate::snapshot::written::UnexpandedSource;
 use crate::snapshot::{Snapshot, UnitSnapshot};
@@ -114,6 +115,20 @@ pub struct RecordedProgram {
     pub failures: Vec<String>,
     /// How much of the program was analysed.
     pub coverage: Coverage,
+    /// The further configurations of the preprocessor for each file, by its name.
+    configurations: FxHashMap<String, Vec<Configuration>>,
+}
+
+impl RecordedProgram {
+    /// Returns a view of another version of a file in the configurations of this version, so that like is compared with
+    /// like. It gets further configurations only for the lines that these do not reach.
+    fn counterpart<'p>(&self, file: &SourceFile, view: &FileView<'p>) -> FileView<'p> {
+        let Some(configurations) = self.configurations.get(&file.name) else { return view.clone() };
+        view.with_configurations(configurations, &|views| {
+            let mut lines = uncompiled_lines(views, views[0].texts().root());
+            lines.all(|line| self.snapshot.source.uncompiled_lines.contains(&line))
+        })
+    }
 }
 
 /// Both versions of a program, restricted to the parts that the change affects.
@@ -144,10 +159,12 @@ pub struct ProgramRecorder<'r> {
 
 impl ProgramRecorder<'_> {
     /// Records the files of a program that must be compared. The modules of all relevant files are available to them.
-    /// `adapt` edits the units of each file before they are stored.
+    /// `new_version` is the recording of the new version, if this is the old one. `adapt` edits the units of each file
+    /// before they are stored.
     fn record_files(
         &mut self,
         program: &Program,
+        new_version: Option<&RecordedProgram>,
         relevance: &dyn Fn(&SourceFile) -> Relevance,
         adapt: &(impl Fn(&SourceFile, &FileView<'_>, &dyn SummaryLibrary, &mut [UnitSnapshot]) + Sync),
     ) -> (RecordedProgram, Project) {
@@ -166,12 +183,20 @@ impl ProgramRecorder<'_> {
         let mut recording = RecordedProgram::default();
         let mut all_spellings = Vec::new();
         let record = |file: &SourceFile, view: &FileView<'_>| {
+            let view = &new_version.map_or_else(|| view.clone(), |new_version| new_version.counterpart(file, view));
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
             let is_changed = !self.options.paper && recorded_file.units.iter().any(|unit| unit.footprints.is_some());
             let views = if is_changed { configuration_views(view) } else { Vec::new() };
-            (recorded_file, Coverage::new(view), Vec::from_iter(views.iter().flat_map(slips::file_slips)))
+            let configurations =
+                Vec::from_iter(view.configurations()[1..].iter().map(|own| own.configuration().clone()));
+            (
+                recorded_file,
+                Coverage::new(view),
+                Vec::from_iter(views.iter().flat_map(slips::file_slips)),
+                configurations,
+            )
         };
         self.driver.for_each_file(
             &project,
@@ -181,7 +206,8 @@ impl ProgramRecorder<'_> {
             |file, result| {
                 (self.progress)(1);
                 match result {
-                    Ok((RecordedFile { units, source, spellings, suppressions }, coverage, slips)) => {
+                    Ok((RecordedFile { units, source, spellings, suppressions }, coverage, slips, configurations)) => {
+                        recording.configurations.insert(file.name.clone(), configurations);
                         recording.slips.extend(slips);
                         recording.coverage.add(&coverage);
                         all_spellings.extend(spellings);
@@ -213,7 +239,7 @@ impl ProgramRecorder<'_> {
                     footprints::record_footprints(view, library, units);
                 }
             };
-        let (recorded_now, project) = self.record_files(new_program, &relevance, &adapt);
+        let (recorded_now, project) = self.record_files(new_program, None, &relevance, &adapt);
         let units_now: FxHashMap<_, _> =
             recorded_now.snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect();
         let adapt_and_share =
@@ -221,7 +247,8 @@ impl ProgramRecorder<'_> {
                 adapt(file, view, library, units);
                 units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
             };
-        let (mut recorded_before, _) = self.record_files(old_program, &relevance, &adapt_and_share);
+        let (mut recorded_before, _) =
+            self.record_files(old_program, Some(&recorded_now), &relevance, &adapt_and_share);
         drop(units_now);
         let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(failure.map(|error| error.to_string()));

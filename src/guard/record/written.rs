@@ -68,18 +68,24 @@ fn text_hash(text: &[u8]) -> u64 {
 /// Returns the macros and the uncompiled lines of a file and of the files that it includes. `views` are its
 /// configurations, the primary one first.
 pub(super) fn unexpanded_source(views: &[FileView<'_>]) -> UnexpandedSource {
-    let (mut source, form) = (UnexpandedSource::default(), views[0].tree().source.form);
-    let defines = &views[0].project().options().defines;
+    let (mut source, defines) = (UnexpandedSource::default(), &views[0].project().options().defines);
     source.macros.extend(defines.iter().map(|text| macro_definition(text.as_bytes(), 0)));
     for text in views[0].all_texts().all() {
-        let Branches { starts, macros } = Branches::new(text);
-        source.macros.extend(macros.into_iter().filter(|definition| !definition.text.is_empty()));
-        let may_have_bounds = |line: &[u8]| line.contains(&b'(') && line_role(line, form) == LineRole::Code;
-        let lines = (1..=text.line_count()).filter(|&line| !starts.is_empty() && may_have_bounds(text.line(line)));
-        let uncompiled_lines = lines.filter(|&line| !views.iter().any(|view| view.is_active(&text.path, line)));
-        source.uncompiled_lines.extend(uncompiled_lines.map(|line| text_hash(text.line(line))));
+        source.macros.extend(Branches::new(text).macros.into_iter().filter(|definition| !definition.text.is_empty()));
+        source.uncompiled_lines.extend(uncompiled_lines(views, text));
     }
     source
+}
+
+/// Returns the hashes of the lines in a text that may have bounds or subscripts, and that none of the views compiles.
+pub(super) fn uncompiled_lines(views: &[FileView<'_>], text: &SourceText) -> impl Iterator<Item = u64> {
+    let form = views[0].tree().source.form;
+    let is_uncompiled = move |&line: &u32| {
+        text.line(line).contains(&b'(')
+            && line_role(text.line(line), form) == LineRole::Code
+            && !views.iter().any(|view| view.is_active(&text.path, line))
+    };
+    (1..=text.line_count()).filter(is_uncompiled).map(|line| text_hash(text.line(line)))
 }
 
 impl FileRecorder<'_> {

@@ -105,7 +105,7 @@ pub(super) fn configurations(projects: &[Project; 2], paths: [Option<&Path>; 2])
         let openmp = view.depends_on_openmp().then(|| view.in_openmp_build());
         for own in view.configurations()[1..].iter().chain(&openmp).map(FileView::configuration) {
             let translate = |other: &Option<FileView<'_>>| {
-                other.as_ref().map_or_else(|| own.clone(), |other| translated(own, view, other))
+                other.as_ref().map_or_else(|| own.clone(), |other| other.branch_model().equivalent_configuration(own))
             };
             let pair =
                 if side == NEW { [translate(&views[OLD]), own.clone()] } else { [own.clone(), translate(&views[NEW])] };
@@ -115,22 +115,6 @@ pub(super) fn configurations(projects: &[Project; 2], paths: [Option<&Path>; 2])
         }
     }
     pairs
-}
-
-/// Returns a configuration of one version for the other, in which the option lines that it skips may have moved.
-fn translated(configuration: &Configuration, from: &FileView<'_>, to: &FileView<'_>) -> Configuration {
-    let moved = |(path, line): &(PathBuf, u32)| {
-        let source = from.all_texts().find_by_path(path)?;
-        let target = to.all_texts().all().iter().find(|text| text.path.file_name() == path.file_name())?;
-        let earlier_copies = (1..*line).filter(|&other| source.line(other) == source.line(*line)).count();
-        let mut copies = (1..=target.line_count()).filter(|&other| target.line(other) == source.line(*line));
-        Some((target.path.clone(), copies.nth(earlier_copies)?))
-    };
-    let mut configuration = configuration.clone();
-    for setting in &mut configuration.overrides {
-        setting.skipped_options = setting.skipped_options.iter().filter_map(moved).collect();
-    }
-    configuration
 }
 
 /// Both versions of the program in one configuration.

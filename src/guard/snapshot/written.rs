@@ -1,7 +1,8 @@
 //! The source text of bounds and macros, which is the same in all configurations of the preprocessor.
 //!
-//! Each version of a file gets the configurations that reach its own branches. So one declaration may be expanded in
-//! different ways in two versions, or be reached in only one. The source text shows that it did not change.
+//! Both versions of a file get the same configurations. But a header may switch an option, or a branch of the old
+//! version may need a further configuration. One declaration may then be expanded in different ways, or be reached in
+//! only one version. The source text shows that it did not change.
 
 use std::sync::Arc;
 

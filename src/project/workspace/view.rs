@@ -151,6 +151,21 @@ impl<'p> FileView<'p> {
         self.data.omits_further_configurations.get().is_some()
     }
 
+    /// Returns a primary view of the file whose further configurations set the same macros as `others`, which belong to
+    /// another version of it. Unless `suffices` accepts the resulting views, the file's own configurations follow them.
+    pub fn with_configurations(&self, others: &[Configuration], suffices: &dyn Fn(&[FileView<'p>]) -> bool) -> Self {
+        let primary = self.project.view(self.path(), self.bytes());
+        let equivalent = |other| primary.in_configuration(primary.branch_model().equivalent_configuration(other));
+        let mut views = Vec::from_iter([primary.clone()].into_iter().chain(others.iter().map(equivalent)));
+        if !suffices(&views) {
+            let mut own_views = primary.further_views(BranchScope::Code);
+            own_views.retain(|own| views.iter().all(|view| view.configuration() != own.configuration()));
+            views.extend(own_views);
+        }
+        primary.data.further_configurations.get_or_init(|| views.drain(1..).map(|view| view.data).collect());
+        primary
+    }
+
     /// Returns additional views that also activate the preprocessor branches of headers that contain only declarations.
     /// A view is omitted if it includes a file that is not among [`FileView::all_texts`], because findings could not
     /// quote that file.

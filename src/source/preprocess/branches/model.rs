@@ -11,7 +11,7 @@ use super::condition::{BranchCondition, words};
 use super::macro_states::MacroStates;
 use super::outline::{MacroDirective, OutlineItem};
 use super::unit::{UnitOutline, UnitStep};
-use crate::configuration::MacroOverride;
+use crate::configuration::{Configuration, MacroOverride};
 use crate::prescan::PrescanOptions;
 use crate::prescanned::SourceForm;
 
@@ -66,6 +66,16 @@ struct OpenConditional {
 }
 
 impl BranchModel {
+    /// Returns the configuration of this file that sets the same macros as a configuration of another file or version.
+    pub fn equivalent_configuration(&self, other: &Configuration) -> Configuration {
+        let mut configuration = other.clone();
+        for MacroOverride { name, skipped_options, .. } in &mut configuration.overrides {
+            let own = self.inputs.iter().find(|(_, own)| own.name == *name);
+            *skipped_options = own.map(|(_, own)| own.skipped_options.clone()).unwrap_or_default();
+        }
+        configuration
+    }
+
     /// Builds the model of a file in the given source form. `options` must be those of the primary configuration.
     pub fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &PrescanOptions) -> Self {
         let unit = UnitOutline::new(path, bytes, form, options);
