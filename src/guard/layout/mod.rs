@@ -6,12 +6,13 @@
 //! A use is up to date only if three checks show it: the values of its subscripts follow the layout ([`subscripts`]),
 //! no other edit may have changed these values ([`edited_values`]), and its consumer accepts its new shape
 //! ([`shape`]). Any other use is reported, and so is every mention of the array that cannot be compared
-//! ([`mentions`]).
+//! ([`mentions`]). [`loops`], [`sections`] and [`new_dimensions`] cover the edits of loops that go with a new layout.
+//! [`callee_allocations`] and [`written`] decide which allocations and declarations count.
 
 pub(crate) mod array_report;
+pub(crate) mod callee_allocations;
 pub(crate) mod calls;
 pub(crate) mod edited_values;
-pub(crate) mod helpers;
 pub(crate) mod loops;
 pub(crate) mod mentions;
 pub(crate) mod new_dimensions;
