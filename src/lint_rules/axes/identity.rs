@@ -131,12 +131,13 @@ impl<'t> Identities<'t> {
     }
 
     /// Returns the key of the procedure that a symbol names. It equals [`Tree::unit_path`] of its definition.
+    /// Returns `None` if a missing module or include file may define the procedure.
     pub(super) fn procedure_key(&self, id: SymbolId) -> Option<String> {
         use SymbolKind::{ExternalProcedure, Function, Subroutine};
         let symbol = self.resolved.symbol(id);
         let name = self.tree.names.text(symbol.name);
         let is_procedure = matches!(symbol.kind, Function { .. } | Subroutine { .. } | ExternalProcedure);
-        if !is_procedure || symbol.is_dummy || symbol.is_pointer {
+        if !is_procedure || symbol.is_dummy || symbol.is_pointer || symbol.is_doubtful {
             return None;
         }
         if symbol.kind.interface().is_none_or(|interface| interface.is_external) {

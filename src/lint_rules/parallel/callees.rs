@@ -3,7 +3,6 @@
 
 use camfort_math::symbolic::{Condition, any_variable};
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
-use camfort_semantics::procedures::ProcedureLocation;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
 use camfort_source::limits;
 use camfort_syntax::directives::DirectiveApi;
@@ -42,8 +41,7 @@ pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<
         };
         if access == Access::Called || !last.lists.is_empty() && !access.requires_variable() && is_function() {
             let symbol = resolved.symbol_at(statement, last.name.name).filter(|_| reference.parts.len() == 1);
-            let location = symbol.and_then(|symbol| file.accesses.procedures.location(symbol));
-            let unit = if let Some(ProcedureLocation::ThisFile(unit)) = location { Some(unit) } else { None };
+            let unit = symbol.and_then(|symbol| file.accesses.procedures.certain_unit(symbol));
             calls.push(RegionCall { statement, reference, name, symbol, unit });
         }
     });

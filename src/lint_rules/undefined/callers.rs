@@ -51,7 +51,7 @@ pub(super) fn actual_argument<'t>(
 pub(super) fn receiving_dummy(file: &FileAccesses<'_>, access: &DataAccess) -> Option<(UnitId, SymbolId)> {
     let (procedures, tree) = (&file.procedures, file.procedures.tree);
     let (symbol, position, actual) = actual_argument(file, access)?;
-    let (unit, dummies) = (procedures.location(symbol)?.unit_in_this_file()?, procedures.dummies_of(symbol)?);
+    let (unit, dummies) = (procedures.certain_unit(symbol)?, procedures.dummies_of(symbol)?);
     let (name, _) = dummies.get(actual.dummy_index(position, dummies.iter().map(|&(name, _)| name), &tree.names)?)?;
     Some((unit, procedures.resolved.symbol_at(tree.units[unit].last, tree.names.get(name)?)?))
 }

@@ -497,7 +497,11 @@ impl DeclarationCollector<'_> {
         for (span, file) in missing_includes {
             let next_index = starts.partition_point(|&(start, _)| start < span.start);
             let Some(&(_, previous)) = next_index.checked_sub(1).and_then(|index| starts.get(index)) else { continue };
-            let scope = self.scopes.unit_scope(self.scopes.by_statement[previous]);
+            let unit = self.scopes.unit_scope(self.scopes.by_statement[previous]);
+            // After the END of a contained procedure or an interface body, the line belongs to the host.
+            let has_ended = self.tree.unit_of[previous].is_some_and(|unit| self.tree.units[unit].last == previous)
+                && matches!(self.tree.statements[previous].kind, StatementKind::End { .. });
+            let scope = self.scopes.get(unit).parent.filter(|_| has_ended).unwrap_or(unit);
             let unseen_code = external_include(file).map_or(UnseenCode::Anything, |library| {
                 if library.may_declare_anything() { UnseenCode::Anything } else { UnseenCode::Library(library) }
             });

@@ -171,6 +171,12 @@ impl<'t> FileProcedures<'t> {
         self.module_procedure_location(origin.module, Some(origin.file), origin.name)
     }
 
+    /// Returns the procedure of this file that a symbol denotes, unless a missing module or include file may define
+    /// another procedure of that name.
+    pub fn certain_unit(&self, symbol: SymbolId) -> Option<UnitId> {
+        self.location(symbol).filter(|_| !self.resolved.symbol(symbol).is_doubtful)?.unit_in_this_file()
+    }
+
     /// Returns the name of the external procedure that a symbol denotes, or `None` if the symbol is a module procedure.
     pub fn external_name(&self, symbol: SymbolId) -> Option<&'t str> {
         let procedure = self.resolved.symbol(symbol);

@@ -31,12 +31,11 @@ impl<'t> DesignatedCalls<'t> {
     /// Returns the [qualified names](qualified_name) of the procedures that a reference may call, or `None` if the
     /// declarations do not determine all of them.
     pub(crate) fn callees(&self, statement: StatementId, reference: &Reference) -> Option<Vec<String>> {
-        let (site, designations) = self.sites(statement).iter().find(|(site, _)| site.is_made_by(reference))?;
-        let is_doubtful = site.symbol.is_some_and(|symbol| self.procedures.resolved.symbol(symbol).is_doubtful);
+        let (_, designations) = self.sites(statement).iter().find(|(site, _)| site.is_made_by(reference))?;
         let name = |designation: &Designation<'_>| match *designation {
             Designation::Defined(location) => Some(qualified_name(&self.procedures, location)),
-            Designation::External(name) => (!is_doubtful).then(|| name.to_owned()),
-            Designation::Variable(_) | Designation::Unknown => None,
+            Designation::External(name) => Some(name.to_owned()),
+            Designation::Doubtful(_) | Designation::Variable(_) | Designation::Unknown => None,
         };
         designations.iter().map(name).collect()
     }

@@ -26,6 +26,8 @@ pub(super) enum Designation<'t> {
     Defined(ProcedureLocation<'t>),
     /// The external procedure of this name.
     External(&'t str),
+    /// The external procedure of this name, or a procedure from a missing module or include file.
+    Doubtful(&'t str),
     /// The target of a procedure pointer or a dummy procedure.
     Variable(SymbolId),
     Unknown,
@@ -329,7 +331,7 @@ pub(super) fn designate<'t>(procedures: &FileProcedures<'t>, id: SymbolId) -> De
         return Designation::Unknown;
     }
     if let Some(name) = procedures.external_name(id) {
-        return Designation::External(name);
+        return if symbol.is_doubtful { Designation::Doubtful(name) } else { Designation::External(name) };
     }
     let origin = procedures.resolved.origin(procedures.tree, id);
     let location =

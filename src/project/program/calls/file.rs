@@ -80,7 +80,7 @@ impl<'t> FileCalls<'t> {
         match designate(&self.procedures, symbol) {
             Designation::Defined(location) => Some(location),
             Designation::External(name) => self.unique_external(name),
-            Designation::Variable(_) | Designation::Unknown => None,
+            Designation::Doubtful(_) | Designation::Variable(_) | Designation::Unknown => None,
         }
     }
 
@@ -169,16 +169,14 @@ impl<'t> FileCalls<'t> {
         if site.resolution == CallResolution::Intrinsic {
             return site;
         }
-        if let [Designation::External(name)] = designations {
+        if let [Designation::External(name) | Designation::Doubtful(name)] = designations {
             site.external = Some(name);
         }
-        // A name that may come from a missing module or include file may mean another procedure than the external one.
-        let is_doubtful = site.symbol.is_some_and(|symbol| self.procedures.resolved.symbol(symbol).is_doubtful);
         let mut candidates: Vec<Option<ProcedureLocation<'t>>> = Vec::new();
         for designation in designations {
             let locations = match *designation {
                 Designation::Defined(location) => vec![Some(location)],
-                Designation::External(name) if !is_doubtful => {
+                Designation::External(name) => {
                     let cache_entry = externals.entry((name, site.is_function));
                     cache_entry.or_insert_with(|| self.resolve_external(name, site.is_function)).clone()
                 }
@@ -187,7 +185,7 @@ impl<'t> FileCalls<'t> {
                     site.interface = site.interface.or(interface);
                     locations
                 }
-                Designation::External(_) | Designation::Unknown => vec![None],
+                Designation::Doubtful(_) | Designation::Unknown => vec![None],
             };
             for location in locations {
                 if !candidates.contains(&location) {

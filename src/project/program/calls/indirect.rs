@@ -161,6 +161,12 @@ impl FlowCollector<'_, '_> {
             return;
         }
         let procedures = self.procedures;
+        if let [Designation::Doubtful(name)] = callees {
+            // The external procedure may receive these arguments, or may never see them.
+            let positions = procedure_arguments.iter().map(|&(_, position)| position_bit(position));
+            let positions = positions.fold(untracked_positions, |all, position| all | position);
+            self.mark_untracked(ProcedureId::External((*name).to_owned()), positions);
+        }
         for callee in callees.iter().filter_map(|callee| procedure_id(procedures, *callee)) {
             let flow = |(value, position): &(ProcedureValue, usize)| {
                 (value.clone(), ProcedureVariable::Dummy(callee.clone(), *position))
@@ -235,7 +241,7 @@ fn procedure_id(procedures: &FileProcedures<'_>, designation: Designation<'_>) -
         Designation::Defined(ProcedureLocation::OtherFile { module: None, name, .. }) | Designation::External(name) => {
             Some(ProcedureId::External(name.to_owned()))
         }
-        Designation::Variable(_) | Designation::Unknown => None,
+        Designation::Doubtful(_) | Designation::Variable(_) | Designation::Unknown => None,
     }
 }
 

@@ -17,7 +17,7 @@ use super::summary::{AccessSummary, DummySections, SummarisedDummy, entry_values
 use super::values::OuterConstants;
 use super::{uses, walk};
 use crate::names::{BaseType, Resolved, SymbolId};
-use crate::procedures::{Dependencies, FileProcedures, HiddenText, ProcedureLocation, Summaries};
+use crate::procedures::{Dependencies, FileProcedures, HiddenText, Summaries};
 
 /// The maximum nesting depth of constructs in a unit that is analysed. The work grows with the square of the depth.
 const MAX_DEPTH: usize = 100;
@@ -105,7 +105,7 @@ impl<'t> FileAccesses<'t> {
     }
 
     fn summary_of(&self, procedure: SymbolId) -> Option<Rc<AccessSummary>> {
-        let ProcedureLocation::ThisFile(unit) = self.procedures.location(procedure)? else { return None };
+        let unit = self.procedures.certain_unit(procedure)?;
         let callees = |unit| Dependencies::Keys(self.procedures.referenced_procedures(unit));
         self.summaries.get(unit, &None, callees, |unit, _| self.summarise(unit).map(Rc::new))
     }
