@@ -2,19 +2,19 @@
 
 use camfort_diagnostics::Finding;
 use camfort_source::Span;
-use camfort_syntax::directives::{DirectiveFault, ParsedDirective, clause_names, directive_names};
+use camfort_syntax::directives::{DirectiveApi, DirectiveFault, ParsedDirective, clause_names, directive_names};
 
 use super::file::ParallelFile;
 use super::reasons::ParallelReason;
 use super::rules::MALFORMED_DIRECTIVE;
 
-pub(super) fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {
+pub(super) fn findings(file: &ParallelFile<'_>, is_selected: &dyn Fn(Option<DirectiveApi>) -> bool) -> Vec<Finding> {
     let mut findings = Vec::new();
     // The template may supply any part of a directive.
     if file.tree.source.is_fypp {
         return findings;
     }
-    for directive in &file.directives.all {
+    for directive in file.directives.all.iter().filter(|directive| is_selected(Some(directive.api))) {
         match &directive.fault {
             Some(fault) => findings.push(fault_finding(file, directive, fault)),
             None if file.tree.source.missing_includes.is_empty() => {

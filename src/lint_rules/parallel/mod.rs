@@ -39,6 +39,7 @@ mod uniform;
 pub use rules::RULES;
 
 use camfort_diagnostics::{Finding, Rule};
+use camfort_syntax::directives::DirectiveApi;
 use rustc_hash::FxHashSet;
 
 use crate::Family;
@@ -65,20 +66,17 @@ impl Family for Parallel {
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
-        let Some(file) = ParallelFile::new(file) else { return Vec::new() };
-        let mut findings = malformed::findings(&file);
-        let mut temporaries = DeviceTemporaries::default();
-        for unit in file.tree.executable_units() {
-            for nest in ConstructNest::for_unit(&file, unit) {
-                let effects = NestEffects::new(&nest);
-                findings.extend(iterations::findings(&effects, &mut temporaries));
-                findings.extend(team::findings(&effects));
-                findings.extend(tasks::findings(&effects));
-                findings.extend(private::findings(&effects));
-                findings.extend(device::findings(&nest));
+        let mut findings = match file.view.with_openacc() {
+            None => standard_findings(file, &|_| true),
+            Some(with_openacc) => {
+                let is_openacc = |api| api == Some(DirectiveApi::OpenAcc);
+                let mut findings = standard_findings(&FileContext::new(&with_openacc), &is_openacc);
+                // The other lines are reported in the configuration that compiles them, where `allow` comments apply.
+                findings.retain(|finding| file.view.is_active(&finding.location.path, finding.location.start.line));
+                findings.extend(standard_findings(file, &|api| !is_openacc(api)));
+                findings
             }
-        }
-        findings.extend(temporaries.into_findings());
+        };
         // A loop may have directives of both standards, and several regions may call one procedure.
         findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
         let mut seen_keys = FxHashSet::default();
@@ -88,4 +86,23 @@ impl Family for Parallel {
         });
         findings
     }
+}
+
+/// Returns the findings about the constructs of the selected standards. `None` stands for DO CONCURRENT.
+fn standard_findings(file: &FileContext<'_>, is_selected: &dyn Fn(Option<DirectiveApi>) -> bool) -> Vec<Finding> {
+    let Some(file) = ParallelFile::new(file) else { return Vec::new() };
+    let mut findings = malformed::findings(&file, is_selected);
+    let mut temporaries = DeviceTemporaries::default();
+    for unit in file.tree.executable_units() {
+        for nest in ConstructNest::for_unit(&file, unit).into_iter().filter(|nest| is_selected(nest.api)) {
+            let effects = NestEffects::new(&nest);
+            findings.extend(iterations::findings(&effects, &mut temporaries));
+            findings.extend(team::findings(&effects));
+            findings.extend(tasks::findings(&effects));
+            findings.extend(private::findings(&effects));
+            findings.extend(device::findings(&nest));
+        }
+    }
+    findings.extend(temporaries.into_findings());
+    findings
 }

@@ -6,7 +6,10 @@ use std::sync::Arc;
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::names::{self, Resolved};
-use camfort_source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span, is_conditional_line};
+use camfort_source::{
+    BranchModel, BranchScope, Configuration, MacroOverride, MacroSetting, SourceText, SourceTexts, Span,
+    is_conditional_line,
+};
 use camfort_syntax::{StatementId, Tree, UnitId};
 use rustc_hash::FxHashSet;
 use serde::Serialize;
@@ -97,9 +100,32 @@ impl<'p> FileView<'p> {
     /// Returns whether the file has `!$` lines or mentions `_OPENMP`.
     pub fn depends_on_openmp(&self) -> bool {
         let source = &self.tree().source;
-        let has_macro = |text: &SourceText| memchr::memmem::find(&text.bytes, b"_OPENMP").is_some();
         source.comments.iter().any(|comment| is_conditional_line(source.texts.bytes(comment.span)))
-            || source.texts.all().iter().any(has_macro)
+            || self.mentions("_OPENMP")
+    }
+
+    /// Returns the view of the file as compiled with OpenACC and without OpenMP. Returns `None` unless the file
+    /// mentions `_OPENACC`.
+    pub fn with_openacc(&self) -> Option<FileView<'p>> {
+        const MACRO: &str = "_OPENACC";
+        /// The date of OpenACC 3.3.
+        const VERSION: MacroSetting = MacroSetting::Exact(202211);
+        if !self.mentions(MACRO) {
+            return None;
+        }
+        let mut configuration = Configuration { has_openmp: false, ..self.configuration().clone() };
+        configuration.overrides.retain(|other| other.name != MACRO);
+        configuration.overrides.push(MacroOverride {
+            name: MACRO.to_owned(),
+            setting: VERSION,
+            skipped_options: Vec::new(),
+        });
+        Some(self.in_configuration(configuration))
+    }
+
+    /// Returns whether a word occurs in the file or in a file that it includes, in any preprocessor branch.
+    fn mentions(&self, word: &str) -> bool {
+        self.texts().all().iter().any(|text| memchr::memmem::find(&text.bytes, word.as_bytes()).is_some())
     }
 
     /// Returns a new view of the file as compiled with OpenMP, even if that makes no difference.
