@@ -1,123 +1,22 @@
-//! Compares formulas by evaluating them at two pseudo-random points, modulo a large prime.
+//! Compares formulas by their [values](Value) at pseudo-random points. An opaque function is a hash of its arguments.
 //!
-//! Equal rational functions have equal values there. Different ones of degree d have equal values with a probability of
-//! about d/2⁶¹ (Schwartz 1980, Zippel 1979). An opaque function is a hash of its arguments.
-//!
-//! ABS, MAX, MIN, MERGE, SIGN and the comparisons are all written with one function, the sign of a value. It is unknown
-//! too, except that a positive factor does not change it and a negative one reverses it. So `max(u, 0.)` equals
-//! `(u + abs(u))/2`, but for a real `u`, `u > 0` is not distinguished from `u >= 0`.
+//! ABS, MAX, MIN, MERGE, SIGN and the comparisons are all written with one function, the sign of a value. So
+//! `max(u, 0.)` equals `(u + abs(u))/2`, but for a real `u`, `u > 0` is not distinguished from `u >= 0`.
 
-use std::ops::{Add, Mul, Neg, Sub};
+use std::ops::{Add, Mul};
 
+use camfort_math::fingerprint::Value;
 use camfort_math::operator::{CheckedArithmetic, Rational};
 use oxc_index::IndexVec;
 
 use super::{CHOICE, CONDITIONAL, ElementId, Formula, Node, NodeId, Operation};
 
-const PRIME: u64 = (1 << 61) - 1;
 /// The maximum number of values of which the greatest is expanded. The time is quadratic in that number.
 const MAX_CANDIDATES: usize = 32;
-
-/// The exact values of a function at the two points, and its value at a real point, of which only the sign is used.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Value([u64; 2], f64);
 
 /// Returns the pseudo-random value of a symbol.
 pub fn text_hash(text: &str) -> u64 {
     twox_hash::XxHash3_128::oneshot(text.as_bytes()) as u64
-}
-
-fn product(left: u64, right: u64) -> u64 {
-    (u128::from(left) * u128::from(right) % u128::from(PRIME)) as u64
-}
-
-/// Returns a power, and takes 0 as the reciprocal of 0.
-fn power(mut base: u64, exponent: i32) -> u64 {
-    let (mut exponent, mut result) = (i64::from(exponent).rem_euclid(PRIME.cast_signed() - 1), 1);
-    while exponent > 0 {
-        result = if exponent & 1 == 1 { product(result, base) } else { result };
-        (base, exponent) = (product(base, base), exponent >> 1);
-    }
-    result
-}
-
-impl Value {
-    const ZERO: Self = Value([0; 2], 0.0);
-    const ONE: Self = Value([1; 2], 1.0);
-    const HALF: Self = Value([PRIME.div_ceil(2); 2], 0.5);
-
-    fn random(left: u64, right: u64) -> Self {
-        let hash = twox_hash::XxHash3_128::oneshot(&(u128::from(left) << 64 | u128::from(right)).to_le_bytes());
-        let exact = [hash as u64 % PRIME, (hash >> 64) as u64 % PRIME];
-        Value(exact, 0.5 + exact[0] as f64 / PRIME as f64)
-    }
-
-    fn number(number: Rational) -> Self {
-        let [numerator, denominator] = [*number.numer(), *number.denom()];
-        let integer = |value: i128| Value([value.rem_euclid(PRIME.into()) as u64; 2], value as f64);
-        if denominator == 1 { integer(numerator) } else { integer(numerator) * integer(denominator).power(-1) }
-    }
-
-    /// Returns the number that identifies the function.
-    pub(super) fn fingerprint(self) -> u64 {
-        self.0[0]
-    }
-
-    pub(super) fn is_zero(self) -> bool {
-        self.0 == [0; 2]
-    }
-
-    fn power(self, exponent: i32) -> Self {
-        Value(self.0.map(|base| power(base, exponent)), self.1.powi(exponent))
-    }
-
-    /// Returns the sign. The ratio of the exact values identifies a function up to a constant factor, and the real
-    /// value follows the sign of that factor.
-    fn sign(self) -> Self {
-        let magnitude = match self.0 {
-            [0, 0] => Value::ZERO,
-            [first, second] if first == second => Value::ONE,
-            [first, second] => Value::random(0, product(first, power(second, -1))),
-        };
-        if self.1 < 0.0 { -magnitude } else { magnitude }
-    }
-
-    /// Returns 1 where the value is positive, and 0 where it is negative.
-    fn step(self) -> Self {
-        (Value::ONE + self.sign()) * Value::HALF
-    }
-}
-
-impl Add for Value {
-    type Output = Self;
-
-    fn add(self, other: Self) -> Self {
-        Value([0, 1].map(|point| (self.0[point] + other.0[point]).rem_euclid(PRIME)), self.1 + other.1)
-    }
-}
-
-impl Neg for Value {
-    type Output = Self;
-
-    fn neg(self) -> Self {
-        Value(self.0.map(|value| (PRIME - value) % PRIME), -self.1)
-    }
-}
-
-impl Sub for Value {
-    type Output = Self;
-
-    fn sub(self, other: Self) -> Self {
-        self + -other
-    }
-}
-
-impl Mul for Value {
-    type Output = Self;
-
-    fn mul(self, other: Self) -> Self {
-        Value([0, 1].map(|point| product(self.0[point], other.0[point])), self.1 * other.1)
-    }
 }
 
 /// The value of each node so far.
@@ -162,8 +61,8 @@ impl Formula {
         let margin = if arguments.iter().all(|&id| self.nodes[id].is_integer) { Value::HALF } else { Value::ZERO };
         let not = |condition| Value::ONE - condition;
         Some(match (generic_name(name), &operands[..]) {
-            ("abs", &[value]) => value * value.sign(),
-            ("sign", &[value, sign]) => value * value.sign() * sign.sign(),
+            ("abs", &[value]) => value.abs(),
+            ("sign", &[value, sign]) => value.abs() * sign.sign(),
             (">", &[left, right]) | ("<", &[right, left]) => (left - right - margin).step(),
             (">=", &[left, right]) | ("<=", &[right, left]) => (left - right + margin).step(),
             ("==", &[left, right]) => Value::random(2, (left - right).power(2).fingerprint()),
