@@ -1,9 +1,10 @@
-//! The `camfort-rs` program: arguments, settings, and one file per command. This is the top crate, and the only one
+//! The `camfort-rs` program: arguments, settings, and one module per command. This is the top crate, and the only one
 //! that may use all others.
 //!
 //! [`run()`] is the entry point. `command` and `arguments` define the syntax as clap types. Each command converts its
-//! arguments into a plain task struct before it does any work. Commands write through `terminal::Terminal`, which keeps
-//! standard output for results only, and return an [`Exit`].
+//! arguments into a plain task struct before it does any work. Commands return an [`Exit`]. They write through
+//! `terminal::Terminal`, which keeps standard output for results only; the language server and the rows of `survey`
+//! write there directly.
 
 mod arguments;
 mod build;

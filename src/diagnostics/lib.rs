@@ -17,9 +17,9 @@
 //! - *Each `Rule` is a `static` that is defined next to its analysis.* `explain`, the configuration and its schema,
 //!   SARIF, `allow` comments and `docs/reference/rules.md` all use the registry that is built from the list of
 //!   analyses.
-//! - *Files are written atomically.* Output goes to a temporary file, which is then renamed. A signal removes
-//!   unfinished files (`edit/temporary.rs`, the only global state that threads share). Messages on standard error
-//!   contain no control characters.
+//! - *Files are replaced atomically.* Output goes to a temporary file, which is then renamed. A signal removes
+//!   unfinished files (`edit/temporary.rs`, the only mutable global state that threads share). Messages on standard
+//!   error contain no control characters.
 
 pub mod baseline;
 mod comparison;

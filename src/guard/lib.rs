@@ -1,8 +1,8 @@
-//! `guard`: finds the array uses that were not updated after a change of an array's dimensions.
+//! `guard`: compares two versions of a program: the layouts of its arrays, its stencils and, on request, its results.
 //!
 //! When an array gains a dimension, two dimensions are swapped or a lower bound moves, every use must be updated. Guard
-//! compares each use before and after the change. For all other arrays, the `footprint` module shows which reads and
-//! ranges differ.
+//! compares each use before and after the change. For all other arrays, the `footprint` module shows which reads,
+//! ranges and formulas differ.
 //!
 //! - *snapshot*: a program reduced to its arrays and their uses, built by a [`ProgramRecorder`];
 //! - *layout*: the mapping from an array's old dimensions to its new ones, and the shift of their indices;
@@ -10,7 +10,7 @@
 //!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
 //!   *changed unexpectedly* if the layout does not explain its change.
 //!
-//! Entry point: [`compare_versions`]; result: [`GuardOutcome`].
+//! Entry point: [`compare_versions`]; result: [`GuardOutcome`]. `--same-results` has its own, in [`results`].
 //!
 //! Each step is a module, and imports only the modules before it in this list:
 //!

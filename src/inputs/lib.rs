@@ -14,8 +14,8 @@
 //!
 //! - *Conditions on input data are evaluated, not solved.* `inputs` computes the condition that must hold directly
 //!   after each READ, in the program's own arithmetic. An expression in such a condition may also evaluate to
-//!   *unknown*. A condition is violated only if it is false for every value of the unknowns. An imprecise step can
-//!   therefore hide a finding, but cannot create one.
+//!   *unknown*. A condition is violated only if it is false for every value of the unknowns. An unknown can therefore
+//!   hide a finding, but cannot create one. A side effect that is not modelled can do both.
 //! - *Conditions on namelists are computed by forward execution.* Models test their settings far from the READ, through
 //!   flags and error counters, which makes weakest preconditions too large. `startup` instead executes the program
 //!   symbolically once, into a shared graph of values. The graph is cached, and checking a file only evaluates it. This

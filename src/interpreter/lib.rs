@@ -2,7 +2,8 @@
 //!
 //! This crate uses `camfort-project` and the front end. It does not compare versions and reports no findings. It
 //! performs no input, output or system call for the interpreted code, has budgets for steps, depth and memory, and is
-//! deterministic. Code that it does not model ends a run with [`HaltKind::NotModelled`]; it never guesses a value.
+//! deterministic. Code that it does not model ends a run with [`HaltKind::NotModelled`]. It invents the inputs of a
+//! procedure, and the reals that a callee may change if that callee is not executed.
 //!
 //! Entry points: [`run_program`] and [`run_procedure`]. Read the modules in this order:
 //!

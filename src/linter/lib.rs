@@ -2,7 +2,7 @@
 //! contains.
 //!
 //! [`Lint`] finds nothing by itself. It prepares the [families](camfort_lint_rules::Family), and passes them to the
-//! [`Reporter`], which is the one place that applies levels and `allow` comments, and that merges and sorts findings.
+//! [`Reporter`], which applies levels and `allow` comments to the findings of all of them, and merges and sorts these.
 //!
 //! - The [*file* families](camfort_lint_rules::FILE_FAMILIES) need only the file and the declarations that it uses.
 //!   They are fast enough to run at each edit.

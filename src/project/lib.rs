@@ -8,8 +8,9 @@
 //!
 //! # Design
 //!
-//! - *A file with modules is read twice.* The first pass indexes the modules and skips executable statements. The
-//!   second pass analyses the file. Keeping all trees in memory would need several times the size of the sources.
+//! - *A file with modules is read at least twice.* The first pass indexes the modules and skips executable statements.
+//!   The second pass analyses the file. Trees are kept only up to a memory limit, because they need several times the
+//!   size of the sources.
 //! - *The source form is detected from the text.* Fixed or free form is chosen by looking for lines that are invalid in
 //!   one of the two forms (`workspace/reading.rs`). The form is never switched if that would lose a loop or an END
 //!   statement.

@@ -24,8 +24,8 @@
 //! - *Each analysis builds its own flow graph.* The variables that a call defines depend on what the analysis knows
 //!   about procedures. Each analysis therefore builds the flow graph of a unit with its own model of side effects, and
 //!   drops the graph afterwards.
-//! - *Procedure summaries are plain data*, without spans or trees. A file is parsed again when another file needs its
-//!   summaries. A summary depends only on how many files the call chain has already crossed, and not on which file
+//! - *Procedure summaries are plain data*, without spans or trees. A file may be parsed again when another file needs
+//!   its summaries. A summary depends only on how many files the call chain has already crossed, and not on which file
 //!   requested it first.
 //! - *A procedure's summary does not depend on the order of queries* (`procedures::Summaries`). Call chains may have
 //!   any length, and recursive procedures get a conservative summary.

@@ -1,13 +1,15 @@
 //! Decides whether two unions of index schemes are equal, and finds a witness if they are not.
 //! It also decides whether conditions on integers can be satisfied.
 //!
-//! This is the only crate that links to Z3. It uses `camfort-math`, and knows nothing about Fortran. Debian's libz3 is
-//! older than the Rust bindings expect, so the code uses Z3 only to build terms and to read numbers from models.
+//! This is the only crate that links to Z3. It uses `camfort-math` and the `limits` macros, and knows nothing about
+//! Fortran. Debian's libz3 is older than the Rust bindings expect, so the code uses Z3 only to build terms and to read
+//! numbers from models.
 //!
 //! There are two independent procedures. [`Z3`] searches for a model of a quantifier-free linear formula with one
 //! integer per dimension (paper, section 6.2.1). [`Native`] subtracts boxes, which are products of one integer set per
-//! dimension. They must always agree: the tests compare both with brute force, and [`Both`] compares them with each
-//! other. [`AnswerCache`] caches the answers, because a code base has few distinct queries.
+//! dimension. They must agree wherever both answer within their limits: the tests compare both with brute force, and
+//! [`Both`] compares them with each other. [`AnswerCache`] caches the answers, because a code base has few distinct
+//! queries.
 //!
 //! Entry point: [`compare`], or [`Solver::difference`] for one direction. Results: [`Comparison`], [`Answer`].
 //! [`conditions`] decides the satisfiability of conditions over symbolic integers.

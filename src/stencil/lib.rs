@@ -1,5 +1,5 @@
-//! Stencil specifications: descriptions of the elements that each array computation reads, which can be inferred and
-//! checked.
+//! Stencil specifications: descriptions of the elements that each array computation reads and of their weights, which
+//! can be inferred and checked.
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Read [`spec`] (the language),
 //! [`indices`] (the values of subscripts), [`computations`] (reads and formulas), [`formula`] (their weights),
@@ -13,13 +13,14 @@
 //!
 //! - *A subscript has a set of values.* Evaluating a subscript gives every value that it may have. Each value has a
 //!   `Derivation`, which records which other values it occurs together with, and whether it applies only at a boundary
-//!   of the grid. Classification works on these values, so it needs no special cases for programming idioms.
+//!   of the grid. Classification works on these values. Idioms have their own code before it: periodic and clamped
+//!   indices in `indices::border`, and sections, aliases and intrinsic functions in `computations::lower`.
 //! - *Array reads are stored after classification.* Classifying a subscript needs the data flow of the unit, but
 //!   computing its offset afterwards is only arithmetic (`computations::relate`). A candidate repair can therefore be
 //!   tested without analysing the program again.
 //! - *Each array gets one verdict.* All specifications for one array above one statement are checked together, and the
 //!   solver's answers are cached for the whole run. The decision procedure in Rust then finds the wrong subscripts and
-//!   computes the suggested corrections.
+//!   computes the suggested corrections. The weights of an operator are compared without a solver.
 //! - *A fix covers a whole comment.* A comment may be wrong for several of its arrays. Each of its findings carries the
 //!   same replacement for the whole comment, so any subset of the fixes can be applied.
 //! - *Insertion only adds comment lines.* All other bytes stay as they are. The edited text is parsed again, and is

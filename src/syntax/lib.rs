@@ -10,17 +10,17 @@
 //!
 //! # Design
 //!
-//! - *Parsers see canonical text.* Only the prescanner knows about source forms, continuation lines, comments and
-//!   blanks. Statement parsers receive lower-case text in which a blank remains only where it separates two names. No
-//!   later phase deals with lines.
-//! - *The tree is a flat list of statements.* Constructs and units are ranges of that list, each with a parent. No code
-//!   recurses over blocks, and a statement has the same index in the tree as in the prescanned source, which holds the
-//!   comments. Only expressions nest, and the parser limits their depth.
+//! - *Parsers see canonical text.* The prescanner removes continuation lines, comments and the differences between the
+//!   source forms. Statement parsers receive lower-case text in which a blank remains only where it separates two
+//!   names.
+//! - *The tree is a flat list of statements.* Constructs and units are ranges of that list, each with a parent. A pass
+//!   over the tree therefore needs no recursion, and a statement has the same index in the tree as in the prescanned
+//!   source, which holds the comments. Only expressions nest, and the parser limits their depth.
 //! - *Identifiers are typed.* Statements, units, symbols, blocks, definitions and positions each have their own 32-bit
 //!   index type. A vector accepts only its own index type (`oxc_index`).
 //! - *There is one table of intrinsic procedures.* Each row gives a procedure's arguments, class, side effects, result
-//!   type and result shape, and how to evaluate it on integers. Only `requires` and `inputs` match intrinsics by name,
-//!   to simplify and evaluate conditions on reals and strings.
+//!   type and result shape, and how to evaluate it on integers. Code that needs more, such as the alignment of CSHIFT
+//!   or a value of the interpreter, matches intrinsics by name.
 
 #![warn(missing_docs)]
 
