@@ -7,7 +7,7 @@ use crate::align::matching;
 use crate::align::{AlignedVersions, StatementPairs};
 use crate::footprint::{self, FootprintComparison};
 use crate::layout::array_report::{ArrayReport, ComparedUse, UseClass};
-use crate::layout::callee_allocations::{inline_allocations, report_unknown_allocations};
+use crate::layout::callee_allocations::{inline_allocations, report_indirect_allocations};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::edited_values::EditedValues;
 use crate::layout::loops::UnitLoops;
@@ -37,7 +37,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     disambiguate::disambiguate_units(old, new);
     let units = matching::match_units(old, new);
     disambiguate::disambiguate_common_blocks(old, new, &units);
-    let unknown_allocations = [&mut *old, &mut *new].map(inline_allocations);
+    let indirect_allocations = [&mut *old, &mut *new].map(inline_allocations);
     let (old, new) = (&*old, &*new);
     let mut versions = AlignedVersions::new(old, new, units);
     let mut changes = ChangedArrays::new(&versions);
@@ -79,7 +79,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         }
         loops.report_counter_terms(&edits, &mut arrays);
     }
-    report_unknown_allocations(&unknown_allocations, &versions.renamings, &mut arrays);
+    report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
     report_mentions(new, &changes, &mut arrays);
     report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
     count_removed_uses(&versions, &changes, &mut arrays);

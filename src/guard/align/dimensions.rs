@@ -190,6 +190,14 @@ pub(crate) fn deduce_layout(
 ) -> LayoutChange {
     let mut mappings = candidate_mappings(old.len(), new.len());
     mappings.push(mapping_by_extents(old, new));
+    // A dimension with quite another extent may have been replaced, as when a slice `(i,k)` becomes `(i,j)`.
+    let is_unlike = |&position: &usize| {
+        extent(&old[position]).zip(extent(&new[position])).is_some_and(|(old, new)| !old.has_same_terms(&new))
+    };
+    let replaced_positions = (0..old.len()).filter(|_| old.len() == new.len()).filter(is_unlike);
+    mappings.extend(
+        replaced_positions.map(|replaced| (0..new.len()).map(|own| (own != replaced).then_some(own)).collect()),
+    );
     let candidates = mappings.into_iter().map(|mapping| {
         let change = |(old_dimension, new): (&Option<usize>, _)| {
             old_dimension.map(|dimension| BoundsChange::new(&old[dimension], new)).unwrap_or_default()

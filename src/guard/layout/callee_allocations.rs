@@ -1,69 +1,118 @@
-//! Treats the call of a procedure that allocates its argument as an allocation of that argument.
+//! Finds the bounds that a callee gives to an array, in terms of the caller's arguments.
+//!
+//! A call that allocates its argument is treated as an allocation of that argument. A callee may also allocate a
+//! component, a module variable or its result, or use bounds that cannot be traced. The uses of such an array are not
+//! compared, but a change of the call is reported.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
+use super::allocations;
 use super::array_report::{ArrayReport, ComparedUse, UseClass};
 use super::calls::{find_callee, procedures_by_name};
 use crate::align::Renamings;
+use crate::align::dimensions::deduce_layout;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in};
-use crate::snapshot::footprints::{AllocatingCall, substituted_subscript};
+use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
 use crate::snapshot::{
     ArrayUse, Provenance, Snapshot, Target, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
 };
 
-/// A call that may give an array new bounds, which cannot be expressed in the caller's terms.
-pub(crate) struct UnknownAllocation {
+/// The maximum number of procedures that pass an array on before one allocates it.
+const MAX_DEPTH: usize = 4;
+
+/// A call that may allocate an array, and that is not treated as an allocation.
+pub(crate) struct IndirectAllocation {
     array: Arc<str>,
     unit: String,
-    call: AllocatingCall,
+    call: ResolvedCall,
+    /// The bounds, unless they cannot be traced.
+    bounds: Option<Vec<SymbolicSubscript>>,
 }
 
-/// Turns the arguments that a callee allocates into allocations, in the changed files of a program. Returns the calls
-/// for which that is not possible.
-pub(crate) fn inline_allocations(program: &mut Snapshot) -> Vec<UnknownAllocation> {
+/// The new role and bounds of an argument, which is identified by the index of its unit and by its location.
+type ArgumentEdit = (usize, Provenance, UseKind, Option<Arc<[SymbolicSubscript]>>);
+
+/// Turns the arguments that a callee allocates into allocations, in the changed files of a program. Returns the other
+/// calls that may allocate an array.
+pub(crate) fn inline_allocations(program: &mut Snapshot) -> Vec<IndirectAllocation> {
+    let (mut edits, mut indirect_allocations) = find_allocations(program);
+    for _ in 0..MAX_DEPTH {
+        if !edits.iter().any(|(_, _, role, _)| *role == UseKind::Allocate) {
+            break;
+        }
+        edits.retain(|(_, _, role, _)| *role == UseKind::Allocate);
+        apply(program, edits);
+        (edits, indirect_allocations) = find_allocations(program);
+    }
+    apply(program, edits);
+    indirect_allocations
+}
+
+fn apply(program: &mut Snapshot, edits: Vec<ArgumentEdit>) {
+    for (index, location, role, bounds) in edits {
+        let statements = Arc::make_mut(&mut program.units[index].statements);
+        let uses = statements.iter_mut().flat_map(|statement| &mut statement.uses);
+        for array_use in uses.filter(|array_use| is_argument_at(array_use, &location)) {
+            (array_use.role, array_use.subscripts, array_use.values) = (role.clone(), bounds.clone(), bounds.clone());
+        }
+    }
+}
+
+fn is_argument_at(array_use: &ArrayUse, location: &Provenance) -> bool {
+    let own = &array_use.provenance;
+    matches!(array_use.role, UseKind::Argument(..)) && own.end == location.end && own.path == location.path
+}
+
+fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAllocation>) {
     let procedures = procedures_by_name(program);
-    let (mut allocations, mut unknown_allocations) = (Vec::new(), Vec::new());
+    let (mut edits, mut indirect_allocations) = (Vec::new(), Vec::new());
     for (index, unit) in program.units.iter().enumerate() {
-        for call in unit.footprints.iter().flat_map(|footprints| &footprints.allocating_calls) {
-            let callee = find_callee(&procedures, unit, &call.procedure);
-            let bounds = callee.map(|callee| allocated_bounds(callee, call)).unwrap_or_default();
-            match Vec::from_iter(bounds).as_slice() {
-                [] if !call.is_output => {}
-                [Some(bounds)] => allocations.push((index, call.location.clone(), Arc::from(bounds.as_slice()))),
-                _ => {
-                    let mut uses = unit.statements.iter().flat_map(|statement| &statement.uses);
-                    unknown_allocations.extend(uses.find(|array_use| is_at(array_use, &call.location)).map(
-                        |array_use| UnknownAllocation {
-                            array: Arc::clone(&array_use.array),
-                            unit: unit.name.clone(),
-                            call: call.clone(),
-                        },
-                    ));
+        for call in unit.footprints.iter().flat_map(|footprints| &footprints.calls) {
+            let Some(callee) = find_callee(&procedures, unit, &call.procedure) else { continue };
+            let mut allocated_arrays = allocated_arrays(callee, call);
+            let mut add = |array: &Arc<str>, bounds| {
+                let (array, unit, call) = (Arc::clone(array), unit.name.clone(), call.clone());
+                indirect_allocations.push(IndirectAllocation { array, unit, call, bounds });
+            };
+            for (dummy, location) in &call.arrays {
+                let dummy = format!("{}::{dummy}", callee.name);
+                let bounds = Vec::from_iter(allocated_arrays.remove(&*dummy).into_iter().flatten());
+                let Some(argument) = uses(unit).find(|own| is_argument_at(own, location)) else { continue };
+                let is_passed_on = |own: &ArrayUse| {
+                    matches!(&own.role, UseKind::Argument(_, position) if !position.is_empty()) && *own.array == dummy
+                };
+                match &bounds[..] {
+                    [Some(bounds)] => edits.push((index, location.clone(), UseKind::Allocate, Some(bounds[..].into()))),
+                    [] if !uses(callee).any(is_passed_on) => {}
+                    [] => add(&argument.array, None),
+                    _ => {
+                        // The dummy argument gets new bounds, so its old ones need not match.
+                        edits.push((index, location.clone(), UseKind::Sequence, None));
+                        add(&argument.array, None);
+                    }
                 }
+            }
+            for (array, bounds) in allocated_arrays {
+                bounds.into_iter().flatten().for_each(|bounds| add(&array, Some(bounds)));
             }
         }
     }
-    for (index, location, bounds) in allocations {
-        let statements = Arc::make_mut(&mut program.units[index].statements);
-        let uses = statements.iter_mut().flat_map(|statement| &mut statement.uses);
-        for array_use in uses.filter(|array_use| is_at(array_use, &location)) {
-            array_use.role = UseKind::Allocate;
-            (array_use.subscripts, array_use.values) = (Some(Arc::clone(&bounds)), Some(Arc::clone(&bounds)));
-        }
-    }
-    unknown_allocations
+    (edits, indirect_allocations)
 }
 
-fn is_at(array_use: &ArrayUse, argument: &Provenance) -> bool {
-    array_use.provenance.end == argument.end && array_use.provenance.path == argument.path
+fn uses(unit: &UnitSnapshot) -> impl Iterator<Item = &ArrayUse> {
+    unit.statements.iter().flat_map(|statement| &statement.uses)
 }
 
-/// Returns the different bounds with which a callee allocates the array of a call. They are `None` if they depend on a
-/// local variable of the callee, or on an argument that is not an integer scalar.
-fn allocated_bounds(callee: &UnitSnapshot, call: &AllocatingCall) -> BTreeSet<Option<Vec<SymbolicSubscript>>> {
+/// Returns the different bounds with which a call allocates each array. They are `None` if they depend on a local
+/// variable of the callee, or on an argument that is not an integer scalar.
+fn allocated_arrays(
+    callee: &UnitSnapshot,
+    call: &ResolvedCall,
+) -> BTreeMap<Arc<str>, BTreeSet<Option<Vec<SymbolicSubscript>>>> {
     let is_unknown = |name: &str| {
         let base = name.split('%').next().unwrap_or(name);
         let is_assigned = |target: &Target| matches!(target, Target::Local(local) if &**local == base);
@@ -71,38 +120,37 @@ fn allocated_bounds(callee: &UnitSnapshot, call: &AllocatingCall) -> BTreeSet<Op
             || callee.definitions.iter().any(|definition| is_assigned(&definition.target))
             || callee.dummies.iter().any(|dummy| dummy == base) && !call.integers.contains_key(name)
     };
-    let in_caller = |allocation: &ArrayUse| {
-        let bounds = allocation
-            .values
-            .as_deref()
-            .filter(|_| !names_in(&subscripts_text(allocation.values.as_deref())).any(is_unknown))?;
-        Some(
-            bounds
-                .iter()
-                .map(|bounds| substituted_subscript(bounds, &|name| call.integers.get(name).cloned()))
-                .collect(),
-        )
-    };
-    let array = format!("{}::{}", callee.name, call.dummy);
-    let uses = callee.statements.iter().flat_map(|statement| &statement.uses);
-    uses.filter(|array_use| array_use.role == UseKind::Allocate && *array_use.array == array).map(in_caller).collect()
+    let value = |name: &str| -> Option<TextualSum> { call.integers.get(name).cloned() };
+    let mut arrays: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for (allocation, bounds) in allocations(callee) {
+        let bounds = allocation.values.as_deref().unwrap_or(bounds);
+        let is_known = !names_in(&subscripts_text(Some(bounds))).any(is_unknown);
+        let in_caller = is_known.then(|| bounds.iter().map(|bounds| substituted_subscript(bounds, &value)).collect());
+        arrays.entry(Arc::clone(&allocation.array)).or_default().insert(in_caller);
+    }
+    arrays
 }
 
-/// Reports each array that a call may now allocate with other bounds.
-pub(crate) fn report_unknown_allocations(
-    [old, new]: &[Vec<UnknownAllocation>; 2],
+/// Reports each call whose new arguments may move the indices of an array.
+pub(crate) fn report_indirect_allocations(
+    [old, new]: &[Vec<IndirectAllocation>; 2],
     renamings: &Renamings,
     arrays: &mut FxHashMap<String, ArrayReport>,
 ) {
-    let mut old_arguments: FxHashMap<String, Vec<&BTreeMap<String, TextualSum>>> = FxHashMap::default();
-    for UnknownAllocation { array, call, .. } in old {
-        old_arguments.entry(renamings.current_name(array)).or_default().push(&call.integers);
+    let mut old_calls: FxHashMap<(String, &str), Vec<&IndirectAllocation>> = FxHashMap::default();
+    for old in old {
+        old_calls.entry((renamings.current_name(&old.array), &old.unit)).or_default().push(old);
     }
-    for UnknownAllocation { array, unit, call } in new {
-        if old_arguments.get(&**array).is_some_and(|arguments| !arguments.contains(&&call.integers)) {
+    for IndirectAllocation { array, unit, call, bounds } in new {
+        let Some(old_calls) = old_calls.get(&(array.to_string(), unit.as_str())) else { continue };
+        let may_move = |old: &&IndirectAllocation| {
+            let layout = old.bounds.as_ref().zip(bounds.as_ref()).map(|(old, new)| deduce_layout(old, new, &|_| 0));
+            old.call.integers != call.integers && layout.is_none_or(|layout| layout.moves_indices())
+        };
+        if old_calls.iter().all(may_move) {
             let (name, procedure) = (unqualified_name(array), &call.procedure);
             let message =
-                format!("'{procedure}' may now allocate '{name}' with other bounds; its uses are not compared");
+                format!("'{procedure}' may now allocate '{name}' with another layout; its uses are not compared");
             let report = ComparedUse::new(UseClass::NotCompared, &call.location, unit, message);
             ArrayReport::entry(arrays, array).uses.push(report);
         }

@@ -76,9 +76,11 @@ fn host_of(unit: &str) -> &str {
     unit.rsplit_once("::").map_or("", |(host, _)| host)
 }
 
-/// Returns whether a text converts a real number to an integer.
-fn rounds_real(text: &str) -> bool {
-    names_in(text).any(|name| matches!(name, "int" | "nint" | "floor" | "ceiling" | "ifix" | "idint" | "idnint"))
+/// Returns whether a text converts a real number or a character to an integer.
+fn converts_to_integer(text: &str) -> bool {
+    names_in(text).any(|name| {
+        matches!(name, "int" | "nint" | "floor" | "ceiling" | "ifix" | "idint" | "idnint" | "ichar" | "iachar")
+    })
 }
 
 /// Returns the variables that one of their own definitions makes opaque.
@@ -87,7 +89,7 @@ fn opaque_sources<'s>(program: &'s Snapshot, calls: &ProceduresByName<'_, 's>) -
     for unit in &program.units {
         for definition in &unit.definitions {
             assigned_variables.extend(Variable::assigned(unit, &definition.target));
-            if definition.is_opaque || rounds_real(&definition.text) {
+            if definition.is_opaque || converts_to_integer(&definition.text) {
                 sources.extend(defined_variable(unit, definition, calls).filter(|&own| own != Variable::UNKNOWN_DUMMY));
             }
             if let Target::Argument(procedure, _, Some(actual)) = &definition.target
@@ -205,7 +207,7 @@ impl<'s> EditedValues<'s> {
         let is_opaque =
             |variable: &Variable<'_>| self.opaque_variables.contains(variable) && !variable.is_among(counters);
         let variable = Variable::read_in(unit, text).find(is_opaque).map(Variable::quoted_name);
-        variable.or_else(|| rounds_real(text).then(|| "a real number".to_owned()))
+        variable.or_else(|| converts_to_integer(text).then(|| "a converted value".to_owned()))
     }
 
     /// Returns the name of an array whose changed bounds or size a text may ask for.
@@ -221,8 +223,8 @@ impl<'s> EditedValues<'s> {
         variable.map(|variable| variable.name.trim_start_matches('%'))
     }
 
-    /// Describes a value in the text of an index that may have changed. The variables in `counters` do not count, unless
-    /// a test of them was edited. Even that does not count if their loop is shifted, since such tests are compared.
+    /// Describes a value in the text of an index that may have changed. The variables in `counters` count only if
+    /// a test of them was edited and their loop is not shifted. The tests in a shifted loop are compared.
     pub(super) fn changed_value(
         &self,
         unit: &UnitSnapshot,

@@ -124,6 +124,12 @@ impl<'a, 's> UnitLoops<'a, 's> {
         self.shifted_around(index).next().is_some()
     }
 
+    /// Returns whether a term with a loop variable was edited, as if for a shift of its loop.
+    pub(super) fn has_edited_terms(&self) -> bool {
+        let terms = |nest: &LoopNest<'s>| nest.unit.footprints.as_ref().map(|footprints| &footprints.counter_terms);
+        self.old.as_ref().is_some_and(|(old, _)| terms(old) != terms(&self.new))
+    }
+
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
     pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
         let Some((old, _)) = self.old.as_ref().filter(|_| !self.shifted_loops.is_empty()) else { return };

@@ -381,8 +381,21 @@ fn count_votes(layout: &LayoutChange, uses: &[(&ArrayUse, &ArrayUse)]) -> usize 
     let no_loops = LoopChange::default();
     let follows_layout = |&&(old, new): &&(&ArrayUse, &ArrayUse)| {
         let pair = UsePair { old, new, layout, bounds: None, loop_change: &no_loops, may_resize: false };
+        let has_other_variables = |dimension: usize| {
+            let index = |own: &ArrayUse| match own.subscripts.as_deref()?.get(dimension)? {
+                SymbolicSubscript::Index(index) => Some(index.clone()),
+                _ => None,
+            };
+            index(old).zip(index(new)).is_some_and(|(old, new)| !old.has_same_terms(&new))
+        };
+        // A dimension was replaced only if its subscripts were.
+        let is_plausible =
+            layout.rank() != layout.old_rank || layout.added_dimensions().into_iter().all(has_other_variables);
         // A use inside subscripts moves with them, so its counterpart is uncertain.
-        new.subscripts.is_some() && new.nested_text.is_none() && pair.verdict().class == UseClass::UpToDate
+        is_plausible
+            && new.subscripts.is_some()
+            && new.nested_text.is_none()
+            && pair.verdict().class == UseClass::UpToDate
     };
     uses.iter().filter(follows_layout).count()
 }

@@ -54,11 +54,14 @@ impl<'s> NewDimensions<'s> {
         let offsets = StatementOffsets::new(uses, loops);
         for (array_use, verdict) in uses.iter().zip(verdicts).filter(|(_, verdict)| verdict.class == UseClass::UpToDate)
         {
-            for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
+            let added_dimensions = changes.layout(&array_use.array, 0).added_dimensions();
+            for &dimension in &added_dimensions {
                 let (text, number) = (array_use.text(), dimension + 1);
                 let message = if offsets.is_neighbour(array_use, dimension) {
                     format!("'{text}' differs from the rest of the statement in the new dimension {number}")
-                } else if let Some(LoopBounds { variable, .. }) = self.ignored_loop(array_use, dimension, loops) {
+                } else if let Some(LoopBounds { variable, .. }) =
+                    self.ignored_loop(array_use, dimension, &added_dimensions, loops)
+                {
                     format!(
                         "'{text}' does not follow the loop over '{variable}' in the new dimension {number}, as other uses do"
                     )
@@ -76,6 +79,7 @@ impl<'s> NewDimensions<'s> {
         &self,
         array_use: &ArrayUse,
         dimension: usize,
+        added_dimensions: &[usize],
         loops: &[&'l LoopBounds],
     ) -> Option<&'l LoopBounds> {
         let is_element = array_use.role != UseKind::Allocate && !array_use.spans(dimension);
@@ -87,7 +91,7 @@ impl<'s> NewDimensions<'s> {
         if candidates.clone().any(|around| indexed_by(array_use, around) == [dimension]) {
             return None;
         }
-        candidates.find(|around| indexed_by(array_use, around).is_empty())
+        candidates.find(|around| indexed_by(array_use, around).iter().all(|other| added_dimensions.contains(other)))
     }
 }
 

@@ -138,24 +138,13 @@ fn range_verdict(
     lengths: Vec<&TextualSum>,
 ) -> Option<UseVerdict> {
     let SymbolicSubscript::Section(Some(first), Some(last), stride) = range else { return None };
-    let start = first.distance_from(&axis.first);
-    let end = lengths
-        .iter()
-        .filter_map(|length| minus(last, first).distance_from(length))
-        .min_by_key(|gap| gap.unsigned_abs());
-    let (new, old) = (pair.new.text(), pair.old.text());
-    let verdict = match (start, end) {
-        (Some(0), Some(0)) if *stride == axis.stride => return None,
-        (Some(_), Some(_)) if axis.has_known_start && stride.is_none() && axis.stride.is_none() => UseVerdict::new(
-            UseClass::UnexplainedChange,
-            format!("The loop around '{new}' covers other elements than '{old}' did"),
-        ),
-        _ => UseVerdict::not_compared(format!("The loop around '{new}' may cover other elements than '{old}' did")),
-    };
-    // The footprints compare the range of any other array.
-    pair.layout
-        .moves_indices()
-        .then(|| UseVerdict { wrong_subscripts: vec![(axis.new_dimension, String::new())], ..verdict })
+    let is_same = *first == axis.first && *stride == axis.stride && lengths.contains(&&minus(last, first));
+    // Further statements may assign the other elements. The footprints compare the range of an unchanged array.
+    (!is_same && pair.layout.moves_indices()).then(|| {
+        let message =
+            format!("The loop around '{}' may cover other elements than '{}' did", pair.new.text(), pair.old.text());
+        UseVerdict { wrong_subscripts: vec![(axis.new_dimension, String::new())], ..UseVerdict::not_compared(message) }
+    })
 }
 
 /// Rewrites the indices of an old use as the sections that they swept in the loops which were removed.

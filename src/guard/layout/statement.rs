@@ -19,7 +19,7 @@ use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, names_in, renamed_sum, replace_references};
 use crate::snapshot::footprints::{range_ends, swept_range};
-use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind, subscripts_text};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;
@@ -140,6 +140,8 @@ impl<'s> ComparedStatement<'_, 's> {
             Some("the use may depend on the order of the elements in memory")
         } else if array_use.role == UseKind::Allocate && array_use.written_bounds.is_none() {
             Some("the bounds are arguments of a call")
+        } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
+            Some("another use of a loop variable was edited, so the loop may be meant to shift")
         } else if is_edited {
             Some("the statement or a loop around it was edited too")
         } else if subscripts.any(|index| {
@@ -248,6 +250,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let verdict = subscripts
             .filter(|verdict| verdict.class != UseClass::UpToDate)
             .or_else(|| self.range_verdict(new, layout))
+            .or_else(|| resized_loop_verdict(pair))
             .or_else(|| {
                 is_shared.then(|| {
                     UseVerdict::not_compared(format!("'{}' shares its storage, whose order has changed", new.name))
@@ -319,10 +322,12 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Reports a use that may lie in the elements that its array has lost.
+    /// Reports a use that may lie in the elements that its array has lost, or that lies outside a new dimension.
     fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
         let is_bounds = matches!(array_use.role, UseKind::Allocate | UseKind::Reshape);
-        let [_, bounds] = self.changes.bounds(&array_use.array).filter(|_| layout.is_resized() && !is_bounds)?;
+        let added_dimensions = layout.added_dimensions();
+        let has_new_bounds = layout.is_resized() || !added_dimensions.is_empty();
+        let [_, bounds] = self.changes.bounds(&array_use.array).filter(|_| has_new_bounds && !is_bounds)?;
         let loops = self.loops.around(self.index);
         // Returns the distance from each end of the dimension to the indices, in terms of the loops' bounds.
         let clearances = |index: &SymbolicSubscript, bounds: &SymbolicSubscript| {
@@ -343,7 +348,8 @@ impl<'s> ComparedStatement<'_, 's> {
             indices.zip(bounds.iter().zip(&layout.bounds)).enumerate()
         {
             let (by_text, by_value) = (clearances(index, bounds), clearances(value, bounds));
-            for (end, growth) in change.growth.iter().enumerate().filter(|(_, growth)| !is_zero(growth)) {
+            let is_added = added_dimensions.contains(&dimension) && bounds.upper().is_some();
+            for (end, growth) in change.growth.iter().enumerate().filter(|(_, growth)| is_added || !is_zero(growth)) {
                 // A condition may still exclude the indices that are outside.
                 let verb = match by_text[end].or(by_value[end]) {
                     Some(..0) => "reaches",
@@ -398,4 +404,14 @@ impl<'s> ComparedStatement<'_, 's> {
             }
         }
     }
+}
+
+/// Reports an assignment that now writes more or fewer elements of an array whose indices move. The footprints do not
+/// compare the ranges of such an array.
+fn resized_loop_verdict(UsePair { new, layout, loop_change, .. }: UsePair<'_>) -> Option<UseVerdict> {
+    let is_compared = new.role == UseKind::Write && layout.moves_indices() && !layout.is_resized();
+    let subscripts = subscripts_text(new.values.as_deref().filter(|_| is_compared));
+    let variable =
+        loop_change.resized_loops.iter().find(|&variable| names_in(&subscripts).any(|name| name == variable))?;
+    Some(UseVerdict::not_compared(format!("'{}' is written for another range of '{variable}' now", new.text())))
 }

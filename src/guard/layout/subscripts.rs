@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use super::BoundsPair;
 use super::array_report::UseClass;
 use super::repair::NewSubscript;
-use crate::align::dimensions::{Growth, LayoutChange};
+use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, plus_scaled, renamed_sum};
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
@@ -47,6 +47,8 @@ pub(super) struct LoopChange {
     pub renamings: FxHashMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
     pub shift: FxHashMap<String, TextualSum>,
+    /// The variables of the loops that gained or lost a constant number of iterations.
+    pub resized_loops: Vec<String>,
     /// The new loops that match no old one.
     pub added_loops: Vec<LoopBounds>,
     /// The old loops that match no new one.
@@ -55,15 +57,16 @@ pub(super) struct LoopChange {
 
 impl LoopChange {
     /// Computes the change from the old loops to the new loops. Loops are matched by variable and bounds, then by
-    /// bounds, and then by variable. The variable comes first if the bounds name a dimension, which may have moved.
+    /// bounds, by variable, and by length. The variable comes first if the bounds name a dimension, which may move.
     pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
         let mut pairs = Vec::new();
         let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
-        let criteria: [fn(&LoopBounds, &LoopBounds) -> bool; 4] = [
+        let criteria: [fn(&LoopBounds, &LoopBounds) -> bool; 5] = [
             |old_loop, new_loop| old_loop == new_loop,
             |old_loop, new_loop| old_loop.variable == new_loop.variable && names_dimension(old_loop),
             |old_loop, new_loop| old_loop.bounds == new_loop.bounds,
             |old_loop, new_loop| old_loop.variable == new_loop.variable,
+            |old_loop, new_loop| has_same_extent(&old_loop.bounds, &new_loop.bounds),
         ];
         for is_match in criteria {
             old_left.retain(|old_loop| {
@@ -91,11 +94,13 @@ impl LoopChange {
             SymbolicSubscript::Section(Some(first), Some(last), step),
         ) = (&*old_loop.bounds, &*new_loop.bounds)
             && step == old_step
-            && let shift = gain(old_first, first)
-            && shift == gain(old_last, last)
-            && !is_zero(&shift)
         {
-            self.shift.insert(new_loop.variable.to_string(), shift);
+            let (shift, variable) = (gain(old_first, first), new_loop.variable.to_string());
+            match shift.distance_from(&gain(old_last, last)) {
+                Some(0) if !is_zero(&shift) => drop(self.shift.insert(variable, shift)),
+                Some(0) | None => {}
+                Some(_) => self.resized_loops.push(variable),
+            }
         }
         if old_loop.variable != new_loop.variable {
             self.renamings.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
@@ -277,6 +282,10 @@ impl<'s> UsePair<'s> {
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Index(new)) => {
                 let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
                 is_shifted && may_vanish(&normal_form(&minus(expected, new)))
+            }
+            // The other elements of a section may be in further statements.
+            (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Index(_)) => {
+                !self.is_bounds() && !is_in_old_order
             }
             _ => false,
         };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use camfort_semantics::flow::assignment_of;
-use camfort_semantics::names::{PartClass, TypeCategory};
+use camfort_semantics::names::{PartClass, SymbolType, TypeCategory};
 use camfort_source::Span;
 use camfort_syntax::forms::{as_reference, designator_form};
 use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
@@ -67,6 +67,8 @@ pub(super) fn integer_definitions(
         StatementKind::Namelist(groups) => {
             for member in groups.iter().flat_map(|group| &group.entities) {
                 recorder.add_opaque(recorder.variable(member.name.name));
+                let symbol = file.resolved.symbol_at(id, member.name.name);
+                recorder.add_opaque_components(symbol.and_then(|symbol| file.resolved.symbol(symbol).type_));
             }
         }
         StatementKind::Case { .. } => {
@@ -109,14 +111,27 @@ impl DefinitionRecorder<'_, '_> {
         self.definitions.extend(target.map(|target| IntegerDefinition { target, text, is_opaque: true }));
     }
 
-    /// Returns whether an assignment counts, as `n = n + 1` does, or computes its value from a real number.
+    /// Records that the components of a structure get values whose origin is unknown.
+    fn add_opaque_components(&mut self, type_: Option<SymbolType>) {
+        let resolved = self.file.resolved;
+        let tables =
+            type_.into_iter().flat_map(|type_| resolved.contained_types(type_)).flat_map(|id| resolved.ancestors(id));
+        for component in tables.flat_map(|table| &table.components) {
+            self.add_opaque(Some(Target::Global(self.file.texts.intern(format!("%{}", component.name)))));
+        }
+    }
+
+    /// Returns whether an assignment counts, as `n = n + 1` does, or computes its value from data of another type.
     fn is_opaque(&self, target: &Reference, value: &Expression) -> bool {
         let context = self.file.context(self.id);
-        let is_real = |operand| context.type_of(operand).is_some_and(|type_| type_.category == TypeCategory::Real);
-        let mut is_opaque = is_real(value);
+        let has_other_type =
+            |operand| context.type_of(operand).is_some_and(|type_| type_.category != TypeCategory::Integer);
+        let mut is_opaque = has_other_type(value);
         walk_subexpressions(value, &mut |operand| {
-            is_opaque |= as_reference(operand).is_some_and(|read| designator_form(read) == designator_form(target))
-                || is_real(operand) && context.is_scalar(operand);
+            is_opaque |= as_reference(operand).is_some_and(|read| {
+                designator_form(read) == designator_form(target)
+                    || has_other_type(operand) && context.is_scalar(operand)
+            });
         });
         is_opaque
     }
@@ -166,6 +181,12 @@ impl DefinitionRecorder<'_, '_> {
         };
         if is_defined {
             self.add_span(self.designator(reference), statement.span);
+        }
+        if access == Access::Input {
+            self.add_opaque_components(file.resolved.type_of(file.tree, self.id, reference));
+        } else if access == Access::Called && callee_name(file, self.id, reference, access).is_none() {
+            // An intrinsic subroutine, such as MOVE_ALLOC, may define any argument.
+            reference.arguments().filter_map(Argument::reference).for_each(|own| self.add_opaque(self.designator(own)));
         }
         let assignment = assignment_of(&statement.kind).filter(|_| access == Access::Assigned);
         if (assignment.is_some() || access == Access::Input)

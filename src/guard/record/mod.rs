@@ -311,7 +311,10 @@ fn unit_key(unit: &UnitSnapshot) -> UnitKey<'_> {
 /// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
 /// of the memory.
 fn share_statements(unit: &mut UnitSnapshot, new_units: &FxHashMap<UnitKey<'_>, &UnitSnapshot>) {
-    if let Some(new_unit) = new_units.get(&unit_key(unit))
+    // The arrays of these calls are found by their locations, which a shared list does not have.
+    let mut calls = unit.footprints.iter().flat_map(|footprints| &footprints.calls);
+    if calls.all(|call| call.arrays.is_empty())
+        && let Some(new_unit) = new_units.get(&unit_key(unit))
         && new_unit.statements == unit.statements
     {
         unit.statements = Arc::clone(&new_unit.statements);

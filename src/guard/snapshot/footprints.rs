@@ -25,7 +25,7 @@ pub struct UnitFootprints {
     /// The local arrays that only assignments define.
     pub(crate) temporaries: FxHashSet<String>,
     pub(crate) counter_terms: Vec<CounterTerm>,
-    pub(crate) allocating_calls: Vec<AllocatingCall>,
+    pub(crate) calls: Vec<ResolvedCall>,
 }
 
 /// A sum or a comparison with a loop variable that is not in a subscript: `i - 0.5` or `k == n`.
@@ -43,17 +43,15 @@ pub(crate) struct CounterTerm {
     pub location: Provenance,
 }
 
-/// A whole array that is passed to an allocatable or pointer dummy argument.
+/// A reference to a procedure with an explicit interface, which may allocate arrays with the integers that it gets.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct AllocatingCall {
+pub(crate) struct ResolvedCall {
     /// The name of the specific procedure.
     pub procedure: String,
-    pub dummy: String,
-    /// Whether the dummy argument has INTENT(OUT), so that the array loses its bounds.
-    pub is_output: bool,
     /// The values of the integer arguments, by the names of their dummy arguments.
     pub integers: BTreeMap<String, TextualSum>,
-    /// The location of the array.
+    /// The allocatable and pointer dummy arguments that get a whole array, each with the location of that array.
+    pub arrays: Vec<(String, Provenance)>,
     pub location: Provenance,
 }
 

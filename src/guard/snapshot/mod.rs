@@ -230,8 +230,8 @@ pub struct IntegerDefinition {
     pub(crate) target: Target,
     /// The text that determines the value, without the subscripts of arrays.
     pub(crate) text: Arc<str>,
-    /// Whether the value can change although no integer in the text does: it is read from a file, is computed from a
-    /// real number, or counts how often the statement was executed.
+    /// Whether the value can change although no integer in the text does: it is read from a file, is computed from
+    /// data of another type, or counts how often the statement was executed.
     pub(crate) is_opaque: bool,
 }
 

@@ -49,7 +49,8 @@ pub(crate) fn normal_form(sum: &TextualSum) -> TextualSum {
 /// Returns whether a difference of normal forms may be 0 although it has terms, as `mod(i+n,n)-mod(i,n)` may.
 pub(crate) fn may_vanish(difference: &TextualSum) -> bool {
     let is_periodic = |name: &str| FUNCTIONS.contains(&name) && !name.starts_with("min") && !name.starts_with("max");
-    difference.atoms().any(|atom| atom.contains(['/', '*']) || names_in(atom).any(is_periodic))
+    let is_nested = |atom: &str| names_in(atom).filter(|name| FUNCTIONS.contains(name)).count() > 1;
+    difference.atoms().any(|atom| atom.contains(['/', '*']) || names_in(atom).any(is_periodic) || is_nested(atom))
 }
 
 fn map_atoms(sum: &TextualSum, value: &dyn Fn(&str) -> TextualSum) -> TextualSum {

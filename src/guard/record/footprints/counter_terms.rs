@@ -6,11 +6,12 @@ use camfort_semantics::flow::{FlowPosition, assignment_of};
 use camfort_semantics::names::PartClass;
 use camfort_source::Span;
 use camfort_syntax::forms::{as_name, as_reference};
-use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Name};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::values::UnitValues;
+use crate::record::collect::callee_name;
 use crate::record::units::statement_head;
 use crate::snapshot::affine::{TextualSum, minus, plus_scaled, sum_with, text_of};
 use crate::snapshot::footprints::CounterTerm;
@@ -28,7 +29,11 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
     };
     let mut terms = Vec::new();
     for position in positions() {
-        let counters = Vec::from_iter(values.active_counters(position).map(|counter| &values.counters[counter]));
+        // The mask in the header of a DO CONCURRENT construct is inside its loops.
+        let own_counters = values.counters.iter().filter(|counter| counter.header == position);
+        let counters = Vec::from_iter(
+            own_counters.chain(values.active_counters(position).map(|counter| &values.counters[counter])),
+        );
         let Some(innermost) = counters.first() else { continue };
         let mut finder = TermFinder {
             values,
@@ -45,6 +50,7 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
         });
         finder.seen_names.take();
         finder.add_statement(abbreviation.map(|value| value.span));
+        counters.iter().for_each(|counter| finder.add_shared_counter(counter.name));
     }
     terms
 }
@@ -85,6 +91,29 @@ impl TermFinder<'_, '_> {
         });
     }
 
+    /// Adds a term for each callee that can read a loop variable without getting it as an argument.
+    fn add_shared_counter(&mut self, counter: Name) {
+        let (values, file, position) = (self.values, self.values.file, self.position);
+        let Some(variable) = values.symbol(position, counter).map(|symbol| file.resolved.symbol(symbol)) else {
+            return;
+        };
+        let is_global = variable.use_associated || variable.in_common;
+        walk_references(&file.tree.names, &values.statement(position).kind, &mut |reference, access| {
+            let Some(callee) =
+                values.symbol(position, reference.parts[0].name.name).map(|own| file.resolved.symbol(own))
+            else {
+                return;
+            };
+            let is_call = callee_name(file, values.flow.statements[position], reference, access).is_some()
+                || access == Access::Called;
+            let is_contained =
+                callee.scope == variable.scope && callee.kind.interface().is_some() && !callee.use_associated;
+            if is_call && (is_global || is_contained) {
+                self.push(reference.span(), None, TextualSum::atom(file.text(counter).to_owned()), 0.0);
+            }
+        });
+    }
+
     /// Adds the term `left - right`, if it has a loop variable that is in no earlier term.
     fn add(&mut self, span: Span, comparison: Option<BinaryOperator>, left: &Expression, right: Option<&Expression>) {
         let seen_count = self.seen_names.borrow().len();
@@ -99,6 +128,10 @@ impl TermFinder<'_, '_> {
                 None => sum = plus_scaled(&sum, coefficient, &TextualSum::atom(atom.clone())),
             }
         }
+        self.push(span, comparison, sum, offset);
+    }
+
+    fn push(&mut self, span: Span, comparison: Option<BinaryOperator>, sum: TextualSum, offset: f64) {
         let file = self.values.file;
         let head = statement_head(&self.values.statement(self.position).kind, &file.tree.names);
         let (header, location) = (file.provenance(self.header), file.provenance(span));

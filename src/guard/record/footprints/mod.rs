@@ -3,7 +3,7 @@
 //! Entry point: [`record_footprints`], for each version of a changed file. [`crate::footprint`] defines the terms. The
 //! reads and formulas come from [`camfort_stencil::computations`], as they do for `check`.
 
-mod allocating_calls;
+mod calls;
 mod counter_terms;
 mod region;
 mod target;
@@ -24,7 +24,7 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Reference, StatementId, StatementKind, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use self::allocating_calls::allocating_calls;
+use self::calls::resolved_call;
 use self::counter_terms::counter_terms;
 use self::target::{Target, root_footprint};
 pub(super) use self::values::{UnitValues, comparison_context, comparison_flow};
@@ -45,7 +45,7 @@ pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrar
             let unit = by_name.entry(name).or_default();
             extend_with_new(&mut unit.footprints, footprints.footprints, |footprint| footprint.location.location());
             extend_with_new(&mut unit.counter_terms, footprints.counter_terms, |term| term.location.location());
-            extend_with_new(&mut unit.allocating_calls, footprints.allocating_calls, |call| call.location.location());
+            extend_with_new(&mut unit.calls, footprints.calls, |call| call.location.location());
             unit.text_hashes.extend(footprints.text_hashes);
             unit.temporaries.extend(footprints.temporaries);
             unit.constants = footprints.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
@@ -115,7 +115,7 @@ impl UnitRecorder<'_, '_> {
     fn record_statement(&mut self, position: FlowPosition) {
         let (values, file) = (self.values, self.values.file);
         let kind = &values.statement(position).kind;
-        self.footprints.allocating_calls.extend(allocating_calls(values, position));
+
         for (entity, shape) in kind.shapes() {
             let name = file.text(entity.name.name).to_owned();
             // A component has no symbol, but a variable may have the same name.
@@ -188,6 +188,7 @@ impl UnitRecorder<'_, '_> {
 
     fn record_call(&mut self, position: FlowPosition, reference: &Reference) {
         let (values, file) = (self.values, self.values.file);
+        self.footprints.calls.extend(resolved_call(values, position, reference));
         let [part] = reference.parts.as_slice() else { return };
         let target = Target::new(values, position, file.text(part.name.name).to_owned(), Vec::new());
         let mut footprint = target.footprint(FootprintKind::Call, file.provenance(part.name.span));
