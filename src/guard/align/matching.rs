@@ -175,7 +175,7 @@ pub(super) fn match_statements(
         let loops: Vec<&Arc<str>> = statement.loops.iter().map(|enclosing_loop| &enclosing_loop.variable).collect();
         (renamed_text(&statement.head, names), arrays.join(","), loops)
     });
-    matching.pair_equal_tokens();
+    matching.pair_copies();
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
     matching.pairs
 }
@@ -222,21 +222,10 @@ impl<'s> StatementMatching<'s> {
         }
     }
 
-    /// Prefers an old statement with the same token to a sibling with other subscripts, if that statement has no exact
-    /// counterpart yet. An unmatched statement may also be a further copy, as in the branches of a new IF.
-    fn pair_equal_tokens(&mut self) {
-        let (old_tokens, new_tokens) = self.tokens;
-        let is_exact = |&(old, new): &(usize, usize)| old_tokens[old] == new_tokens[new];
-        let exact_olds: FxHashSet<usize> = self.pairs.iter().copied().filter(is_exact).map(|(old, _)| old).collect();
-        let mut free_olds: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
-        for old in (0..self.old.len()).rev().filter(|old| !exact_olds.contains(old)) {
-            free_olds.entry(old_tokens[old]).or_default().push(old);
-        }
-        for pair in self.pairs.iter_mut().filter(|pair| !is_exact(pair) && self.new[pair.1].loops.is_empty()) {
-            pair.0 = free_olds.get_mut(&new_tokens[pair.1]).and_then(Vec::pop).unwrap_or(pair.0);
-        }
-        let originals: FxHashMap<u64, usize> = old_tokens.iter().copied().zip(0..).collect();
-        let as_copy = |&new: &usize| Some((*originals.get(&new_tokens[new])?, new));
+    /// Pairs each new statement that is a further copy of an old one, as in the branches of a new IF.
+    fn pair_copies(&mut self) {
+        let originals: FxHashMap<u64, usize> = self.tokens.0.iter().copied().zip(0..).collect();
+        let as_copy = |&new: &usize| Some((*originals.get(&self.tokens.1[new])?, new));
         self.pairs.extend(self.new_unmatched.iter().filter_map(as_copy));
     }
 

@@ -306,8 +306,8 @@ impl<'s> ComparedStatement<'_, 's> {
             UseVerdict::not_compared(format!("'{text}' depends on {value}, which may have changed with the layout"))
         } else if by_text.class == UseClass::UnexplainedChange
             && by_value.class != UseClass::UpToDate
-            && context.old.hash != self.statement().hash
             && !self.changes.is_changed(&new.array)
+            && (context.old.hash != self.statement().hash || self.may_replace_sibling(pair.new, context))
         {
             // The old statement may be a sibling of the one that was rewritten.
             UseVerdict::not_compared(format!("'{text}' may replace '{}' in a rewritten statement", pair.old.text()))
@@ -320,6 +320,16 @@ impl<'s> ComparedStatement<'_, 's> {
         } else {
             by_text
         }
+    }
+
+    /// Returns whether statements came or went, and another old one with the same text has this use.
+    fn may_replace_sibling(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> bool {
+        let hashes = |unit: &UnitSnapshot| Vec::from_iter(unit.statements.iter().map(|statement| statement.hash));
+        let siblings = context.old_unit.statements.iter().filter(|sibling| sibling.hash == context.old.hash);
+        let mut uses =
+            siblings.filter(|sibling| !std::ptr::eq(*sibling, context.old)).flat_map(|sibling| &sibling.uses);
+        uses.any(|old| old.name == array_use.name && old.subscripts == array_use.subscripts)
+            && hashes(context.old_unit) != hashes(self.unit)
     }
 
     /// Reports a use that may lie in the elements that its array has lost, or that lies outside a new dimension.
