@@ -1,20 +1,22 @@
 //! `--since REV`: removes the findings that the base revision also has.
 //!
 //! The same analysis runs on the project as it was in that revision, so a finding is new wherever the edit that causes
-//! it was made. Findings are matched by their rule, the text of their line and their program unit. A file of the
-//! revision is only analysed if it may have one of the current findings.
+//! it was made. Findings are matched by their rule, the text of their statement and their program unit. Blanks, letter
+//! case, comments and continuation lines do not count. A file of the revision is only analysed if it may have one of
+//! the current findings.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit, unit_around};
+use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit, item_of, unit_around, without_layout};
 use camfort_diagnostics::{Finding, Severity};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::FileView;
 use camfort_project::workspace::changes::LineMap;
 use camfort_project::workspace::revision::Revision;
+use camfort_source::plain::PlainText;
 use camfort_source::{SourceText, SourceTexts};
 
 /// An analysis of the project as it was in a revision.
@@ -39,33 +41,41 @@ impl<'b, A: Analysis> BaseSession<'b, A> {
         analyse: impl Fn(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
     ) {
         let texts = view.all_texts();
-        let describe = |finding| VersionedFinding::new(finding, texts, Some(finding.location.start.line as usize));
+        let describe = |finding| VersionedFinding::new(finding, texts, item_of(finding, texts).map(|(_, index)| index));
         let mut new = Vec::from_iter(findings.iter().map(describe));
         let old_findings = |path: &Path| {
             let Ok(old_view) = self.session.project().read(path) else { return Vec::new() };
-            let maps = line_maps(old_view.all_texts(), texts);
+            let maps = item_maps(old_view.all_texts(), texts);
             let describe = |finding: &Finding| {
-                let index = (finding.location.start.line as usize).checked_sub(1);
+                let index = item_of(finding, old_view.all_texts()).map(|(_, index)| index);
                 let moved_index = index.and_then(|index| maps.get(&finding.location.path)?.new_index(index));
-                let old = VersionedFinding::new(finding, old_view.all_texts(), moved_index.map(|index| index + 1));
-                let roots = [old_view.all_texts().root(), texts.root()];
-                VersionedFinding { is_in_place: old.keeps_its_line(finding.location.start.line, roots), ..old }
+                let old = VersionedFinding::new(finding, old_view.all_texts(), moved_index);
+                let roots = [old_view.all_texts(), texts].map(|texts| texts.root().plain());
+                VersionedFinding { is_in_place: index.is_some_and(|index| old.keeps_its_item(index, roots)), ..old }
             };
             analyse(&self.session, &old_view).iter().map(describe).collect()
         };
         if !new.is_empty() && self.revision.contains(view.path()) {
             let mut old = old_findings(view.path());
-            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.line, finding.message.clone()));
-            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.line, finding.subject()));
-            // A finding whose line is still in place was repaired, and is not the same as one on an equal line.
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.item, finding.message.clone()));
+            pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.item, finding.subject()));
+            // A message may quote another part of the statement if the suspect text now continues on another line.
+            let is_rewrapped = |old: &VersionedFinding, new: &VersionedFinding| old.suspect_lines != new.suspect_lines;
+            pair_findings_if(&mut old, &mut new, |finding| (finding.key(), finding.item), is_rewrapped);
+            // A finding whose statement is still in place was repaired, and is not the one in an equal statement.
             old.retain(|finding| !finding.is_in_place);
             pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.message.clone()));
             pair_findings(&mut old, &mut new, |finding| (finding.key(), finding.subject()));
+            // Another line of a continued statement may have been edited.
+            pair_findings(&mut old, &mut new, |finding| {
+                (finding.line_identity, finding.unit.clone(), finding.message.clone())
+            });
             // A unit that no longer exists may have been renamed.
             old.retain(|finding| {
-                !finding.is_paired && finding.unit.as_ref().is_some_and(|unit| !has_unit(view.bytes(), unit))
+                !finding.is_paired
+                    && finding.unit.as_ref().is_some_and(|unit| !has_unit(view.path(), view.bytes(), unit))
             });
-            pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.line));
+            pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.item));
         }
         for (path, units) in self.origins_of_units(view, &new) {
             let mut old = old_findings(&path);
@@ -78,8 +88,8 @@ impl<'b, A: Analysis> BaseSession<'b, A> {
                 break;
             } else if self.may_share_header(path, texts) {
                 let mut old = old_findings(path);
-                old.retain(|finding| finding.is_included && finding.line.is_some());
-                pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message.clone()));
+                old.retain(|finding| finding.is_included && finding.item.is_some());
+                pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.item, finding.message.clone()));
             }
         }
         let mut new = new.iter();
@@ -102,7 +112,7 @@ impl<'b, A: Analysis> BaseSession<'b, A> {
         });
         let origin = |path: &PathBuf| {
             let (old, new) = (old_files.read(path).ok()?, new_files.read(path).unwrap_or_default());
-            let lost_units = units.iter().filter(|unit| has_unit(&old, unit) && !has_unit(&new, unit));
+            let lost_units = units.iter().filter(|unit| has_unit(path, &old, unit) && !has_unit(path, &new, unit));
             Some((path.clone(), Vec::from_iter(lost_units.cloned()))).filter(|(_, units)| !units.is_empty())
         };
         changed_paths.iter().filter(|path| *path != view.path()).filter_map(origin).collect()
@@ -118,26 +128,35 @@ impl<'b, A: Analysis> BaseSession<'b, A> {
 
 /// A finding in the old or the new version of a file. It may have a counterpart in the other version.
 struct VersionedFinding {
-    /// A hash of the rule and the text of the line. The path does not count, because a file may have been renamed.
+    /// A hash of the rule and the statement. The path does not count, because a file may have been renamed.
     identity: u128,
+    /// A hash of the rule and the line on which the finding begins.
+    line_identity: u128,
     unit: Option<String>,
-    /// The finding's line in the current version of the file, or `None` if that line was deleted.
-    line: Option<usize>,
-    message: String,
+    /// The index of the finding's statement or comment in the current version of the file, or `None` if it was deleted.
+    item: Option<usize>,
+    /// The message without blanks and in lower case, because it may quote the source.
+    message: Vec<u8>,
+    /// The number of line ends in the suspect text.
+    suspect_lines: u32,
     severity: Severity,
     is_included: bool,
-    /// Whether this is an old finding whose line is certainly still in its unit.
+    /// Whether this is an old finding whose statement is certainly still in its unit.
     is_in_place: bool,
     is_paired: bool,
 }
 
 impl VersionedFinding {
-    fn new(finding: &Finding, texts: &SourceTexts, line: Option<usize>) -> Self {
+    fn new(finding: &Finding, texts: &SourceTexts, item: Option<usize>) -> Self {
+        let line =
+            texts.find_by_path(&finding.location.path).map_or(&[][..], |text| text.line(finding.location.start.line));
         VersionedFinding {
             identity: fingerprint::fnv1a(&fingerprint::identity(finding, Path::new(""), Some(texts))),
+            line_identity: fingerprint::fnv1a(&without_layout(&[finding.rule.code.as_bytes(), line].concat())),
             unit: enclosing_unit(finding, texts),
-            line,
-            message: finding.message.clone(),
+            item,
+            message: without_layout(finding.message.as_bytes()),
+            suspect_lines: finding.suspect_location().end.line.saturating_sub(finding.suspect_location().start.line),
             severity: finding.severity,
             is_included: finding.location.path != texts.root().path,
             is_in_place: false,
@@ -145,12 +164,12 @@ impl VersionedFinding {
         }
     }
 
-    /// Returns whether an old finding's line is unchanged in its unit. If an equal line came or went, that is unknown.
-    fn keeps_its_line(&self, old_line: u32, [old, new]: [&SourceText; 2]) -> bool {
-        let Some(line) = self.line.filter(|_| !self.is_included).map(|line| line as u32) else { return false };
-        let count =
-            |text: &SourceText| (1..=text.line_count()).filter(|&other| text.line(other) == old.line(old_line)).count();
-        new.line(line) == old.line(old_line) && count(old) == count(new) && unit_around(new, line) == self.unit
+    /// Returns whether an old finding's statement is unchanged in its unit. If an equal statement came or went, that is
+    /// unknown.
+    fn keeps_its_item(&self, old_index: usize, [old, new]: [&PlainText; 2]) -> bool {
+        let Some(index) = self.item.filter(|_| !self.is_included) else { return false };
+        let count = |text: &PlainText| text.items.iter().filter(|&item| *item == old.items[old_index]).count();
+        new.items[index] == old.items[old_index] && count(old) == count(new) && unit_around(new, index) == self.unit
     }
 
     fn key(&self) -> (u128, Option<String>) {
@@ -158,8 +177,8 @@ impl VersionedFinding {
     }
 
     /// Returns the first quoted text of the message, which distinguishes the findings on one line.
-    fn subject(&self) -> Option<String> {
-        self.message.split('\'').nth(1).map(str::to_owned)
+    fn subject(&self) -> Option<Vec<u8>> {
+        self.message.split(|&byte| byte == b'\'').nth(1).map(<[u8]>::to_vec)
     }
 }
 
@@ -170,27 +189,34 @@ fn pair_findings<K: Hash + Eq>(
     new: &mut [VersionedFinding],
     key: impl Fn(&VersionedFinding) -> K,
 ) {
+    pair_findings_if(old, new, key, |_, _| true);
+}
+
+/// Like [`pair_findings`], but pairs an old and a new finding only if they pass a test.
+fn pair_findings_if<K: Hash + Eq>(
+    old: &mut [VersionedFinding],
+    new: &mut [VersionedFinding],
+    key: impl Fn(&VersionedFinding) -> K,
+    test: impl Fn(&VersionedFinding, &VersionedFinding) -> bool,
+) {
     let mut unpaired_findings: HashMap<K, Vec<&mut VersionedFinding>> = HashMap::new();
     for finding in old.iter_mut().rev().filter(|finding| !finding.is_paired) {
         unpaired_findings.entry(key(finding)).or_default().push(finding);
     }
     for finding in new.iter_mut().filter(|finding| !finding.is_paired) {
         if let Some(candidates) = unpaired_findings.get_mut(&key(finding))
-            && let Some(position) = candidates.iter().rposition(|old| old.severity >= finding.severity)
+            && let Some(position) =
+                candidates.iter().rposition(|old| old.severity >= finding.severity && test(old, finding))
         {
             (candidates.remove(position).is_paired, finding.is_paired) = (true, true);
         }
     }
 }
 
-/// Returns the mapping from old to new line numbers for a file, and for each included file that both versions use.
-fn line_maps(old: &SourceTexts, new: &SourceTexts) -> HashMap<PathBuf, LineMap> {
-    fn lines(text: &SourceText) -> Vec<&[u8]> {
-        (1..=text.line_count()).map(|line| text.line(line)).collect()
-    }
+/// Returns the mapping from old to new statements for a file, and for each included file that both versions use.
+fn item_maps(old: &SourceTexts, new: &SourceTexts) -> HashMap<PathBuf, LineMap> {
     let compare = |old: &SourceText| {
-        let path: &Path = &old.path;
-        Some((path.to_path_buf(), LineMap::new(&lines(old), &lines(new.find_by_path(path)?))))
+        Some((old.path.clone(), LineMap::new(&old.plain().items, &new.find_by_path(&old.path)?.plain().items)))
     };
     old.all().iter().filter_map(compare).collect()
 }

@@ -15,8 +15,10 @@ use super::fingerprint::{Fingerprints, enclosing_unit, has_unit};
 use super::render::quotation::printable;
 use super::{Finding, Severity, paths};
 
+/// The start of a baseline file in all versions of the format.
+const SIGNATURE: &str = "# camfort-rs baseline ";
 /// The start of a baseline file, with the version of the format.
-const HEADER: &str = "# camfort-rs baseline 2:";
+const HEADER: &str = "# camfort-rs baseline 3:";
 /// The unit of a finding that is outside all units.
 const NO_UNIT: &str = "-";
 
@@ -57,6 +59,9 @@ pub enum BaselineError {
     /// The first line is not the header of a baseline.
     #[error("not a baseline for this version of camfort-rs")]
     MissingHeader,
+    /// The fingerprints were computed in another way.
+    #[error("this baseline is for another version of camfort-rs: --write-baseline writes it again")]
+    OtherVersion,
     /// The line with this number, counted from 1, is not a valid entry.
     #[error("line {0} is invalid: expected a rule code, a severity, a fingerprint, a unit and a path")]
     InvalidLine(usize),
@@ -76,7 +81,11 @@ impl Baseline {
     pub fn parse(text: &str, directory: &Path) -> Result<Self, BaselineError> {
         let mut findings = BTreeSet::new();
         if !text.starts_with(HEADER) {
-            return Err(BaselineError::MissingHeader);
+            return Err(if text.starts_with(SIGNATURE) {
+                BaselineError::OtherVersion
+            } else {
+                BaselineError::MissingHeader
+            });
         }
         for (number, line) in text.lines().enumerate() {
             if !line.is_empty() && !line.starts_with('#') {
@@ -111,7 +120,8 @@ impl Baseline {
     /// Returns the entry that hides a finding. It may be in another file, if the finding's unit has left that file.
     fn entry_hiding(&self, finding: &KnownFinding, read: ReadSource<'_>) -> Option<&KnownFinding> {
         let has_moved = |entry: &&KnownFinding| {
-            read(&self.directory.join(&entry.path)).is_none_or(|source| !has_unit(&source, &entry.unit))
+            let path = self.directory.join(&entry.path);
+            read(&path).is_none_or(|source| !has_unit(&path, &source, &entry.unit))
         };
         let mut entries = self.by_fingerprint.get(&finding.fingerprint)?.iter();
         let entry = entries.clone().find(|entry| entry.path == finding.path).or_else(|| entries.find(has_moved))?;
@@ -212,6 +222,7 @@ mod tests {
     fn an_invalid_baseline_is_rejected() {
         let parse = |text: &str| Baseline::parse(text, Path::new(".")).map(|_| ());
         assert_eq!(parse(""), Err(BaselineError::MissingHeader));
+        assert_eq!(parse("# camfort-rs baseline 2:"), Err(BaselineError::OtherVersion));
         assert_eq!(parse("{}"), Err(BaselineError::MissingHeader));
         assert_eq!(parse(&format!("{HEADER}\n\n# a remark\nS010 12 a.f90\n")), Err(BaselineError::InvalidLine(4)));
         assert_eq!(parse(&format!("{HEADER} any remark\n")), Ok(()));

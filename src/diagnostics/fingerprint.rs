@@ -1,13 +1,14 @@
 //! Fingerprints: identifiers of findings that survive edits elsewhere in the file, so that a service can distinguish
 //! new findings from old ones.
 //!
-//! A fingerprint depends on the rule, the path, the trimmed text of the line, and the number of equal findings before
-//! it in the file. It does not depend on line numbers or on the message.
+//! A fingerprint depends on the rule, the path, the text of the statement or comment, and the number of equal findings
+//! before it in the file. It does not depend on line numbers, blanks, letter case, continuation lines or the message.
 
 use std::collections::HashMap;
 use std::path::Path;
 
-use camfort_source::{SourceText, SourceTexts};
+use camfort_source::SourceTexts;
+use camfort_source::plain::{PlainItem, PlainText};
 
 use super::{Finding, paths};
 
@@ -42,27 +43,37 @@ impl<'a> Fingerprints<'a> {
     }
 }
 
-/// Returns the part of a fingerprint that equal findings share: the rule, the given path and the text of the line.
+/// Returns the part of a fingerprint that equal findings share: the rule, the given path and the statement.
 pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> Vec<u8> {
-    let location = &finding.location;
-    let text = texts.and_then(|texts| texts.find_by_path(&location.path));
-    let line = text.map_or(&b""[..], |text| text.line(location.start.line).trim_ascii());
+    let item = texts.and_then(|texts| item_of(finding, texts)).map(|(plain, index)| &plain.items[index]);
+    let text = item.map(|item| without_layout(&item.text)).unwrap_or_default();
     // NUL is an unambiguous separator, because codes and paths cannot contain it.
-    [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), line].join(&0)
+    [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), &text].join(&0)
+}
+
+/// Returns source text, or a message that quotes it, in lower case and without blanks and continuation marks.
+pub fn without_layout(text: &[u8]) -> Vec<u8> {
+    text.iter().filter(|byte| !byte.is_ascii_whitespace() && **byte != b'&').map(u8::to_ascii_lowercase).collect()
+}
+
+/// Returns the plain text of a finding's file, and the index of the statement or comment in which the finding begins.
+pub fn item_of<'t>(finding: &Finding, texts: &'t SourceTexts) -> Option<(&'t PlainText, usize)> {
+    let plain = texts.find_by_path(&finding.location.path)?.plain();
+    Some((plain, plain.index_at(finding.location.start)?))
 }
 
 /// Returns the lower-case name of the program unit around a finding, or `None` if its file has none there, as most
-/// included files do. It is found from the lines above, so it needs no syntax tree and holds in every configuration.
+/// included files do. It is found from the text above, so it needs no syntax tree and holds in every configuration.
 pub fn enclosing_unit(finding: &Finding, texts: &SourceTexts) -> Option<String> {
-    unit_around(texts.find_by_path(&finding.location.path)?, finding.location.start.line)
+    item_of(finding, texts).and_then(|(plain, index)| unit_around(plain, index))
 }
 
-/// Like [`enclosing_unit`], for a line counted from 1.
-pub fn unit_around(text: &SourceText, own_line: u32) -> Option<String> {
+/// Like [`enclosing_unit`], for the item with an index.
+pub fn unit_around(plain: &PlainText, own_index: usize) -> Option<String> {
     let mut ended_count = 0;
-    for line in (1..=own_line.min(text.line_count())).rev() {
-        match unit_boundary(text.line(line)) {
-            Some(UnitBoundary::End) if line < own_line => ended_count += 1,
+    for (index, item) in plain.items[..=own_index].iter().enumerate().rev() {
+        match unit_boundary(item) {
+            Some(UnitBoundary::End) if index < own_index => ended_count += 1,
             Some(UnitBoundary::Start(name)) if ended_count == 0 => return Some(name),
             Some(UnitBoundary::Start(_)) => ended_count -= 1,
             Some(UnitBoundary::End) | None => {}
@@ -71,10 +82,13 @@ pub fn unit_around(text: &SourceText, own_line: u32) -> Option<String> {
     None
 }
 
-/// Returns whether a source file begins a unit with a name that [`enclosing_unit`] returned.
-pub fn has_unit(source: &[u8], name: &str) -> bool {
-    let mut boundaries = source.split(|&byte| byte == b'\n').filter_map(unit_boundary);
-    boundaries.any(|boundary| matches!(boundary, UnitBoundary::Start(start) if start == name))
+/// Returns whether the text of a source file begins a unit with a name that [`enclosing_unit`] returned.
+pub fn has_unit(path: &Path, source: &[u8], name: &str) -> bool {
+    camfort_source::contains_word(source, name.as_bytes()) && {
+        let texts = SourceTexts::new(path, source.to_vec());
+        let mut boundaries = texts.root().plain().items.iter().filter_map(unit_boundary);
+        boundaries.any(|boundary| matches!(boundary, UnitBoundary::Start(start) if start == name))
+    }
 }
 
 enum UnitBoundary {
@@ -82,12 +96,11 @@ enum UnitBoundary {
     End,
 }
 
-fn unit_boundary(line: &[u8]) -> Option<UnitBoundary> {
-    let code = line.split(|byte| b"!'\"".contains(byte)).next()?.to_ascii_lowercase();
-    let words: Vec<&[u8]> = camfort_source::words(&code).collect();
+fn unit_boundary(item: &PlainItem) -> Option<UnitBoundary> {
+    let code = item.text.split(|byte| b"#'\"".contains(byte)).next().filter(|_| !item.is_comment)?;
+    let words: Vec<&[u8]> = camfort_source::words(code).collect();
     let name = |word: &[u8]| Some(UnitBoundary::Start(String::from_utf8_lossy(word).into_owned()));
     match words[..] {
-        _ if code.starts_with(b"*") || code.starts_with(b"c ") => None,
         [b"end", b"subroutine" | b"function", ..] | [b"endsubroutine" | b"endfunction", ..] => Some(UnitBoundary::End),
         [b"end", ..] => None,
         [b"program" | b"module", word] => name(word),
@@ -127,9 +140,9 @@ mod tests {
     }
 
     #[test]
-    fn line_numbers_and_indentation_change_no_fingerprint() {
+    fn line_numbers_and_layout_change_no_fingerprint() {
         let old = fingerprints("b = a\nc = d\nb = a\n", &[1, 2, 3]);
-        let new = fingerprints("\n\n  b = a\n! new\n  c = d\nb = a\n", &[3, 5, 6]);
+        let new = fingerprints("\n\n  B=A\n! new\n  c = d ! why\nb = &\n a\n", &[3, 5, 7]);
         assert_eq!(old, new);
     }
 

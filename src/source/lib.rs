@@ -7,7 +7,7 @@
 //!
 //! Reading order: [`prescanned`] (the result), [`mod@prescan`] (the driver), `free` and `fixed` (one line of each
 //! form), `cook` (statement text in both forms), `preprocess` (directives, macros and the choice of further
-//! [configurations](Configuration)).
+//! [configurations](Configuration)), [`plain`] (statement text for comparing versions).
 
 #![warn(missing_docs)]
 
@@ -25,6 +25,7 @@ mod headers;
 pub mod limits;
 mod lookback;
 mod notes;
+pub mod plain;
 mod preprocess;
 pub mod prescan;
 pub mod prescanned;

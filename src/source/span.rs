@@ -10,6 +10,8 @@ use std::sync::OnceLock;
 
 use serde::{Deserialize, Serialize};
 
+use super::plain::PlainText;
+
 /// A half-open range of byte offsets in a translation unit's offset space. It always refers to the *original* source: a
 /// token from a macro expansion has the span of the macro use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
@@ -54,6 +56,8 @@ pub struct SourceText {
     line_starts: OnceLock<Vec<u32>>,
     /// Whether the text is ASCII, computed on first use. Columns then need no counting, however long a line is.
     is_ascii: OnceLock<bool>,
+    /// The statements and comments without their layout, computed on first use.
+    plain: OnceLock<PlainText>,
     /// The byte that ends a line: LF, or CR if the text has no LF.
     line_end: u8,
 }
@@ -74,7 +78,13 @@ impl SourceText {
             base,
             line_starts: OnceLock::new(),
             is_ascii: OnceLock::new(),
+            plain: OnceLock::new(),
         }
+    }
+
+    /// Returns the statements and comments of the file, independent of their layout.
+    pub fn plain(&self) -> &PlainText {
+        self.plain.get_or_init(|| PlainText::new(self))
     }
 
     fn line_starts(&self) -> &[u32] {

@@ -16,7 +16,7 @@ use crate::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanati
 
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json";
 /// The name and version of this tool's fingerprint scheme (SARIF section 3.27.17).
-const FINGERPRINT_SCHEME: &str = "lineText/v1";
+const FINGERPRINT_SCHEME: &str = "statementText/v1";
 
 /// The text after the results.
 pub(super) const TAIL: &str = "\n]}]}\n";

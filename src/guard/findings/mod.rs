@@ -6,6 +6,7 @@ pub(crate) mod by_array;
 #[cfg(all(test, feature = "schema"))]
 mod schema_tests;
 
+use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::{Finding, Location, Suppressions, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
@@ -62,8 +63,10 @@ pub fn compare_versions(
     let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
     let (old_slips, mut locations) = (&recordings.old.slips, FxHashSet::default());
     for (statement, finding) in &recordings.new.slips {
-        let is_old =
-            old_slips.iter().any(|(old_statement, old)| old_statement == statement && old.message == finding.message);
+        let key = |statement: &str, finding: &Finding| {
+            [statement, &finding.message].map(|text| without_layout(text.as_bytes()))
+        };
+        let is_old = old_slips.iter().any(|(old_statement, old)| key(old_statement, old) == key(statement, finding));
         if !suppressions.suppress(finding, None) && !is_old && locations.insert(finding.suspect_location()) {
             footprint_findings.push(finding.clone());
         }
