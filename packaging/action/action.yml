@@ -8,7 +8,7 @@ inputs:
     description: The files and directories to analyse, relative to the working directory
     default: .
   guard-base:
-    description: A branch, tag or commit to compare with (`camfort-rs guard --base`); leave it empty to skip the comparison
+    description: A branch, tag or commit whose merge base to compare with (`camfort-rs guard --base`); leave it empty to skip the comparison
     default: ""
   lint:
     description: Arguments of `camfort-rs lint` such as `--since origin/main`; use `off` to skip `lint`
@@ -34,7 +34,9 @@ runs:
         BASE: ${{ inputs.guard-base }}
         PATHS: ${{ inputs.paths }}
       run: |
-        git rev-parse --quiet --verify "$BASE^{commit}" > /dev/null || git fetch --quiet --depth 1 origin "$BASE:$BASE"
+        # The merge base needs the history.
+        [ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow origin
+        git rev-parse --quiet --verify "${BASE%..}^{commit}" > /dev/null || git fetch --quiet origin "${BASE%..}:${BASE%..}"
         # shellcheck disable=SC2086 # several paths
         camfort-rs guard --base "$BASE" --format github $PATHS
     - name: Find array bugs

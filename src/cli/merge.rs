@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use anyhow::ensure;
 use camfort_diagnostics::{Level, Levels, Rule, paths};
 use camfort_inputs::split_argument;
-use camfort_interpreter::inputs::Assumption;
 use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{FailureOptions, FatalProcedure};
@@ -24,6 +23,7 @@ use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
 use super::config_values::{EnumValue, Located, RuleUrl, nearest_word, value_name};
 use super::flags::Flags;
+use super::settings::StatedAssumption;
 use crate::RULES;
 use camfort_server::DataSettings;
 
@@ -143,13 +143,13 @@ impl SettingsMerge<'_> {
         facts.value.iter().map(parse).collect()
     }
 
-    /// Parses the assumptions about the inputs of `guard --same-results`, which include the facts about sizes.
-    pub(super) fn assumptions(&mut self, config: &Config) -> anyhow::Result<Vec<Assumption>> {
+    /// Returns the assumptions about the inputs of `guard --same-results`, which include the facts about sizes.
+    pub(super) fn assumptions(&mut self, config: &Config) -> Vec<StatedAssumption> {
         if let Some(assumptions) = &config.guard.assume {
             self.record("guard.assume", toml_array(&assumptions.value), self.location_text(assumptions));
         }
         let texts = config.guard.assume.iter().chain(&config.facts.assume).flat_map(|list| &list.value);
-        texts.map(|text| Assumption::parse(&text.value).map_err(|error| self.error(text, &error.to_string()))).collect()
+        texts.map(|text| StatedAssumption { text: text.value.clone(), location: self.location_text(text) }).collect()
     }
 
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files

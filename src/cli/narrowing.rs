@@ -5,22 +5,24 @@
 //!
 //! [`Task::process_file`]: super::run::Task::process_file
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context, ensure};
-use camfort_diagnostics::baseline::{Baseline, KnownFinding};
+use camfort_diagnostics::baseline::{Baseline, BaselineError, KnownFinding};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Harmless, Levels, Rule, edit, paths};
 use camfort_project::analysis::{Analysis, Session};
-use camfort_project::workspace::revision::{self, Revision};
+use camfort_project::workspace::revision::{self, CloneGaps, Revision};
 use camfort_project::workspace::{FileView, SourceOptions, digest, files};
 use clap::Args;
 
 use super::flags::Flags;
 use super::settings::Settings;
 use super::since::BaseSession;
+use super::terminal::Terminal;
 use crate::RULES;
 
 /// The options that narrow a run to new findings.
@@ -33,9 +35,10 @@ pub(super) struct NarrowingArguments {
     /// Record the findings in the baseline, and report nothing
     #[arg(long, group = "narrowing")]
     pub write_baseline: bool,
-    /// Report only findings that are new since this git revision
+    /// Report only findings that are new since the merge base with this git revision
     ///
-    /// REV is a tag, a branch or a commit of the repository that contains the first path.
+    /// REV is a tag, a branch or a commit of the repository that contains the first path. Write `REV..` to compare with
+    /// the revision itself, and not with the last commit that it shares with HEAD.
     #[arg(long, value_name = "REV", group = "narrowing")]
     pub since: Option<String>,
     /// Report only findings that the changes staged in git introduce
@@ -54,16 +57,20 @@ impl NarrowingArguments {
     ) -> anyhow::Result<Settings> {
         let flags = Flags { baseline: self.baseline.clone(), ..flags };
         let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
-        let staged = self.staged.then(|| revision::read_staged(first)).transpose()?;
-        let mut settings = Settings::load_from(staged.as_ref(), named_paths, flags.clone(), config)?;
+        let current = match (self.staged, &self.since) {
+            (true, _) => Some(revision::read_staged(first)?),
+            (false, Some(_)) => revision::read_sparse_work_tree(first)?,
+            (false, None) => None,
+        };
+        let mut settings = Settings::load_from(current.as_ref(), named_paths, flags.clone(), config)?;
         let file = settings.baseline.as_deref();
         ensure!(
             file.is_some() || !self.write_baseline,
             "--write-baseline needs --baseline, or `baseline` in camfort.toml"
         );
-        let baseline = file.map(|file| BaselineUse::open(file, self.write_baseline, staged.as_ref())).transpose()?;
+        let baseline = file.map(|file| BaselineUse::open(file, self.write_baseline, current.as_ref())).transpose()?;
         let read_base = |name| -> anyhow::Result<BaseVersion> {
-            let revision = revision::read_base(name, first, staged.as_ref())
+            let revision = revision::read_base(name, first, current.as_ref())
                 .with_context(|| format!("cannot compare with '{name}'"))?;
             let own_settings = settings.for_base(&revision, named_paths, flags, config);
             let has_same_settings =
@@ -71,7 +78,7 @@ impl NarrowingArguments {
             Ok(BaseVersion { source: revision.source_options(&own_settings.source), revision, has_same_settings })
         };
         let base = self.since.as_deref().or(self.staged.then_some("HEAD")).map(read_base).transpose()?;
-        settings.known_findings = Arc::new(KnownFindings { baseline, base, staged });
+        settings.known_findings = Arc::new(KnownFindings { baseline, base, current });
         Ok(settings)
     }
 }
@@ -82,8 +89,8 @@ pub(super) struct KnownFindings {
     baseline: Option<BaselineUse>,
     /// The revision of `--since`, or `HEAD` with `--staged`.
     pub base: Option<BaseVersion>,
-    /// The staged files, if the run analyses them instead of the work tree.
-    pub staged: Option<Revision>,
+    /// The files that the run analyses instead of those on the disk: the staged ones, or all of a sparse checkout.
+    pub current: Option<Revision>,
 }
 
 /// A revision to compare with.
@@ -158,6 +165,16 @@ impl KnownFindings {
         is_repeatable.then(|| digest(&baseline.map(|baseline| baseline.known.findings())))
     }
 
+    /// Says which revision the run compares with, unless it is quiet, and warns about the parts of the `projects` that
+    /// cannot be compared.
+    pub(super) fn report_base(&self, projects: &[PathBuf], is_quiet: bool, terminal: &mut Terminal) {
+        let Some(BaseVersion { revision, .. }) = &self.base else { return };
+        revision.note.iter().filter(|_| !is_quiet).for_each(|note| terminal.note(&format!("note: {note}")));
+        let gaps = CloneGaps::new(self.current.iter().chain([revision]), projects);
+        let warnings = gaps.sources_text().into_iter().chain(gaps.submodule_texts(false));
+        warnings.for_each(|warning| terminal.note(&format!("warning: {warning}")));
+    }
+
     /// Returns the filter for a run. `base` analyses the project as it was in [`KnownFindings::base`].
     pub(super) fn filter<'f, A: Analysis>(
         &'f self,
@@ -181,15 +198,15 @@ impl KnownFindings {
 }
 
 impl BaselineUse {
-    fn open(file: &Path, is_to_be_written: bool, staged: Option<&Revision>) -> anyhow::Result<Self> {
+    fn open(file: &Path, is_to_be_written: bool, current: Option<&Revision>) -> anyhow::Result<Self> {
         let (directory, name) = (paths::normalised(&file.join("..")), file.display());
-        let staged_text = staged.and_then(|index| index.different_contents(file));
+        let current_text = current.and_then(|current| current.different_contents(file));
         ensure!(
-            is_to_be_written || file.exists() || staged_text.is_some(),
+            is_to_be_written || file.exists() || current_text.is_some(),
             "cannot read the baseline '{name}': --write-baseline creates it"
         );
         // Reading the old file first also keeps a configuration from having any other file overwritten.
-        let baseline = match staged_text {
+        let baseline = match current_text {
             Some(Ok(text)) => {
                 Baseline::parse(&String::from_utf8_lossy(&text), &directory).with_context(|| format!("'{name}'"))?
             }
@@ -200,7 +217,10 @@ impl BaselineUse {
                 // Writing the baseline again is the way to resolve a merge conflict in it.
                 let should_keep = |line: &&str| !(is_to_be_written && line.starts_with(['<', '|', '=', '>']));
                 let text = String::from_iter(text.split_inclusive('\n').filter(should_keep));
-                Baseline::parse(&text, &directory).with_context(|| format!("'{name}'"))?
+                match Baseline::parse(&text, &directory) {
+                    Err(BaselineError::OtherVersion) if is_to_be_written => Baseline::new(&directory),
+                    result => result.with_context(|| format!("'{name}'"))?,
+                }
             }
         };
         Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known: baseline, current: Mutex::default() })
@@ -233,7 +253,9 @@ impl BaselineUse {
             self.known.findings().iter().partition(|finding| current_run.findings.contains(finding));
         if self.is_to_be_written {
             ensure!(!has_failed, "'{file}' was not written, because some files could not be checked");
-            let unchecked_entries = absent.into_iter().filter(|entry| !was_checked(entry) && source(entry).exists());
+            let omitted_files = LazyCell::new(|| BTreeSet::from_iter(revision::omitted_files(&self.file)));
+            let exists = |file: PathBuf| file.exists() || omitted_files.contains(&paths::canonical(&file));
+            let unchecked_entries = absent.into_iter().filter(|entry| !was_checked(entry) && exists(source(entry)));
             let baseline = self.known.with_findings(unchecked_entries.chain(&current_run.findings).cloned().collect());
             edit::write_new(&self.file, baseline.text().as_bytes())
                 .with_context(|| format!("cannot write '{file}'"))?;

@@ -5,6 +5,7 @@
 //! counts, so little memory is needed while it waits to be printed.
 
 use std::cell::LazyCell;
+use std::collections::HashSet;
 use std::io::{self, IsTerminal, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -238,12 +239,14 @@ pub(super) fn run<T: Task>(
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
         false => discovery::find(&paths.paths, &exclusions),
     };
-    if let Some(index) = &known_findings.staged {
+    if let Some(current) = &known_findings.current {
         // Ignored files get no findings, but still supply modules as part of the project.
-        discovery.files.retain(|file| index.contains(file));
-        discovery.files.extend(index.removed_sources(&paths.named_paths(), &exclusions));
-        settings.source = index.source_options(&settings.source);
+        if !from_stdin {
+            current.adjust_sources(&mut discovery.files, &paths.named_paths(), &exclusions);
+        }
+        settings.source = current.source_options(&settings.source);
     }
+    known_findings.report_base(settings.source.roots.projects(), options.quiet, terminal);
     report_skipped(&discovery, paths.show_files || options.verbose, terminal);
     if paths.show_files {
         return show_files(&discovery, terminal);
@@ -255,7 +258,15 @@ pub(super) fn run<T: Task>(
     task.inspect_files(&discovery.files)?;
     settings.source.omission = T::Analysis::OMISSION;
     let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
-    let rest = LazyCell::new(|| discovery::other_project_files(&discovery.files, &exclusions));
+    let rest = LazyCell::new(|| {
+        let (mut rest, projects) =
+            (discovery::other_project_files(&discovery.files, &exclusions), settings.source.roots.projects());
+        let current = known_findings.current.iter();
+        let removed_files =
+            current.flat_map(|current| current.removed_sources(projects, &paths.named_paths(), &exclusions));
+        add_new_paths(&mut rest, removed_files, &discovery.files);
+        rest
+    });
     let is_repeatable = task.is_replayable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
     if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
         let rest = (!paths.isolated).then(|| &*rest);
@@ -310,15 +321,15 @@ impl RunSources<'_> {
     fn index_project(&self, base: Option<&BaseVersion>, driver: &Driver, on_indexed: impl FnMut()) -> Project {
         let RunSources { discovery, other_project_files, paths, exclusions, options, needs_whole_program, cache } =
             *self;
-        let removed_sources = |named_paths: &[PathBuf]| {
-            base.map(|base| base.revision.removed_sources(named_paths, exclusions)).unwrap_or_default()
+        let removed_sources = |searched_paths: &[PathBuf]| {
+            base.map(|base| base.revision.removed_sources(searched_paths, &paths.named_paths(), exclusions))
+                .unwrap_or_default()
         };
         let mut files = discovery.files.clone();
-        files.extend(removed_sources(&paths.named_paths()).into_iter().filter(|file| !discovery.files.contains(file)));
+        add_new_paths(&mut files, removed_sources(&paths.named_paths()), &[]);
         let rest = || {
             let mut other_paths = other_project_files();
-            other_paths
-                .extend(removed_sources(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
+            add_new_paths(&mut other_paths, removed_sources(options.roots.projects()), &files);
             other_paths
         };
         let other_files = match (paths.isolated, needs_whole_program) {
@@ -333,6 +344,13 @@ impl RunSources<'_> {
         let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), on_indexed);
         project.retain_included(|path| exclusions.includes(&paths.paths, path)).with_cache(cache.as_ref())
     }
+}
+
+/// Appends the `candidates` that are neither in `paths` nor `excluded`.
+fn add_new_paths(paths: &mut Vec<PathBuf>, candidates: impl IntoIterator<Item = PathBuf>, excluded: &[PathBuf]) {
+    let known_paths: HashSet<&PathBuf> = paths.iter().chain(excluded).collect();
+    let new_paths = Vec::from_iter(candidates.into_iter().filter(|path| !known_paths.contains(path)));
+    paths.extend(new_paths);
 }
 
 /// Lists the skipped paths if `lists_all` is set. Otherwise only warns about the number of dangling symbolic links.

@@ -60,7 +60,7 @@ pub(super) struct Settings {
     /// The facts about sizes that the configuration states.
     pub facts: Vec<StatedFact>,
     /// The relations between the inputs of `guard --same-results`.
-    pub assumptions: Arc<[Assumption]>,
+    assumptions: Vec<StatedAssumption>,
     /// Data files that `server` checks against programs.
     pub data_files: Vec<DataSettings>,
     /// How results are printed.
@@ -72,6 +72,14 @@ pub(super) struct Settings {
     /// description.
     warnings: Vec<String>,
     lines: Vec<SettingLine>,
+}
+
+/// An assumption in the configuration, before it is parsed.
+#[derive(Clone, Debug)]
+pub(super) struct StatedAssumption {
+    pub text: String,
+    /// The place where it is stated: `camfort.toml:3`.
+    pub location: String,
 }
 
 /// The effect of findings on the exit status.
@@ -152,7 +160,7 @@ impl Settings {
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
         let failure_options = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
-        let assumptions = merge.assumptions(config)?.into();
+        let assumptions = merge.assumptions(config);
         let data_files = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
@@ -214,6 +222,12 @@ impl Settings {
     /// Returns the rules by which discovery skips files. It also skips `output_directory`.
     pub(super) fn exclusions(&self, output_directory: Option<&Path>) -> anyhow::Result<Exclusions> {
         Exclusions::new(&self.exclude, &self.configured_exclusions, output_directory, self.source.roots.clone())
+    }
+
+    /// Parses the relations between the inputs of `guard --same-results`.
+    pub(super) fn assumptions(&self) -> anyhow::Result<Vec<Assumption>> {
+        let parse = |stated: &StatedAssumption| Assumption::parse(&stated.text).context(stated.location.clone());
+        self.assumptions.iter().map(parse).collect()
     }
 
     pub(super) fn infer_options(&self) -> InferOptions {

@@ -9,8 +9,8 @@ use camfort_project::workspace::program::{self, Versions};
 use camfort_project::workspace::revision::{self, Revision};
 
 /// Opens the old version that `--base` specifies. The files of the current program are given names that match the file
-/// names in that version. If there are `staged` files, they are the current program. `old_options` returns the options
-/// that a revision's own configuration sets.
+/// names in that version. If there is a `current` revision, it is the current program. `old_options` returns the
+/// options that a revision's own configuration sets.
 ///
 /// # Errors
 ///
@@ -19,7 +19,7 @@ pub fn open_base(
     name: &str,
     named_paths: &[PathBuf],
     files: Vec<PathBuf>,
-    staged: Option<Revision>,
+    current: Option<Revision>,
     (options, old_options): (&SourceOptions, &dyn Fn(&Revision) -> SourceOptions),
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
@@ -28,14 +28,15 @@ pub fn open_base(
     if path.exists() && named_paths.first().is_some_and(|first| revision::exists(name, first)) {
         bail!("'{name}' is both a path and a git revision: write './{name}' for the path, or the id of the commit");
     }
-    if path.is_dir() && staged.is_none() {
+    if path.is_dir() && current.is_none() {
         return program::versions_from_directory(path, named_paths, options, exclusions);
     }
     let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
-    let revision = match staged {
+    let revision = match current {
         Some(_) if name == "HEAD" && !revision::exists(name, first) => Revision::default(),
+        _ if revision::exists(name, first) => revision::read(name, first)?,
         _ => revision::read(name, first).with_context(|| format!("'{name}' is not a directory"))?,
     };
     let old_options = old_options(&revision);
-    Ok(program::versions_from_revision(revision, staged, named_paths, files, [&old_options, options], exclusions))
+    Ok(program::versions_from_revision(revision, current, named_paths, files, [&old_options, options], exclusions))
 }

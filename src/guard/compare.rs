@@ -31,6 +31,13 @@ pub struct ProgramComparison {
     pub footprints: FootprintComparison,
 }
 
+impl ProgramComparison {
+    /// Returns whether the uses of some array have to change.
+    pub fn has_changed_layout(&self) -> bool {
+        self.arrays.iter().any(ArrayReport::is_changed)
+    }
+}
+
 /// Compares two versions of a program. If several files define the same name, the entities are first given unique names
 /// in both versions.
 pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {

@@ -24,6 +24,7 @@
 //! 8. [`comments`]: finds and updates the specification comments that are out of date (G007).
 //! 9. [`results`]: runs both versions of each changed procedure, if the user asks for that (G012 to G015).
 //! 10. `findings`: runs steps 7 and 8, turns the results into findings, and adds the new suspect stencils.
+//! 11. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
 
 mod align;
 pub mod base;
@@ -35,6 +36,7 @@ mod layout;
 mod record;
 pub mod results;
 pub mod rules;
+mod scope;
 pub mod snapshot;
 #[cfg(test)]
 mod tests;
@@ -54,5 +56,6 @@ pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseC
 pub use layout::repair::{NewSubscript, UseRepair};
 pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};
 pub use record::{Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions, affected};
+pub use scope::Scope;
 pub use snapshot::Snapshot;
 pub use snapshot::footprints::UnitFootprints;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 11] = [
+const STEPS: [&str; 12] = [
     "rules",
     "base",
     "snapshot",
@@ -15,6 +15,7 @@ const STEPS: [&str; 11] = [
     "comments",
     "results",
     "findings",
+    "scope",
 ];
 
 #[test]

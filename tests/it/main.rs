@@ -70,6 +70,7 @@ mod stalls;
 mod survey_command;
 mod survey_fixtures;
 mod syntax_faults;
+mod teamwork;
 mod twins;
 mod untrusted;
 mod upkeep;

@@ -21,7 +21,7 @@ end subroutine
 ";
 const GRID: &str = "module grid\n  integer, parameter :: reach = 1\nend module\n";
 
-fn committed(files: &[(&str, &str)]) -> Folder {
+pub(crate) fn committed(files: &[(&str, &str)]) -> Folder {
     let folder = Folder::with(files);
     git(&folder, ".", &["init", "--quiet"], "");
     git(&folder, ".", &["add", "."], "");
@@ -29,7 +29,7 @@ fn committed(files: &[(&str, &str)]) -> Folder {
     folder
 }
 
-fn edit(folder: &Folder, file: &str, old: &str, new: &str) {
+pub(crate) fn edit(folder: &Folder, file: &str, old: &str, new: &str) {
     let text = folder.text(file);
     assert!(text.contains(old), "{text}");
     fs::write(folder.path(file), text.replacen(old, new, 1)).unwrap();
@@ -180,7 +180,7 @@ fn procedure(name: &str, size: u32) -> String {
 }
 
 /// Returns the exit statuses of `lint` with `--since HEAD`, and with `--staged` after all changes are staged.
-fn gate(folder: &Folder) -> [i32; 2] {
+pub(crate) fn gate(folder: &Folder) -> [i32; 2] {
     let since = folder.run(&["lint", "--since", "HEAD", "--error-on-warning"]).status;
     git(folder, ".", &["add", "--all"], "");
     [since, folder.run(&["lint", "--staged", "--error-on-warning"]).status]
@@ -188,7 +188,7 @@ fn gate(folder: &Folder) -> [i32; 2] {
 
 /// Returns the exit statuses of [`gate`] for a change of files, and then that of `lint` with a baseline of the old
 /// files.
-fn gates(old: &[(&str, &str)], new: &[(&str, &str)]) -> [i32; 3] {
+pub(crate) fn gates(old: &[(&str, &str)], new: &[(&str, &str)]) -> [i32; 3] {
     let folder = committed(old);
     folder.run(&["lint", "--baseline", "known.txt", "--write-baseline"]);
     new.iter().for_each(|(name, text)| fs::write(folder.path(name), text).unwrap());

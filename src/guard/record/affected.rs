@@ -2,12 +2,14 @@
 //! not with the program.
 //!
 //! The search compares words, not statements, so it may find more files than necessary. It finds every file that
-//! mentions a name defined in a changed file, and every file that defines a procedure or module mentioned in a changed
-//! file. It misses names that a macro assembles from parts, and fixed-form keywords that contain blanks.
+//! mentions a name defined in a changed file or an array whose allocation changed, and every file that defines a
+//! procedure or module mentioned in a changed file. It misses names that a macro assembles from parts, and fixed-form
+//! keywords that contain blanks.
 
 use std::hash::BuildHasher;
 use std::sync::Arc;
 
+use camfort_source::{SourceTexts, contains_word, is_name_byte};
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, outermost_name, unqualified_name};
@@ -58,6 +60,23 @@ impl FileWords {
         self.defined.contains(&hash(unqualified_name(name).as_bytes()))
     }
 
+    /// Returns only the names of the file's modules, if it has any and may include a file with this word in its name.
+    pub fn modules_including(&self, word: &str) -> Option<FileWords> {
+        let may_include = !self.modules.is_empty() && self.contains("include") && self.contains(word);
+        may_include.then(|| FileWords { defined: self.modules.clone(), ..FileWords::default() })
+    }
+
+    /// Returns, as defined words, the names of the arrays that two versions of the changed files allocate in different
+    /// ways. Their users need not mention anything else that these files define.
+    pub fn reallocated_arrays(old_files: &[SourceTexts], new_files: &[SourceTexts]) -> Self {
+        let (old, new) = (allocations(old_files), allocations(new_files));
+        let names = |own: &FxHashSet<&[u8]>, other| {
+            FxHashSet::from_iter(own.difference(other).flat_map(|text| subscripted_names(text)).map(hash))
+        };
+        let defined = names(&old, &new).intersection(&names(&new, &old)).copied().collect();
+        FileWords { defined, ..FileWords::default() }
+    }
+
     /// Merges the words of several files.
     pub fn union(files: impl IntoIterator<Item = FileWords>) -> Self {
         let mut union = FileWords::default();
@@ -68,6 +87,22 @@ impl FileWords {
         }
         union
     }
+}
+
+/// Returns the plain text of each ALLOCATE statement in some files, from its first object on.
+fn allocations(files: &[SourceTexts]) -> FxHashSet<&[u8]> {
+    const KEYWORD: &[u8] = b"allocate(";
+    let files = files.iter().map(SourceTexts::root).filter(|text| contains_word(&text.bytes, b"allocate"));
+    let statements = files.flat_map(|text| &text.plain().items).filter(|item| !item.is_comment);
+    let start = |text: &[u8]| Some(text.windows(KEYWORD.len()).position(|part| part == KEYWORD)? + KEYWORD.len());
+    statements.filter_map(|statement| Some(&statement.text[start(&statement.text)?..])).collect()
+}
+
+/// Returns the names that are followed by a parenthesis.
+fn subscripted_names(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    text.split_inclusive(|&byte| !is_name_byte(byte))
+        .filter_map(|part| part.strip_suffix(b"("))
+        .filter(|name| !name.is_empty())
 }
 
 fn hash(word: &[u8]) -> u64 {

@@ -21,7 +21,7 @@ use camfort_diagnostics::{Finding, Registry, Rule, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
-use camfort_source::Configuration;
+use camfort_source::{Configuration, SourceTexts};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -291,6 +291,17 @@ impl ProgramRecorder<'_> {
         changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(old_program, file))));
         (self.progress)(old_program.files.len());
         let includes = old_program.changed_includes(new_program);
+        let [old_texts, new_texts] = [old_program, new_program].map(|program| {
+            let changed_files = program.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str()));
+            Vec::from_iter(changed_files.filter_map(|file| Some(SourceTexts::new(&file.path, read(program, file)?))))
+        });
+        changed_words.push(FileWords::reallocated_arrays(&old_texts, &new_texts));
+        // A module may declare its arrays in a changed included file, and then the users of the module are affected.
+        let modules_including =
+            |name: &str| Vec::from_iter(unchanged_words.iter().filter_map(|words| words.modules_including(name)));
+        let include_texts = old_program.changed_include_texts(new_program, |name| !modules_including(name).is_empty());
+        changed_words.extend(include_texts.iter().map(|text| FileWords::new(text)));
+        changed_words.extend(includes.iter().flat_map(|name| modules_including(name)));
         let all_changed_words = FileWords::union(changed_words);
         let by_words = relevance_of_files(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
         let relevances = by_words.map(|(relevance, words)| match includes.iter().any(|name| words.contains(name)) {

@@ -199,14 +199,18 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
 }
 
 /// Returns the remaining source files of the projects that contain `named_paths`. The files are spelled like the named
-/// ones: relative to the working directory, unless all named paths are absolute.
+/// ones.
 pub fn other_project_files(named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
-    let working_directory = named_paths.iter().any(|path| path.is_relative()).then(|| paths::canonical(Path::new(".")));
     let mut resolver = RealPaths::default();
     let named_files: HashSet<PathBuf> = named_paths.iter().map(|path| resolver.real_path(path)).collect();
     let mut files = find(exclusions.roots.projects(), exclusions).files;
     files.retain(|path| !named_files.contains(&resolver.real_path(path)));
-    match working_directory {
+    spelled_like(named_paths, files)
+}
+
+/// Makes absolute paths relative to the working directory, unless all named paths are absolute.
+pub(super) fn spelled_like(named_paths: &[PathBuf], files: Vec<PathBuf>) -> Vec<PathBuf> {
+    match named_paths.iter().any(|path| path.is_relative()).then(|| paths::canonical(Path::new("."))) {
         Some(working_directory) => files.iter().map(|path| paths::relative(&working_directory, path)).collect(),
         None => files,
     }

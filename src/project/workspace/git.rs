@@ -42,15 +42,20 @@ const UNUSABLE_PATH: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
 pub(super) enum GitQuery<'q> {
     /// Requests the id of the commit that a revision names.
     Commit(&'q str),
+    /// Requests the id of the best common ancestor of a commit and a merge of `heads`. All are given by their ids.
+    MergeBase { commit: &'q str, heads: &'q [String] },
     /// Requests whether the clone is shallow. Git prints `true` if it is.
     IsShallow,
     /// Requests the files of the commit with this id, separated by NUL.
     Tree(&'q str),
-    /// Requests the ids of the objects of a commit, one on each line, without the files of `size_limit` bytes or more.
-    /// A `?` precedes each id that the clone lacks. Asking for the size of such an object would be an error.
-    Inventory { commit: &'q str, size_limit: u64 },
+    /// Requests the ids of the objects of a commit, or else of the index, one on each line, without the files of
+    /// `size_limit` bytes or more. A `?` precedes each id that the clone lacks. Asking for the size of such an object
+    /// would be an error.
+    Inventory { commit: Option<&'q str>, size_limit: u64 },
     /// Requests the entries of the index, separated by NUL.
     Index,
+    /// Like `Index`, with a letter and a blank before each entry. `S` marks the entries outside a sparse checkout.
+    TaggedIndex,
     /// Requests the paths that are neither tracked nor ignored, separated by NUL.
     Untracked,
     /// Requests the objects whose ids are written to standard input.
@@ -108,12 +113,16 @@ impl Repository {
             GitQuery::Commit(name) => {
                 command.args(["rev-parse", "--verify", "--quiet", "--end-of-options", &format!("{name}^{{commit}}")])
             }
+            GitQuery::MergeBase { commit, heads } => command.args(["merge-base", commit]).args(heads),
             GitQuery::IsShallow => command.args(["rev-parse", "--is-shallow-repository"]),
             GitQuery::Tree(commit) => command.args(["ls-tree", "-r", "-z", "--full-tree", commit]),
             GitQuery::Inventory { commit, size_limit } => command
                 .args(["rev-list", "--objects", "--no-object-names", "--no-walk", "--missing=print"])
-                .args([&format!("--filter=blob:limit={size_limit}"), commit, "--"]),
+                .arg(format!("--filter=blob:limit={size_limit}"))
+                .args(commit.map_or(vec!["--indexed-objects", "--filter-provided-objects"], |commit| vec![commit]))
+                .arg("--"),
             GitQuery::Index => command.args(["ls-files", "--stage", "-z"]),
+            GitQuery::TaggedIndex => command.args(["ls-files", "-t", "--stage", "-z"]),
             GitQuery::Untracked => command.args(["ls-files", "--others", "--exclude-standard", "-z"]),
             GitQuery::Objects => command.args(["cat-file", "--batch"]),
         };

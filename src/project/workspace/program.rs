@@ -1,6 +1,6 @@
 //! Two versions of a program. Corresponding files get the same name, wherever each version is stored.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
@@ -21,7 +21,7 @@ pub struct SourceFile {
 }
 
 /// A program: its files, and how they are read.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Program {
     pub files: Vec<SourceFile>,
     pub options: SourceOptions,
@@ -34,13 +34,16 @@ pub struct Program {
 impl Program {
     /// Creates a program whose files are named relative to a directory.
     fn relative_to_directory(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
+        let mut program = Program { files: Vec::new(), options: options.clone(), revision: None, roots: Vec::new() };
+        program.add_files(files, directory);
+        program
+    }
+
+    /// Adds files, which are named relative to a directory.
+    fn add_files(&mut self, files: Vec<PathBuf>, directory: &Path) {
         let real_directory = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());
-        let name = |path: &Path| {
-            let resolved = path.canonicalize().unwrap_or_else(|_| paths::normalised(path));
-            paths::text(resolved.strip_prefix(&real_directory).unwrap_or(path))
-        };
-        let files = files.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
-        Program { files, options: options.clone(), revision: None, roots: Vec::new() }
+        let name = |path: &Path| paths::text(paths::canonical(path).strip_prefix(&real_directory).unwrap_or(path));
+        self.files.extend(files.into_iter().map(|path| SourceFile { name: name(&path), path }));
     }
 
     pub fn paths(&self) -> Vec<PathBuf> {
@@ -52,14 +55,31 @@ impl Program {
         self.options.files.read(&file.path).is_ok_and(|own_bytes| own_bytes == bytes)
     }
 
-    /// Returns the lower-case file stems of the non-Fortran files that differ between this program and `other`. A
-    /// source file that includes such a file counts as changed too.
+    /// Returns a word from the name of each non-Fortran file that differs between this program and `other`. A source
+    /// file that includes such a file counts as changed too.
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
-        let stem = |path: &Path| path.file_stem().map(|stem| stem.to_string_lossy().to_lowercase());
+        let words: BTreeSet<String> =
+            self.changed_non_fortran_files(other).iter().filter_map(|path| include_word(path)).collect();
+        words.into_iter().collect()
+    }
+
+    /// Returns the text that `other` has for each changed non-Fortran file whose word passes a test.
+    pub fn changed_include_texts(&self, other: &Program, is_included: impl Fn(&str) -> bool) -> Vec<Vec<u8>> {
+        let mut paths = self.changed_non_fortran_files(other);
+        paths.retain(|path| include_word(path).is_some_and(|word| is_included(&word)));
+        paths.retain(|path| path.metadata().map_or(0, |metadata| metadata.len()) <= MAX_INCLUDE_BYTES);
+        paths.iter().filter_map(|path| other.options.files.read(path).ok()).collect()
+    }
+
+    /// Returns the non-Fortran files that differ between this program and `other`, by their paths in `other` if it has
+    /// them.
+    fn changed_non_fortran_files(&self, other: &Program) -> BTreeSet<PathBuf> {
         let is_not_fortran = |path: &Path| !discovery::is_fortran(path);
         if let Some(revision) = &self.revision {
             let paths = revision.changed_paths().chain(other.revision.iter().flat_map(Revision::changed_paths));
-            return paths.filter(|path| is_not_fortran(path)).filter_map(|path| stem(path)).collect();
+            // A file that a sparse checkout omits differs from the disk in both versions.
+            let is_same = |path| other.revision.as_ref().is_some_and(|current| current.has_same_entry(revision, path));
+            return paths.filter(|&path| is_not_fortran(path) && !is_same(path)).cloned().collect();
         }
         let non_fortran_files = |program: &Program| {
             let mut files: HashMap<PathBuf, PathBuf> = HashMap::new();
@@ -80,16 +100,19 @@ impl Program {
         let read = |path: Option<&PathBuf>| path.and_then(|path| files::read(path).ok());
         let is_changed =
             |relative_path: &&PathBuf| read(own_files.get(*relative_path)) != read(other_files.get(*relative_path));
-        let mut names: Vec<String> =
-            own_files.keys().chain(other_files.keys()).filter(is_changed).filter_map(|path| stem(path)).collect();
-        names.sort();
-        names.dedup();
-        names
+        let changed_paths = own_files.keys().chain(other_files.keys()).filter(is_changed);
+        changed_paths.filter_map(|path| other_files.get(path).or(own_files.get(path))).cloned().collect()
     }
 }
 
+/// Returns a word that each INCLUDE line for a file must contain: the longest word of its stem, in lower case.
+fn include_word(path: &Path) -> Option<String> {
+    let word = camfort_source::words(path.file_stem()?.as_encoded_bytes()).max_by_key(|word| word.len())?;
+    Some(String::from_utf8_lossy(word).to_lowercase())
+}
+
 /// The old and new versions of a program.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Versions {
     pub old: Program,
     pub new: Program,
@@ -99,19 +122,56 @@ impl Versions {
     /// Returns the source files of the old and the new project that the named paths leave out. `base` is the directory
     /// of the old version, unless that is a revision.
     pub fn other_files(&self, base: &Path, named_paths: &[PathBuf], exclusions: &Exclusions) -> [Vec<PathBuf>; 2] {
-        let mut old = match &self.old.revision {
-            Some(revision) => revision.sources(self.new.options.roots.projects(), exclusions),
+        let projects = self.new.options.roots.projects();
+        let old = match &self.old.revision {
+            Some(revision) => revision.sources(projects, exclusions),
             None => discovery::find(&[base.to_path_buf()], exclusions).files,
         };
-        let named_files: HashSet<PathBuf> = self.old.files.iter().map(|file| paths::normalised(&file.path)).collect();
-        old.retain(|path| !named_files.contains(&paths::normalised(path)));
         let mut new = discovery::other_project_files(named_paths, exclusions);
-        let named_files: HashSet<&PathBuf> = self.new.files.iter().map(|file| &file.path).collect();
-        new.retain(|path| {
-            !named_files.contains(path) && self.new.revision.as_ref().is_none_or(|index| index.contains(path))
-        });
-        [old, new]
+        if let Some(current) = &self.new.revision {
+            new.retain(|path| current.contains(path));
+            new.extend(current.removed_sources(projects, named_paths, exclusions));
+        }
+        [(&self.old, old), (&self.new, new)].map(|(program, mut files)| {
+            let named_files: HashSet<PathBuf> = program.files.iter().map(|file| paths::canonical(&file.path)).collect();
+            files.retain(|path| !named_files.contains(&paths::canonical(path)));
+            files
+        })
     }
+
+    /// Returns both versions with the [other files](Versions::other_files) of the project. Returns `None` if `base` is
+    /// a directory that may hold only a part of the old project.
+    pub fn whole_project(&self, base: &Path, named_paths: &[PathBuf], exclusions: &Exclusions) -> Option<Versions> {
+        let (mut whole, projects) = (self.clone(), self.new.options.roots.projects());
+        let is_named = |directory: &PathBuf| named_paths.iter().any(|path| paths::canonical(path) == *directory);
+        // Outside all projects, a directory is a whole program if `base` is its old version.
+        let is_program = |path: &PathBuf| path == Path::new(".") || !is_below(base, path);
+        if projects.iter().all(is_named) && (!projects.is_empty() || named_paths.iter().all(is_program)) {
+            return Some(whole);
+        }
+        let working_directory = paths::canonical(Path::new("."));
+        let is_whole_base =
+            projects == std::slice::from_ref(&working_directory) && named_paths.iter().any(|path| is_below(base, path));
+        let [old_root, new_root] = match &self.old.revision {
+            Some(revision) => [&revision.root; 2].map(PathBuf::clone),
+            None if is_whole_base => [paths::canonical(base), working_directory],
+            None => return None,
+        };
+        let [old_files, mut new_files] = self.other_files(base, named_paths, exclusions);
+        if self.old.revision.is_none() {
+            new_files.retain(|path| !paths::canonical(path).starts_with(&old_root));
+        }
+        for (program, files, root) in [(&mut whole.old, old_files, old_root), (&mut whole.new, new_files, new_root)] {
+            program.add_files(files, &root);
+            program.roots = vec![root];
+        }
+        Some(whole)
+    }
+}
+
+/// Returns whether a named path also exists below the directory of the old version.
+fn is_below(base: &Path, path: &Path) -> bool {
+    path.is_relative() && base.join(path).exists()
 }
 
 /// Pairs the program at these paths with its version in another directory. Each path is looked up below that directory.
@@ -127,9 +187,8 @@ pub fn versions_from_directory(
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
     let counterpart = |path: &Path| {
-        let old_path = base.join(path);
-        if path.is_relative() && old_path.exists() {
-            return Some(old_path);
+        if is_below(base, path) {
+            return Some(base.join(path));
         }
         (named_paths.len() == 1 && path.is_dir()).then(|| base.to_path_buf())
     };
@@ -138,8 +197,9 @@ pub fn versions_from_directory(
     for path in named_paths {
         let label = |root: &Path, file: &Path| {
             let relative_path = file.strip_prefix(root).unwrap_or(file);
-            let full_path = if named_paths.len() == 1 { relative_path.to_path_buf() } else { path.join(relative_path) };
-            paths::text(&full_path)
+            let is_whole_base = named_paths.len() == 1 && !is_below(base, path);
+            let full_path = if is_whole_base { relative_path.to_path_buf() } else { path.join(relative_path) };
+            paths::relative_text(Path::new(""), &full_path)
         };
         if let Some(old_root) = counterpart(path) {
             let old_files = discovery::find(std::slice::from_ref(&old_root), exclusions);
@@ -168,20 +228,20 @@ pub fn versions_from_directory(
     Ok(Versions { old: program(programs.0, base_options, roots.0), new: program(programs.1, options.clone(), roots.1) })
 }
 
-/// Pairs the files that were found at these paths, or else their `staged` versions, with their versions in a revision.
-/// The two `options` read the old and the new version.
+/// Pairs the files that were found at these paths, or else their `current` versions, with their versions in a
+/// revision. The two `options` read the old and the new version.
 pub fn versions_from_revision(
     revision: Revision,
-    staged: Option<Revision>,
+    current: Option<Revision>,
     named_paths: &[PathBuf],
-    files: Vec<PathBuf>,
+    mut files: Vec<PathBuf>,
     [old_options, options]: [&SourceOptions; 2],
     exclusions: &Exclusions,
 ) -> Versions {
+    current.iter().for_each(|current| current.adjust_sources(&mut files, named_paths, exclusions));
     let mut new = Program::relative_to_directory(files, options, &revision.root);
-    if let Some(index) = staged {
-        new.files.retain(|file| index.contains(&file.path));
-        (new.options, new.revision) = (index.source_options(options), Some(index));
+    if let Some(current) = current {
+        (new.options, new.revision) = (current.source_options(options), Some(current));
     }
     Versions { old: revision_program(revision, named_paths, old_options, exclusions), new }
 }

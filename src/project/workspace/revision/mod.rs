@@ -2,21 +2,33 @@
 //!
 //! Git supplies only objects and the listing of the index (module `git`). Contents are compared here, byte for byte,
 //! and an unchanged file is read from the disk. Nothing is fetched, so it is an error if the clone lacks the revision,
-//! one of its source files, or a file that these include. A partial clone may lack all other files.
+//! one of its source files, or a file that these include. A partial clone may lack all other files, and the files
+//! outside a sparse checkout ([`CloneGaps`]).
 //!
 //! A revision has its own symbolic links and the commits of its submodules. Of the files that git does not track, it
 //! has only the ignored ones, which are taken to be generated.
 
+mod current;
+mod gaps;
+mod names;
+mod objects;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use std::io::{self, BufRead, BufReader, Read, Write};
-use std::path::{Component, Path, PathBuf};
-use std::process::Stdio;
+use std::io;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use anyhow::{Context, anyhow, bail};
+use anyhow::Context;
 use camfort_diagnostics::paths;
 
+pub use self::current::{omitted_files, read_sparse_work_tree, read_staged};
+pub use self::gaps::CloneGaps;
+pub use self::names::exists;
+use self::objects::{
+    Availability, FILE_MODE, LINK_MODE, SUBMODULE_MODE, different_blobs, inventory, not_in_clone, objects, read_blobs,
+    split_entry,
+};
 use super::discovery::{self, Exclusions};
 use super::git::{GitQuery, Repository, path_from_bytes};
 use super::{Files, SourceOptions, changes, files};
@@ -26,35 +38,36 @@ const MAX_BYTES: u64 = 64 << 20;
 /// The maximum size of an included file that is read from a revision, in bytes.
 pub(super) const MAX_INCLUDE_BYTES: u64 = 4 << 20;
 
-/// The beginnings of git's modes for a regular file, a symbolic link and a submodule.
-const FILE_MODE: &str = "100";
-const LINK_MODE: &str = "120";
-const SUBMODULE_MODE: &str = "160";
-
 /// The files that differ between a revision and the work tree, each with its contents in the revision, or `None` if the
 /// file was added later.
 pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
 
 /// The contents of a revision.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Revision {
     name: String,
+    /// A sentence that says which commit was read, unless that is evident from the name.
+    pub note: Option<String>,
     /// The root of the work tree.
     pub root: PathBuf,
     /// The revision's files, as sorted paths in the work tree.
     files: Vec<PathBuf>,
+    /// Whether the revision also has all files on the disk, as the work tree of a sparse checkout does.
+    has_files_on_disk: bool,
     /// The files that differ between this revision and the work tree.
     pub(super) different_files: Arc<DifferentFiles>,
     /// The paths that the revision has in another form than the work tree.
     paths: Arc<DifferentPaths>,
     /// The files whose contents this clone lacks, each with whether an analysis has tried to read it.
     unavailable: Arc<BTreeMap<PathBuf, AtomicBool>>,
+    gaps: CloneGaps,
 }
 
 /// The differences between the directory trees of a revision and the work tree.
 #[derive(Clone, Debug, Default)]
 struct DifferentPaths {
-    /// The revision's symbolic links that the work tree lacks or points elsewhere, each with its target.
+    /// The revision's symbolic links that the work tree lacks or points elsewhere, each with its target. The old
+    /// directory of a moved submodule counts as a link to the new one.
     links: HashMap<PathBuf, PathBuf>,
     /// The untracked files and the added submodules.
     absent: HashSet<PathBuf>,
@@ -102,45 +115,84 @@ impl Revision {
         self.different_files.keys().chain(self.paths.links.keys())
     }
 
-    /// Adds the links and the submodules in a listing of this revision, and marks the untracked files as absent.
-    /// `read_submodule` reads a submodule, given its directory and its commit.
-    fn add_structure(
+    /// Returns whether two revisions differ from the work tree in the same way at a path.
+    pub(super) fn has_same_entry(&self, other: &Revision, path: &Path) -> bool {
+        self.different_files.get(path) == other.different_files.get(path)
+            && self.paths.links.get(path) == other.paths.links.get(path)
+    }
+
+    /// Adds symbolic links of this revision, each given by its path and its id.
+    fn add_links(&mut self, repository: &Repository, links: Vec<(PathBuf, &str)>) -> anyhow::Result<()> {
+        let is_different = |path: &Path, target: &[u8]| path.read_link().ok() != Some(path_from_bytes(target));
+        let links = read_blobs(repository, &self.name, links, &is_different)?.into_iter();
+        Arc::make_mut(&mut self.paths).links.extend(links.map(|(path, target)| (path, path_from_bytes(&target))));
+        Ok(())
+    }
+
+    /// Adds the links in a listing of this revision, and marks the untracked files as absent. `is_present` says whether
+    /// the clone has an object.
+    fn add_links_and_untracked_files(
         &mut self,
         repository: &Repository,
         listing: &[u8],
-        read_submodule: &dyn Fn(&Path, &str) -> anyhow::Result<Revision>,
+        is_present: &dyn Fn(&str) -> bool,
     ) -> anyhow::Result<()> {
-        let links = objects(listing, LINK_MODE).collect();
-        let is_different = |path: &Path, target: &[u8]| path.read_link().ok() != Some(path_from_bytes(target));
-        let links = read_blobs(repository, &self.name, links, &is_different)?.into_iter();
-        let links = links.map(|(path, target)| (path, path_from_bytes(&target))).collect();
+        // A partial clone may lack the links that a sparse checkout omits.
+        let is_needed = |(path, id): &(PathBuf, &str)| is_present(id) || self.root.join(path).is_symlink();
+        self.add_links(repository, objects(listing, LINK_MODE).filter(is_needed).collect())?;
         let untracked_files = repository.output(GitQuery::Untracked)?;
         let untracked_files = untracked_files.split(|&byte| byte == 0).filter(|path| !path.is_empty());
         let own_links: HashSet<PathBuf> = objects(listing, LINK_MODE).map(|(path, _)| self.root.join(path)).collect();
         let untracked_files = untracked_files.map(|path| self.root.join(path_from_bytes(path)));
         let absent =
             untracked_files.filter(|path| self.files.binary_search(path).is_err() && !own_links.contains(path));
-        let mut paths = DifferentPaths { links, absent: absent.collect() };
+        Arc::make_mut(&mut self.paths).absent.extend(absent);
+        Ok(())
+    }
+
+    /// Adds the submodules in a listing of this revision. `index` is the listing of the current index.
+    fn add_submodules(&mut self, listing: &[u8], index: &[u8]) -> anyhow::Result<()> {
         for (path, commit) in objects(listing, SUBMODULE_MODE) {
             let directory = self.root.join(&path);
-            // A submodule that is not checked out is missing from both versions.
-            if directory.join(".git").exists() && paths::canonical(&directory) == directory {
-                let submodule =
-                    read_submodule(&directory, commit).with_context(|| format!("submodule '{}'", path.display()))?;
-                self.files.extend(submodule.files);
-                Arc::make_mut(&mut self.different_files).extend(Arc::unwrap_or_clone(submodule.different_files));
-                paths.links.extend(submodule.paths.links.clone());
-                paths.absent.extend(submodule.paths.absent.iter().cloned());
+            let has_commit = |added: &&PathBuf| is_checked_out(added) && exists(commit, added);
+            if is_checked_out(&directory) {
+                self.add_submodule(&path, read_commit(commit, &directory))?;
+            } else if let Some(new_directory) = self.paths.absent.iter().filter(has_commit).min().cloned() {
+                self.add_submodule(&path, read_commit(commit, &new_directory))?;
+                let paths = Arc::make_mut(&mut self.paths);
+                paths.absent.remove(&new_directory);
+                paths.links.insert(directory, new_directory);
+            } else if objects(index, SUBMODULE_MODE).any(|(_, current_commit)| current_commit == commit) {
+                self.gaps.unchanged_submodules.insert(directory);
+            } else {
+                self.gaps.changed_submodules.insert(directory);
             }
         }
+        Ok(())
+    }
+
+    /// Adds the files of the submodule at a path, or returns the error from reading it.
+    fn add_submodule(&mut self, path: &Path, submodule: anyhow::Result<Revision>) -> anyhow::Result<()> {
+        let submodule = submodule.with_context(|| format!("submodule '{}'", path.display()))?;
+        self.files.extend(submodule.files);
         self.files.sort();
-        self.paths = Arc::new(paths);
+        Arc::make_mut(&mut self.different_files).extend(Arc::unwrap_or_clone(submodule.different_files));
+        let (paths, DifferentPaths { links, absent }) =
+            (Arc::make_mut(&mut self.paths), Arc::unwrap_or_clone(submodule.paths));
+        paths.links.extend(links);
+        paths.absent.extend(absent);
+        self.gaps.add(submodule.gaps);
         Ok(())
     }
 
     /// Returns whether the revision has a version of a file.
     pub fn contains(&self, path: &Path) -> bool {
-        self.files.binary_search(&paths::canonical(path)).is_ok()
+        self.has_file(&paths::canonical(path))
+    }
+
+    /// Like [`Revision::contains`], but does not follow links.
+    fn has_file(&self, file: &PathBuf) -> bool {
+        self.files.binary_search(file).is_ok() || self.has_files_on_disk && file.exists()
     }
 
     /// Returns the revision's version of a file, unless it is absent or too large.
@@ -162,11 +214,23 @@ impl Revision {
         self.files.iter().filter(is_wanted).cloned().collect()
     }
 
-    /// Returns the files of [`Revision::sources`] that no longer exist in the work tree.
-    pub fn removed_sources(&self, named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
-        let mut sources = self.sources(named_paths, exclusions);
+    /// Returns the files of [`Revision::sources`] at `searched_paths` that are not on the disk. They are spelled like
+    /// `named_paths`.
+    pub fn removed_sources(
+        &self,
+        searched_paths: &[PathBuf],
+        named_paths: &[PathBuf],
+        exclusions: &Exclusions,
+    ) -> Vec<PathBuf> {
+        let mut sources = self.sources(searched_paths, exclusions);
         sources.retain(|file| self.different_files.contains_key(file) && !file.exists());
-        sources
+        discovery::spelled_like(named_paths, sources)
+    }
+
+    /// Turns the files that were found on the disk at the named paths into the files that the revision has there.
+    pub fn adjust_sources(&self, files: &mut Vec<PathBuf>, named_paths: &[PathBuf], exclusions: &Exclusions) {
+        files.retain(|file| self.contains(file));
+        files.extend(self.removed_sources(named_paths, named_paths, exclusions));
     }
 
     /// Returns options that read files as they were in the revision.
@@ -203,38 +267,51 @@ impl Revision {
     }
 }
 
-fn not_in_clone(path: &Path, revision: &str) -> anyhow::Error {
-    anyhow!("this clone does not contain '{}' of '{revision}' (a partial clone?): fetch it first", path.display())
-}
-
-/// Reads a revision of the repository in which a path lies.
+/// Reads the revision that the user means by a name, from the repository in which a path lies. That is the merge base
+/// with the current commit, unless the name ends in `..`.
 ///
 /// # Errors
 ///
 /// When there is no repository, no such revision, or a part of the revision is not in this clone.
 pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
+    let (commit, note) = names::base_commit(&repository, name)?;
+    Ok(Revision { note, ..read_tree(&repository, name, &commit)? })
+}
+
+/// Reads the commit with an id from the repository in which a path lies.
+fn read_commit(id: &str, path: &Path) -> anyhow::Result<Revision> {
+    let repository = Repository::containing(path)?;
+    read_tree(&repository, id, &names::commit_id(&repository, id)?)
+}
+
+/// Reads the files of the commit with an id. Messages call it `name`.
+fn read_tree(repository: &Repository, name: &str, commit: &str) -> anyhow::Result<Revision> {
     let root = repository.root().to_path_buf();
-    let commit = commit_id(&repository, name)?;
     let incomplete_message = || format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first");
-    let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete_message)?;
+    let tree = repository.output(GitQuery::Tree(commit)).with_context(incomplete_message)?;
     let listed_paths = |listing: &[u8]| -> HashSet<PathBuf> {
         listing.split(|&byte| byte == 0).filter_map(split_entry).map(|(path, _)| path).collect()
     };
-    let (revision_paths, tracked_paths) = (listed_paths(&tree), listed_paths(&repository.output(GitQuery::Index)?));
+    let index = repository.output(GitQuery::Index)?;
+    let (revision_paths, tracked_paths) = (listed_paths(&tree), listed_paths(&index));
     // Files that were added later do not exist in the revision.
     let added_paths = Vec::from_iter(tracked_paths.difference(&revision_paths).map(|path| root.join(path)));
     let (added_submodules, added_files): (Vec<_>, Vec<_>) = added_paths.into_iter().partition(|path| path.is_dir());
     let mut different_files: DifferentFiles = added_files.into_iter().map(|path| (path, None)).collect();
-    let source_inventory = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete_message)?;
-    let other_inventory = inventory(&repository, &commit, MAX_INCLUDE_BYTES).with_context(incomplete_message)?;
+    let source_inventory = inventory(repository, Some(commit), MAX_BYTES).with_context(incomplete_message)?;
+    let other_inventory = inventory(repository, Some(commit), MAX_INCLUDE_BYTES).with_context(incomplete_message)?;
     let (mut files, mut wanted_blobs, mut unavailable) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let mut gaps = CloneGaps::default();
     for (path, id) in objects(&tree, FILE_MODE) {
         let (file, is_source) = (root.join(&path), discovery::is_fortran(&path));
         match if is_source { &source_inventory } else { &other_inventory }.get(id) {
             Some(Availability::Present) => wanted_blobs.push((path, id)),
             // A sparse checkout omits this file from both versions.
-            Some(Availability::Missing) if tracked_paths.contains(&path) && !file.exists() => continue,
+            Some(Availability::Missing) if tracked_paths.contains(&path) && !file.exists() => {
+                gaps.sources.extend(is_source.then_some(file));
+                continue;
+            }
             Some(Availability::Missing) if is_source => return Err(not_in_clone(&path, name)),
             Some(Availability::Missing) => {
                 different_files.insert(file.clone(), None);
@@ -245,31 +322,34 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
         }
         files.push(file);
     }
-    different_files.extend(different_blobs(&repository, name, wanted_blobs)?);
+    different_files.extend(different_blobs(repository, name, wanted_blobs)?);
     files.sort();
     let (different_files, unavailable) = (Arc::new(different_files), Arc::new(unavailable));
     let mut revision =
-        Revision { name: name.to_owned(), root, files, different_files, unavailable, paths: Arc::default() };
-    revision.add_structure(&repository, &tree, &|directory, commit| read(commit, directory))?;
+        Revision { name: name.to_owned(), root, files, different_files, unavailable, gaps, ..Revision::default() };
+    revision.add_links_and_untracked_files(repository, &tree, &|id| {
+        matches!(other_inventory.get(id), Some(Availability::Present))
+    })?;
     Arc::make_mut(&mut revision.paths).absent.extend(added_submodules);
+    revision.add_submodules(&tree, &index)?;
     Ok(revision)
 }
 
-/// Reads a revision to compare findings with. Renamed files appear under their names in `staged`, or else in the work
-/// tree. `HEAD` is empty before the first commit.
+/// Reads a revision to compare findings with. Renamed files appear under their names in `current`, or else on the
+/// disk. `HEAD` is empty before the first commit.
 ///
 /// # Errors
 ///
 /// As for [`read`].
-pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::Result<Revision> {
+pub fn read_base(name: &str, path: &Path, current: Option<&Revision>) -> anyhow::Result<Revision> {
     if name == "HEAD" && !exists(name, path) {
         // This query fails if git refuses the whole repository.
         return Repository::containing(path)?.output(GitQuery::IsShallow).map(|_| Revision::default());
     }
     let mut revision = read(name, path)?;
-    let work_tree = Revision::default();
-    let is_removed =
-        |file: &&PathBuf| staged.map_or_else(|| !file.exists(), |index| index.files.binary_search(file).is_err());
+    let work_tree = Revision { has_files_on_disk: true, ..Revision::default() };
+    let current = current.unwrap_or(&work_tree);
+    let is_removed = |file: &&PathBuf| !current.has_file(file);
     let removed_files = revision.files.iter().filter(is_removed);
     let mut old_texts =
         BTreeMap::from_iter(removed_files.filter_map(|file| Some((file.clone(), revision.contents(file)?))));
@@ -277,8 +357,7 @@ pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::
     let added_files = BTreeSet::from_iter(
         revision.different_files.keys().filter(|file| !removed_texts.is_empty() && !revision.contains(file)),
     );
-    let added_texts =
-        added_files.into_iter().filter_map(|file| Some((file.clone(), staged.unwrap_or(&work_tree).contents(file)?)));
+    let added_texts = added_files.into_iter().filter_map(|file| Some((file.clone(), current.contents(file)?)));
     let renames = changes::renames(&removed_texts, added_texts);
     let different_files = Arc::make_mut(&mut revision.different_files);
     for file in &mut revision.files {
@@ -292,126 +371,13 @@ pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::
     Ok(revision)
 }
 
-/// Reads the staged version of the files in a work tree.
-///
-/// # Errors
-///
-/// When there is no repository, or its index cannot be read.
-pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
-    let repository = Repository::containing(path)?;
-    let (root, index) = (repository.root().to_path_buf(), repository.output(GitQuery::Index)?);
-    let mut files = Vec::from_iter(objects(&index, FILE_MODE).map(|(path, _)| root.join(path)));
-    files.sort();
-    let is_removed_source =
-        |path: &Path| discovery::is_fortran(path) && path.parent().is_some_and(Path::is_dir) && !path.exists();
-    let is_wanted = |path: &Path| is_comparable(path) || is_removed_source(path);
-    let wanted_blobs = objects(&index, FILE_MODE).filter(|(path, _)| is_wanted(&root.join(path))).collect();
-    let name = "the index".to_owned();
-    let different_files = Arc::new(different_blobs(&repository, &name, wanted_blobs)?);
-    let mut revision = Revision { name, root, files, different_files, ..Revision::default() };
-    revision.add_structure(&repository, &index, &|directory, commit| read(commit, directory))?;
-    Ok(revision)
-}
-
 /// Returns whether a path in the work tree is a regular file within the size limit.
 fn is_comparable(file: &Path) -> bool {
     let limit = if discovery::is_fortran(file) { MAX_BYTES } else { MAX_INCLUDE_BYTES };
     file.symlink_metadata().is_ok_and(|metadata| metadata.is_file() && metadata.len() <= limit)
 }
 
-/// Returns whether a name is a revision of the repository that contains a path.
-pub fn exists(name: &str, path: &Path) -> bool {
-    Repository::containing(path).is_ok_and(|repository| repository.output(GitQuery::Commit(name)).is_ok())
-}
-
-/// Whether a clone has the contents of an object.
-enum Availability {
-    Present,
-    Missing,
-}
-
-/// Returns the objects of a commit by id, without the files that are present and larger than `max_bytes`.
-fn inventory(repository: &Repository, commit: &str, max_bytes: u64) -> anyhow::Result<HashMap<String, Availability>> {
-    let listing = repository.output(GitQuery::Inventory { commit, size_limit: max_bytes + 1 })?;
-    let object = |line: &str| match line.strip_prefix('?') {
-        Some(id) => (id.to_owned(), Availability::Missing),
-        None => (line.to_owned(), Availability::Present),
-    };
-    Ok(String::from_utf8_lossy(&listing).lines().map(object).collect())
-}
-
-/// Splits an entry of a tree or of the index into its path and the fields before it.
-fn split_entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
-    let tab_offset = entry.iter().position(|&byte| byte == b'\t')?;
-    Some((path_from_bytes(&entry[tab_offset + 1..]), std::str::from_utf8(&entry[..tab_offset]).ok()?))
-}
-
-/// Returns the path and id of each [entry](split_entry) of a listing whose mode starts with `mode`.
-fn objects<'l>(listing: &'l [u8], mode: &'l str) -> impl Iterator<Item = (PathBuf, &'l str)> {
-    listing.split(|&byte| byte == 0).filter_map(split_entry).filter_map(move |(path, fields)| {
-        // The fields are `MODE KIND ID` in a tree, and `MODE ID STAGE` in the index.
-        let id = fields.split_ascii_whitespace().skip(1).find(|field| !matches!(*field, "blob" | "commit"))?;
-        // A crafted tree can have an entry named `..`.
-        let is_inside = path.components().all(|component| matches!(component, Component::Normal(_)));
-        (fields.starts_with(mode) && is_inside).then_some((path, id))
-    })
-}
-
-/// Returns the id of the commit that a revision name refers to.
-fn commit_id(repository: &Repository, name: &str) -> anyhow::Result<String> {
-    if let Ok(id) = repository.output(GitQuery::Commit(name)) {
-        return Ok(String::from_utf8_lossy(&id).trim().to_owned());
-    }
-    // This fails too if git refuses the whole repository, and then its message gives the reason.
-    let advice = match repository.output(GitQuery::IsShallow)?.starts_with(b"true") {
-        true => ": this shallow clone may not contain it (try `git fetch --unshallow` or `git fetch --deepen N`)",
-        false => "",
-    };
-    bail!("'{name}' is not a revision of the repository in '{}'{advice}", repository.root().display())
-}
-
-/// Returns the contents of the blobs that differ from their files in the work tree.
-fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &str)>) -> anyhow::Result<DifferentFiles> {
-    let is_different = |path: &Path, bytes: &[u8]| files::read(path).ok().as_deref() != Some(bytes);
-    let different_blobs = read_blobs(repository, name, blobs, &is_different)?;
-    Ok(different_blobs.into_iter().map(|(path, bytes)| (path, Some(bytes))).collect())
-}
-
-/// Reads blobs, and returns those that `is_wanted` accepts, each with its path in the work tree.
-fn read_blobs(
-    repository: &Repository,
-    name: &str,
-    blobs: Vec<(PathBuf, &str)>,
-    is_wanted: &dyn Fn(&Path, &[u8]) -> bool,
-) -> anyhow::Result<Vec<(PathBuf, Vec<u8>)>> {
-    let mut wanted_blobs = Vec::new();
-    let mut command = repository.command(GitQuery::Objects);
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
-    let mut child = command.spawn().context("cannot start git")?;
-    let mut input = child.stdin.take().ok_or_else(|| anyhow!("cannot write to git"))?;
-    let output = child.stdout.take().ok_or_else(|| anyhow!("cannot read the output of git"))?;
-    let request: String = blobs.iter().map(|(_, id)| format!("{id}\n")).collect();
-    let writer = std::thread::spawn(move || input.write_all(request.as_bytes()));
-    let mut output = BufReader::new(output);
-    for (path, _) in blobs {
-        let mut header = String::new();
-        output.read_line(&mut header)?;
-        let size = header.split_ascii_whitespace().nth(2).and_then(|size| size.parse::<usize>().ok());
-        let Some(size) = size.filter(|&size| size as u64 <= MAX_BYTES) else {
-            let _ = child.kill();
-            let _ = child.wait();
-            return Err(not_in_clone(&path, name));
-        };
-        let mut bytes = vec![0; size + 1];
-        output.read_exact(&mut bytes).context("git ended early")?;
-        bytes.pop();
-        let path = repository.root().join(path);
-        if is_wanted(&path, &bytes) {
-            wanted_blobs.push((path, bytes));
-        }
-    }
-    drop(output);
-    let _ = child.wait();
-    let _ = writer.join();
-    Ok(wanted_blobs)
+/// Returns whether a directory is the work tree of a repository, and is not reached through a symbolic link.
+fn is_checked_out(directory: &Path) -> bool {
+    directory.join(".git").exists() && paths::canonical(directory) == directory
 }

@@ -1,0 +1,298 @@
+//! `camfort-rs guard`: compares a program with an older version.
+
+mod edits;
+mod report;
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, bail};
+use camfort_diagnostics::Contents;
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::edit::refuse_escaping_links;
+use camfort_guard::base;
+use camfort_guard::results::{self, ProcedureResult, ResultComparer, ResultProgress, Verdict};
+use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
+use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_project::workspace::revision::{self, CloneGaps, Revision};
+use camfort_project::workspace::{Driver, SourceOptions};
+use camfort_stencil::CheckOptions;
+use clap::{Args, ValueEnum};
+
+use self::edits::EditedFiles;
+use super::Exit;
+use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
+use super::run::{self, OutputSettings};
+use super::settings::Settings;
+use super::terminal::{Progress, Terminal};
+use crate::RULES;
+
+pub(super) const GUARD_EXAMPLES: &str = "\
+Examples:
+  camfort-rs guard                          compare with the last commit
+  camfort-rs guard --staged                 check the next commit, as a hook does
+  camfort-rs guard --base main src/         show changed reads and ranges, and stale uses
+  camfort-rs guard --base main --same-results
+                                            also run both versions of each changed procedure
+  camfort-rs guard --base ../v1.2 .         compare with another directory
+  camfort-rs guard --base main --fix src/   update the specifications to the new layouts
+  camfort-rs guard --base main --diff --fix-code
+                                            show the new subscripts of the stale uses as a diff
+
+Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.";
+
+/// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round.
+const MAX_REPAIR_ROUNDS: usize = 4;
+
+/// The meanings of "the same results".
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Sameness {
+    /// The same bits (the default)
+    Bitwise,
+    /// The same in exact arithmetic, however they are rounded
+    Algebraic,
+}
+
+/// Arguments of `guard`.
+#[derive(Args, Debug)]
+pub(super) struct GuardArguments {
+    /// Files, or directories to search for Fortran files; the uses of a changed layout are compared in the whole
+    /// project, but only these files are edited [default: .]
+    #[arg(value_name = "PATH")]
+    paths: Vec<PathBuf>,
+    /// Compare with this directory, or with the merge base of HEAD and this git revision (a tag, a branch, `HEAD~3`);
+    /// `REV..` is the revision itself. The repository is the one that contains the first path
+    #[arg(long, value_name = "DIR|REV", default_value = "HEAD")]
+    pub base: String,
+    /// Compare the files that are staged in git, and not those in the work tree
+    #[arg(long, conflicts_with = "fix")]
+    pub staged: bool,
+    /// Run both versions of each changed procedure on invented inputs, and compare their results
+    #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]
+    same_results: Option<Sameness>,
+    /// Apply fixes; by default, only update specification comments to the new layouts
+    #[arg(long, group = "mode")]
+    pub fix: bool,
+    /// Show the fixes as a diff, without modifying any file
+    #[arg(long, group = "mode")]
+    pub diff: bool,
+    /// With --fix or --diff, also move and shift the subscripts of stale uses; review the result
+    #[arg(long, requires = "mode")]
+    pub fix_code: bool,
+    #[command(flatten)]
+    pub exclude: ExcludeArguments,
+
+    #[command(flatten)]
+    pub source: SourceArguments,
+    #[command(flatten)]
+    pub output_options: OutputArguments,
+}
+
+pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    let paths = PathArguments {
+        paths: if arguments.paths.is_empty() { vec![PathBuf::from(".")] } else { arguments.paths.clone() },
+        stdin_filename: None,
+        show_files: false,
+        isolated: false,
+        no_cache: true,
+        exclude: arguments.exclude.clone(),
+    };
+    if paths.reads_stdin()? {
+        bail!("guard compares files, and cannot read standard input");
+    }
+    let options = &arguments.output_options;
+    let flags = run::common_flags(&paths, &arguments.source, options);
+    let (named_paths, config) = (paths.named_paths(), &arguments.source.config);
+    let base = Path::new(&arguments.base);
+    let current = match (arguments.staged, base.is_dir()) {
+        (true, _) => Some(revision::read_staged(&paths.paths[0])?),
+        (false, true) => None,
+        (false, false) => revision::read_sparse_work_tree(&paths.paths[0])?,
+    };
+    let mut settings = Settings::load_from(current.as_ref(), &named_paths, flags.clone(), config)?;
+    if base.is_dir() {
+        refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
+        settings.source.roots = settings.source.roots.with_directory(base);
+        let headers = &settings.source.headers;
+        settings.source.headers = headers.with_directories(&[headers.directories(), &[base.to_path_buf()]].concat());
+    }
+    if options.show_settings {
+        terminal.print(settings.to_toml().as_bytes())?;
+        return Ok(Exit::Clean);
+    }
+    terminal.set_output(options.output_file.as_deref(), Some(settings.format.into()))?;
+    settings.report_warnings(terminal);
+    let driver = Driver::new(options.jobs)?;
+    let exclusions = settings.exclusions(None)?;
+    let discovery = discovery::find(&paths.paths, &exclusions);
+    run::report_skipped(&discovery, options.verbose, terminal);
+    for (path, reason) in &discovery.unreadable {
+        terminal.note(&format!("error: cannot read '{}': {reason}", path.display()));
+    }
+    if discovery.files.is_empty() && discovery.unreadable.is_empty() {
+        run::report_no_files(&discovery, terminal);
+    }
+    let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
+    let source_options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
+    let named = base::open_base(&arguments.base, &paths.paths, discovery.files, current, source_options, &exclusions)?;
+    if let Some(note) = named.old.revision.as_ref().and_then(|base| base.note.as_ref()).filter(|_| !options.quiet) {
+        terminal.note(&format!("note: {note}"));
+    }
+    let project = named.whole_project(base, &paths.paths, &exclusions);
+    let scope = Scope::new(&driver, named, project);
+    let exit =
+        GuardRun { driver, arguments, settings, named_paths: paths.paths, exclusions, scope }.compare(terminal)?;
+    Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
+}
+
+/// A run of `guard` whose versions have been opened.
+struct GuardRun<'a> {
+    driver: Driver,
+    arguments: &'a GuardArguments,
+    settings: Settings,
+    named_paths: Vec<PathBuf>,
+    exclusions: Exclusions,
+    scope: Scope,
+}
+
+impl GuardRun<'_> {
+    /// Compares the versions, applies the requested fixes, and reports the findings.
+    fn compare(mut self, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+        let GuardArguments { diff, fix, fix_code, same_results, ref output_options, .. } = *self.arguments;
+        let output_settings = OutputSettings::new(output_options, &self.settings, Contents::Findings, diff, fix)?;
+        let (mut recordings, mut outcome) = self.record_and_compare();
+        // A file that a sparse checkout omits cannot be edited.
+        let is_named = self.scope.is_named(&recordings.new.snapshot);
+        let is_editable = |path: &Path| is_named(path) && (diff || path.exists());
+        // The repairs stay in memory until the comments have been updated for the repaired code.
+        let mut edits = EditedFiles::default();
+        for _ in 0..MAX_REPAIR_ROUNDS {
+            if !fix_code
+                || !edits.repair(&recordings.project, &outcome.groups, &output_settings.output, &is_editable)?
+            {
+                break;
+            }
+            self.scope.add_overlay(edits.overlay());
+            (recordings, outcome) = self.record_and_compare();
+        }
+        let results =
+            same_results.map(|sameness| self.add_results(sameness, &mut recordings, &mut outcome)).transpose()?;
+        let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal);
+        let has_pending_repairs = diff && !edits.is_empty();
+        if fix || diff {
+            edits.update_comments(&self.driver, &recordings.project, &mut outcome.comments, &is_editable);
+            edits.write(&output_settings, terminal)?;
+        }
+        let closing_lines = self.closing_lines(&outcome.comparison, recordings.unaffected_files, results.as_deref());
+        let source = &self.scope.named.new.options;
+        let counts = report::print_findings(outcome, results.as_deref(), &output_settings, source, terminal)?;
+        if !output_options.quiet {
+            if fix || diff {
+                terminal.note(&edits.summary(self.arguments));
+            }
+            // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
+            terminal.print_to_stderr(&recordings.new.coverage.summary(true));
+            terminal.print_to_stderr(&closing_lines);
+        }
+        if output_options.statistics {
+            terminal.print_to_stderr(&counts.table());
+        }
+        // With `--diff`, the stale uses are not listed but are still in the files.
+        Ok(match run::exit_status(is_incomplete || edits.has_failed(), &counts, &self.settings.exit) {
+            Exit::Clean if has_pending_repairs && !self.settings.exit.exit_zero => Exit::Findings,
+            exit => exit,
+        })
+    }
+
+    /// Records both versions and compares them, in the whole project if necessary.
+    fn record_and_compare(&mut self) -> (RecordedVersions, GuardOutcome) {
+        let (driver, stencils, versions) = (&self.driver, &self.settings.stencils, self.scope.compared());
+        let visit_count = 3 * (versions.old.files.len() + versions.new.files.len());
+        let mut progress = Progress::new(visit_count, !self.arguments.output_options.quiet);
+        let options = GuardOptions { paper: stencils.paper, rules: RULES };
+        let mut recordings = ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) }
+            .record_with_base(versions);
+        progress.finish();
+        let options = CheckOptions { stencils: stencils.clone(), ..CheckOptions::default() };
+        let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, &versions.new, options);
+        if self.scope.widen(&outcome.comparison) {
+            return self.record_and_compare();
+        }
+        self.scope.narrow(&mut outcome, &recordings.new.snapshot);
+        (recordings, outcome)
+    }
+
+    /// Runs both versions of each changed procedure in the named files, and adds the findings to the outcome.
+    fn add_results(
+        &self,
+        sameness: Sameness,
+        recordings: &mut RecordedVersions,
+        outcome: &mut GuardOutcome,
+    ) -> anyhow::Result<Vec<ProcedureResult>> {
+        let versions = &self.scope.named;
+        let comparer = ResultComparer {
+            driver: &self.driver,
+            versions,
+            other_files: &versions.other_files(Path::new(&self.arguments.base), &self.named_paths, &self.exclusions),
+            comparison: &outcome.comparison,
+            assumptions: &self.settings.assumptions()?,
+        };
+        let results = run_procedures(&comparer, self.arguments.output_options.quiet)?;
+        let accepted = if let Sameness::Algebraic = sameness { Verdict::SameUpToRounding } else { Verdict::Same };
+        outcome.add_results(&results, accepted, &mut recordings.new.suppressions);
+        self.scope.narrow(outcome, &recordings.new.snapshot);
+        Ok(results)
+    }
+
+    /// Reports the files and submodules that could not be compared. Returns whether the run has failed because of them.
+    fn report_gaps(
+        &self,
+        recordings: &RecordedVersions,
+        comparison: &ProgramComparison,
+        terminal: &mut Terminal,
+    ) -> bool {
+        let (versions, has_changed_layout) = (&self.scope.named, comparison.has_changed_layout());
+        let revisions = versions.old.revision.iter().chain(&versions.new.revision);
+        let gaps = CloneGaps::new(revisions, self.settings.source.roots.projects());
+        let mut errors = [&recordings.old.failures[..], &recordings.new.failures].concat();
+        let mut warnings = Vec::from_iter(gaps.submodule_texts(has_changed_layout));
+        // The missing files may have stale uses.
+        if has_changed_layout { &mut errors } else { &mut warnings }.extend(gaps.sources_text());
+        warnings.iter().for_each(|warning| terminal.note(&format!("warning: {warning}")));
+        errors.iter().for_each(|error| terminal.note(&format!("error: {error}")));
+        !errors.is_empty()
+    }
+
+    /// Returns the lines that say what was compared.
+    fn closing_lines(
+        &self,
+        comparison: &ProgramComparison,
+        unchanged_count: usize,
+        results: Option<&[ProcedureResult]>,
+    ) -> String {
+        let mut lines = vec![camfort_guard::closing_text(comparison)];
+        lines.extend(self.scope.closing_line(comparison).map(str::to_owned));
+        match unchanged_count {
+            0 => {}
+            1 => lines.push("1 file is unchanged and unaffected".to_owned()),
+            _ => lines.push(format!("{unchanged_count} files are unchanged and unaffected")),
+        }
+        lines.extend_from_slice(&comparison.footprints.renamings);
+        if let Some(results) = results {
+            lines.push(results::closing_text(results));
+        } else if !comparison.footprints.changes.is_empty() {
+            let units = counted(comparison.footprints.changes.len(), "changed unit");
+            lines.push(format!("reads, ranges and stencil formulas compared in {units}; pointwise formulas are not"));
+        }
+        lines.join("\n")
+    }
+}
+
+fn run_procedures(comparer: &ResultComparer<'_>, quiet: bool) -> anyhow::Result<Vec<ProcedureResult>> {
+    let mut progress = Progress::new(0, !quiet);
+    let results = comparer.compare(&mut |event| match event {
+        ResultProgress::Planned(procedures) => progress.extend(procedures),
+        ResultProgress::Finished => progress.advance(1),
+    });
+    progress.finish();
+    results
+}

@@ -1,0 +1,78 @@
+//! Prints the findings of `guard`.
+
+use std::collections::HashMap;
+use std::io;
+use std::path::PathBuf;
+
+use camfort_diagnostics::{Document, Finding, FindingCounts, Output, Report, Severity};
+use camfort_guard::results::{self, ProcedureResult};
+use camfort_guard::{ArrayFindings, GuardOutcome};
+use camfort_project::workspace::SourceOptions;
+use camfort_source::SourceTexts;
+
+use crate::run::OutputSettings;
+use crate::terminal::Terminal;
+
+/// Prints the findings, grouped by array.
+pub(super) fn print_findings(
+    outcome: GuardOutcome,
+    results: Option<&[ProcedureResult]>,
+    output_settings: &OutputSettings,
+    source: &SourceOptions,
+    terminal: &mut Terminal,
+) -> anyhow::Result<FindingCounts> {
+    let output = &output_settings.output;
+    let mut printer = FindingPrinter { source, texts: HashMap::new(), counts: FindingCounts::default() };
+    let mut document = Document::new(output, output_settings.contents);
+    terminal.print(document.head().as_bytes())?;
+    // Each array's change and the changed reads and ranges are notes, but are shown unless only errors are wanted.
+    let lowest_severity = if output.lowest_severity == Severity::Error { Severity::Error } else { Severity::Note };
+    let with_notes = Output { lowest_severity, ..output.clone() };
+    for ArrayFindings { heading, uses, is_harmless, .. } in outcome.groups {
+        let heading_output = if is_harmless { output } else { &with_notes };
+        let mut text = printer.report(heading_output, heading.into_iter().collect(), &mut document)?;
+        text.push_str(&printer.report(output, uses, &mut document)?);
+        output_settings.print(&text, terminal)?;
+        if terminal.is_output_closed() {
+            break;
+        }
+    }
+    let mut text = printer.report(&with_notes, [outcome.footprints, outcome.results].concat(), &mut document)?;
+    text.push_str(&printer.report(output, [outcome.comments, outcome.unused_suppressions].concat(), &mut document)?);
+    if let Some(results) = results {
+        text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
+        document.set_closing(&results::closing_text(results));
+    }
+    output_settings.print(&text, terminal)?;
+    document.print_tail(|text| output_settings.print(text, terminal))?;
+    Ok(printer.counts)
+}
+
+/// A printer of findings, with the source texts that they quote.
+struct FindingPrinter<'m> {
+    /// The source of the texts. Only its roots may be quoted.
+    source: &'m SourceOptions,
+    texts: HashMap<PathBuf, SourceTexts>,
+    counts: FindingCounts,
+}
+
+impl FindingPrinter<'_> {
+    fn report(&mut self, output: &Output, findings: Vec<Finding>, document: &mut Document) -> io::Result<String> {
+        let mut text = String::new();
+        for finding in findings {
+            let path = finding.location.path.clone();
+            let read = || {
+                if self.source.roots.contains(&path) {
+                    self.source.files.read(&path).unwrap_or_default()
+                } else {
+                    Vec::new()
+                }
+            };
+            let texts = self.texts.entry(path.clone()).or_insert_with(|| SourceTexts::new(path.clone(), read()));
+            let emitted_file = document.add(output.render(Report::from_findings(&path, Some(texts), vec![finding])))?;
+            emitted_file.findings.iter().for_each(|finding| self.counts.add(finding));
+            text.push_str(&emitted_file.text);
+        }
+        Ok(text)
+    }
+}
