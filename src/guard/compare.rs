@@ -1,5 +1,6 @@
 //! Compares the snapshots of two program versions: finds the arrays that changed and classifies their uses.
 
+use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::disambiguate;
@@ -23,6 +24,8 @@ use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
 pub struct ProgramComparison {
     /// The arrays whose dimensions or declaration changed, or that have a use to report, sorted by name.
     pub arrays: Vec<ArrayReport>,
+    /// Whether an array of a module, a type or a COMMON block is gone. Its users may show where it moved.
+    pub has_removed_global_array: bool,
     /// The number of program units that were matched between the two versions.
     pub matched_units: usize,
     /// The number of unparsed statements in the new program.
@@ -96,10 +99,19 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     withhold_shared_repairs(new, &mut arrays);
     ProgramComparison {
         arrays,
+        has_removed_global_array: has_removed_global_array(old, new),
         matched_units: versions.units.len(),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
     }
+}
+
+fn has_removed_global_array(old: &Snapshot, new: &Snapshot) -> bool {
+    let new_arrays: FxHashSet<&String> = new.units.iter().flat_map(|unit| &unit.arrays).map(|own| &own.array).collect();
+    old.units.iter().any(|unit| {
+        let is_global = |array: &&String| unit.kind == UnitKind::Module || array.contains(['/', '%']);
+        unit.arrays.iter().map(|own| &own.array).filter(is_global).any(|array| !new_arrays.contains(array))
+    })
 }
 
 /// Reports the lower bounds that have the same text as before, but depend on a variable or a constant that was edited.

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
+use camfort_guard::affected::Reach;
 use camfort_guard::base;
 use camfort_guard::{self as guard, GuardOptions, ProgramRecorder};
 use camfort_project::workspace::{Driver, SourceOptions};
@@ -39,7 +40,8 @@ impl ProjectComparison<'_> {
             exclusions,
         )?;
         let guard_options = GuardOptions { paper: *paper, rules: *rules };
-        let mut recorder = ProgramRecorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
+        let mut recorder =
+            ProgramRecorder { driver: self.driver, options: guard_options, reach: Reach::Users, progress: &mut |_| () };
         let mut sides = recorder.record_with_base(&versions);
         let comparison = guard::compare(&mut sides.old.snapshot, &mut sides.new.snapshot);
         let mut findings = Vec::new();

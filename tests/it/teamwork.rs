@@ -270,6 +270,25 @@ fn the_cause_of_a_new_layout_may_be_outside_the_declaration() {
 }
 
 #[test]
+fn an_unchanged_user_shows_that_an_array_moved() {
+    let modules = "module sizes\n  real :: wind(4,3)\nend module\nmodule state\n  use sizes\nend module\n";
+    let folder = committed(&[("grid/state.f90", modules), ("step/calm.f90", CALM)]);
+    edit(&folder, "grid/state.f90", "  real :: wind(4,3)\n", "");
+    edit(&folder, "grid/state.f90", "use sizes", "real :: wind(3,4)");
+    ["guard", "guard grid"].iter().for_each(|command| drop(expect(&folder, ".", command, 1, "'wind(4,1)' was not")));
+}
+
+#[test]
+fn a_call_that_allocates_an_array_concerns_its_users() {
+    let state = "module state\n  real, allocatable :: wind(:,:)\ncontains\n  subroutine reserve(a, m, n)\n    \
+                 real, allocatable :: a(:,:)\n    allocate (a(m,n))\n  end subroutine\nend module\n";
+    let start = "subroutine start\n  use state\n  call reserve(wind, 4, 3)\nend subroutine\n";
+    let folder = committed(&[("grid/state.f90", state), ("step/calm.f90", CALM), ("tools/start.f90", start)]);
+    edit(&folder, "tools/start.f90", "4, 3", "3, 4");
+    ["guard", "guard tools"].iter().for_each(|command| drop(expect(&folder, ".", command, 1, "'wind(4,1)' was not")));
+}
+
+#[test]
 fn only_the_named_files_are_edited() {
     let folder = model();
     transpose(&folder, "grid/state.f90");

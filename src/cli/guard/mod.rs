@@ -209,8 +209,13 @@ impl GuardRun<'_> {
         let visit_count = 3 * (versions.old.files.len() + versions.new.files.len());
         let mut progress = Progress::new(visit_count, !self.arguments.output_options.quiet);
         let options = GuardOptions { paper: stencils.paper, rules: RULES };
-        let mut recordings = ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) }
-            .record_with_base(versions);
+        let mut recordings = ProgramRecorder {
+            driver,
+            options,
+            reach: self.scope.reach,
+            progress: &mut |files| progress.advance(files),
+        }
+        .record_with_base(versions);
         progress.finish();
         let options = CheckOptions { stencils: stencils.clone(), ..CheckOptions::default() };
         let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, &versions.new, options);

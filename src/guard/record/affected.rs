@@ -9,7 +9,7 @@
 use std::hash::BuildHasher;
 use std::sync::Arc;
 
-use camfort_source::{SourceTexts, contains_word, is_name_byte};
+use camfort_source::{SourceTexts, is_name_byte};
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, outermost_name, unqualified_name};
@@ -66,14 +66,17 @@ impl FileWords {
         may_include.then(|| FileWords { defined: self.modules.clone(), ..FileWords::default() })
     }
 
-    /// Returns, as defined words, the names of the arrays that two versions of the changed files allocate in different
-    /// ways. Their users need not mention anything else that these files define.
+    /// Returns, as defined words, the names of the arrays that two versions of the changed files may allocate in
+    /// different ways. Their users need not mention anything else that these files define.
     pub fn reallocated_arrays(old_files: &[SourceTexts], new_files: &[SourceTexts]) -> Self {
-        let (old, new) = (allocations(old_files), allocations(new_files));
-        let names = |own: &FxHashSet<&[u8]>, other| {
-            FxHashSet::from_iter(own.difference(other).flat_map(|text| subscripted_names(text)).map(hash))
-        };
-        let defined = names(&old, &new).intersection(&names(&new, &old)).copied().collect();
+        let mut defined = FxHashSet::default();
+        for (keyword, has_subscripts) in [("allocate(", true), ("call ", false)] {
+            let (old, new) = (statements_after(keyword, old_files), statements_after(keyword, new_files));
+            let names = |own: &FxHashSet<&[u8]>, other| {
+                FxHashSet::from_iter(own.difference(other).flat_map(|text| names_with(has_subscripts, text)).map(hash))
+            };
+            defined.extend(names(&old, &new).intersection(&names(&new, &old)));
+        }
         FileWords { defined, ..FileWords::default() }
     }
 
@@ -89,20 +92,19 @@ impl FileWords {
     }
 }
 
-/// Returns the plain text of each ALLOCATE statement in some files, from its first object on.
-fn allocations(files: &[SourceTexts]) -> FxHashSet<&[u8]> {
-    const KEYWORD: &[u8] = b"allocate(";
-    let files = files.iter().map(SourceTexts::root).filter(|text| contains_word(&text.bytes, b"allocate"));
-    let statements = files.flat_map(|text| &text.plain().items).filter(|item| !item.is_comment);
-    let start = |text: &[u8]| Some(text.windows(KEYWORD.len()).position(|part| part == KEYWORD)? + KEYWORD.len());
+/// Returns the plain text after a keyword, for each statement of some files that has it.
+fn statements_after<'t>(keyword: &str, files: &'t [SourceTexts]) -> FxHashSet<&'t [u8]> {
+    let statements = files.iter().flat_map(|texts| &texts.root().plain().items).filter(|item| !item.is_comment);
+    let start =
+        |text: &[u8]| Some(text.windows(keyword.len()).position(|part| part == keyword.as_bytes())? + keyword.len());
     statements.filter_map(|statement| Some(&statement.text[start(&statement.text)?..])).collect()
 }
 
-/// Returns the names that are followed by a parenthesis.
-fn subscripted_names(text: &[u8]) -> impl Iterator<Item = &[u8]> {
-    text.split_inclusive(|&byte| !is_name_byte(byte))
-        .filter_map(|part| part.strip_suffix(b"("))
-        .filter(|name| !name.is_empty())
+/// Returns either the names that are followed by a parenthesis, or the others.
+fn names_with(has_subscripts: bool, text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let parts = text.split_inclusive(|&byte| !is_name_byte(byte)).filter_map(<[u8]>::split_last);
+    let names = parts.filter(move |&(&next, _)| (next == b'(') == has_subscripts).map(|(_, name)| name);
+    names.filter(|name| name.first().is_some_and(u8::is_ascii_alphabetic))
 }
 
 fn hash(word: &[u8]) -> u64 {
@@ -122,13 +124,22 @@ pub enum Relevance {
     IncludesChangedFile,
 }
 
+/// The unchanged files that are compared.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reach {
+    /// The files that define what the changed files mention. They suffice to find out whether a layout changed.
+    Definitions,
+    /// Also the files that mention what the changed files define.
+    Users,
+}
+
 /// Decides how much analysis each unchanged file needs. `changed_words` contains the words of both versions of all
 /// changed files.
-pub fn relevance_of_files(changed_words: &FileWords, unchanged_files: &[FileWords]) -> Vec<Relevance> {
+pub fn relevance_of_files(changed_words: &FileWords, unchanged_files: &[FileWords], reach: Reach) -> Vec<Relevance> {
     let mut relevances = vec![Relevance::None; unchanged_files.len()];
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
     let mut defined_names = changed_words.defined.clone();
-    let mut has_grown = true;
+    let mut has_grown = reach == Reach::Users;
     while has_grown {
         has_grown = false;
         for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
@@ -197,7 +208,7 @@ mod tests {
     fn relevances(changed_files: &[&str], unchanged_files: &[&str]) -> Vec<Relevance> {
         let words = |text: &str| FileWords::new(text.as_bytes());
         let unchanged_words: Vec<FileWords> = unchanged_files.iter().copied().map(words).collect();
-        relevance_of_files(&FileWords::union(changed_files.iter().copied().map(words)), &unchanged_words)
+        relevance_of_files(&FileWords::union(changed_files.iter().copied().map(words)), &unchanged_words, Reach::Users)
     }
 
     #[test]

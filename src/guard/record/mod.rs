@@ -25,7 +25,7 @@ use camfort_source::{Configuration, SourceTexts};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use self::affected::{FileWords, Relevance, relevance_of_files, retain_affected_uses};
+use self::affected::{FileWords, Reach, Relevance, relevance_of_files, retain_affected_uses};
 use self::branches::{add_configuration, configuration_views};
 use self::lexical_mentions::add_lexical_mentions;
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
@@ -153,6 +153,7 @@ pub struct ProgramRecorder<'r> {
     /// The driver that analyses files in parallel.
     pub driver: &'r Driver,
     pub options: GuardOptions,
+    pub reach: Reach,
     /// A progress callback, which receives the number of files visited since the last call.
     pub progress: &'r mut dyn FnMut(usize),
 }
@@ -303,7 +304,8 @@ impl ProgramRecorder<'_> {
         changed_words.extend(include_texts.iter().map(|text| FileWords::new(text)));
         changed_words.extend(includes.iter().flat_map(|name| modules_including(name)));
         let all_changed_words = FileWords::union(changed_words);
-        let by_words = relevance_of_files(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
+        let by_words =
+            relevance_of_files(&all_changed_words, &unchanged_words, self.reach).into_iter().zip(&unchanged_words);
         let relevances = by_words.map(|(relevance, words)| match includes.iter().any(|name| words.contains(name)) {
             true => Relevance::IncludesChangedFile,
             false => relevance,

@@ -17,6 +17,7 @@ use rustc_hash::FxHashSet;
 use self::edits::LayoutEdits;
 use crate::compare::ProgramComparison;
 use crate::findings::GuardOutcome;
+use crate::record::affected::Reach;
 use crate::snapshot::Snapshot;
 
 /// The files that a run of `guard` compares.
@@ -24,6 +25,8 @@ use crate::snapshot::Snapshot;
 pub struct Scope {
     /// The files at the named paths.
     pub named: Versions,
+    /// The unchanged files that are compared.
+    pub reach: Reach,
     rest: ProjectRest,
 }
 
@@ -48,11 +51,10 @@ struct WiderVersions {
 }
 
 impl WiderVersions {
-    fn new(driver: &Driver, named: &Versions, project: Versions) -> Self {
-        let edits = LayoutEdits::new(driver, &project);
+    fn new(named: &Versions, project: Versions, edits: &LayoutEdits, reach: Reach) -> Self {
         let named_files = || named.old.files.iter().chain(&named.new.files);
         let has_named_cause = edits.has_changed_include || named_files().any(|file| edits.contains(file));
-        if edits.reach_other_files(driver, &project.new) {
+        if reach == Reach::Users {
             return WiderVersions { compared: project, project: None, has_named_cause };
         }
         let (names, mut compared) = (FxHashSet::from_iter(named_files().map(|file| &file.name)), project.clone());
@@ -67,12 +69,15 @@ impl Scope {
     /// Chooses the files to compare first. `project` is the result of [`Versions::whole_project`].
     pub fn new(driver: &Driver, named: Versions, project: Option<Versions>) -> Self {
         let file_count = |versions: &Versions| versions.old.files.len() + versions.new.files.len();
+        let all_files = project.as_ref().unwrap_or(&named);
+        let edits = LayoutEdits::new(driver, all_files);
+        let reach = if edits.reach_other_files(driver, &all_files.new) { Reach::Users } else { Reach::Definitions };
         let rest = match project {
             None => ProjectRest::Unknown,
             Some(project) if file_count(&project) == file_count(&named) => ProjectRest::Empty,
-            Some(project) => ProjectRest::Known(Box::new(WiderVersions::new(driver, &named, project))),
+            Some(project) => ProjectRest::Known(Box::new(WiderVersions::new(&named, project, &edits, reach))),
         };
-        Scope { named, rest }
+        Scope { named, reach, rest }
     }
 
     /// Returns the versions to record and compare.
@@ -80,12 +85,18 @@ impl Scope {
         if let ProjectRest::Known(wider) = &self.rest { &wider.compared } else { &self.named }
     }
 
-    /// Extends the scope to the whole project if the comparison of a part has found an array that differs. Returns
-    /// whether the versions must be compared again.
+    /// Extends the scope to all users in the project if the comparison of a part has found an array that differs.
+    /// Returns whether the versions must be compared again.
     pub fn widen(&mut self, comparison: &ProgramComparison) -> bool {
-        let ProjectRest::Known(wider) = &mut self.rest else { return false };
-        let Some(project) = wider.project.take_if(|_| !comparison.arrays.is_empty()) else { return false };
-        wider.compared = project;
+        if self.reach == Reach::Users || comparison.arrays.is_empty() && !comparison.has_removed_global_array {
+            return false;
+        }
+        self.reach = Reach::Users;
+        if let ProjectRest::Known(wider) = &mut self.rest
+            && let Some(project) = wider.project.take()
+        {
+            wider.compared = project;
+        }
         true
     }
 

@@ -115,7 +115,6 @@ impl UnitRecorder<'_, '_> {
     fn record_statement(&mut self, position: FlowPosition) {
         let (values, file) = (self.values, self.values.file);
         let kind = &values.statement(position).kind;
-
         for (entity, shape) in kind.shapes() {
             let name = file.text(entity.name.name).to_owned();
             // A component has no symbol, but a variable may have the same name.
