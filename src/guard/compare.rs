@@ -95,7 +95,10 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     count_removed_uses(&versions, &changes, &mut arrays);
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
-    arrays.iter_mut().for_each(merge_meanings);
+    for array in &mut arrays {
+        array.omit_unchanged_branches(&changes.stale_branches(&array.array));
+        merge_meanings(array);
+    }
     withhold_shared_repairs(new, &mut arrays);
     ProgramComparison {
         arrays,

@@ -48,6 +48,8 @@ pub struct ComparedUse {
     pub statement_location: Provenance,
     /// The repair of a stale use, if all its new subscripts are known.
     pub repair: Option<UseRepair>,
+    /// The preprocessor branch of a declaration, or of a use with subscripts.
+    pub(crate) branch: Option<u64>,
 }
 
 impl ComparedUse {
@@ -60,6 +62,7 @@ impl ComparedUse {
             location: location.clone(),
             wrong_subscripts: Vec::new(),
             repair: None,
+            branch: None,
             statement_location: location.clone(),
         }
     }
@@ -119,6 +122,21 @@ impl ArrayReport {
             uses: Vec::new(),
             removed_uses: 0,
         })
+    }
+
+    /// Removes the reports of the preprocessor branches that keep the old layout, if no subscripts are compiled with
+    /// both layouts and none in those branches were changed.
+    pub(crate) fn omit_unchanged_branches(&mut self, old_branches: &[u64]) {
+        let new_branch = self.new_declaration.as_ref().map(|declaration| declaration.written_bounds.branch);
+        let is_old = |own: &ComparedUse| {
+            own.class == UseClass::Stale && own.branch.is_some_and(|branch| old_branches.contains(&branch))
+        };
+        if old_branches.iter().all(|&branch| Some(branch) != new_branch)
+            && self.uses.iter().all(|own| own.branch.is_none() || own.branch == new_branch || is_old(own))
+            && self.uses.iter().filter(|own| is_old(own)).count() > old_branches.len()
+        {
+            self.uses.retain(|own| !is_old(own));
+        }
     }
 
     /// Returns whether the array changed or has a faulty use.

@@ -139,9 +139,10 @@ impl<'s> ChangedArrays<'s> {
         declaration.is_some_and(|declaration| is_deferred(&declaration.bounds) && &*declaration.kind != "assumed shape")
     }
 
-    /// Returns whether a declaration of a changed array still has the old bounds.
-    pub(super) fn has_stale_declaration(&self, array: &str) -> bool {
-        self.declarations.get(array).is_some_and(|pair| pair.stale_declarations().next().is_some())
+    /// Returns the preprocessor branch of each declaration of a changed array that still has the old bounds.
+    pub(super) fn stale_branches(&self, array: &str) -> Vec<u64> {
+        let declarations = self.declarations.get(array).into_iter().flat_map(DeclarationPair::stale_declarations);
+        declarations.map(|declaration| declaration.written_bounds.branch).collect()
     }
 
     /// Returns the change of dimensions for each array whose subscripts change in a known way.
@@ -281,7 +282,10 @@ impl<'s> DeclarationPair<'s> {
             let [here, elsewhere] =
                 [declaration, changed].map(|declaration| subscripts_text(Some(&declaration.bounds)));
             let message = format!("'{name}' is declared as '{here}' here, and as '{elsewhere}' elsewhere");
-            ComparedUse::new(class, &declaration.provenance, "", message)
+            ComparedUse {
+                branch: Some(declaration.written_bounds.branch),
+                ..ComparedUse::new(class, &declaration.provenance, "", message)
+            }
         };
         let mut reports: Vec<_> = self.stale_declarations().map(report).collect();
         if array.layout.bounds.iter().any(|change| change.is_ambiguous) {

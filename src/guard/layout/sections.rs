@@ -7,10 +7,9 @@ use std::sync::Arc;
 
 use super::array_report::UseClass;
 use super::subscripts::{UsePair, UseVerdict};
-use crate::snapshot::ArrayUse;
-use crate::snapshot::LoopBounds;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
+use crate::snapshot::{ArrayUse, LoopBounds};
 
 /// An old use in the form of its new version.
 pub(super) struct ConvertedUse {
@@ -105,13 +104,12 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
         let old_index = minus(index, &guide.layout.bounds[guide_axis.new_dimension].shift);
         let offset = minus(&axis.first, &guide_axis.first);
         let has_known_offset = pair.old.name == guide.old.name || axis.has_known_start && guide_axis.has_known_start;
-        converted.is_uncertain |=
-            !has_known_offset || offset.as_constant().is_none() || axis.stride != guide_axis.stride;
-        replace_subscript(
-            &mut converted.old,
-            axis.old_dimension,
-            SymbolicSubscript::Index(plus_scaled(&old_index, 1, &offset)),
-        );
+        converted.is_uncertain |= !has_known_offset || offset.as_constant().is_none();
+        let subscript = match axis.stride == guide_axis.stride {
+            true => SymbolicSubscript::Index(plus_scaled(&old_index, 1, &offset)),
+            false => pair.new.values.as_deref()?.get(axis.new_dimension)?.clone(),
+        };
+        replace_subscript(&mut converted.old, axis.old_dimension, subscript);
         if std::ptr::eq(guide.new, pair.new) {
             let lengths = operands.iter().map(|(_, own_axes)| &own_axes[position].length);
             let range = swept_range(&SymbolicSubscript::Index(old_index), &own_loop.variable, &own_loop.bounds);
@@ -119,11 +117,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
             converted.range_verdict = converted.range_verdict.or_else(verdict);
         } else if axis.stride != guide_axis.stride {
             let message = format!("'{}' replaces a section with another stride", pair.new.text());
-            replace_subscript(
-                &mut converted.old,
-                axis.old_dimension,
-                pair.new.values.as_deref()?.get(axis.new_dimension)?.clone(),
-            );
+            converted.is_uncertain = true;
             converted.range_verdict = Some(UseVerdict::not_compared(message));
         }
     }
@@ -182,10 +176,11 @@ fn with_subscripts(pair: UsePair<'_>) -> ArrayUse {
     ArrayUse { subscripts: subscripts.or_else(whole), values: values.or_else(whole), ..pair.old.clone() }
 }
 
+/// Replaces the text and the value of one subscript.
 fn replace_subscript(array_use: &mut ArrayUse, dimension: usize, subscript: SymbolicSubscript) {
     let is_section = matches!(subscript, SymbolicSubscript::Section(..));
-    array_use.spanned_dimensions =
-        array_use.spanned_dimensions & !(1 << dimension) | u16::from(is_section) << dimension;
+    let bit = 1_u16.unbounded_shl(dimension as u32);
+    array_use.spanned_dimensions = array_use.spanned_dimensions & !bit | if is_section { bit } else { 0 };
     for subscripts in [&mut array_use.subscripts, &mut array_use.values].into_iter().flatten() {
         Arc::make_mut(subscripts)[dimension] = subscript.clone();
     }

@@ -93,6 +93,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 repair: repair
                     .map(|(subscripts, context)| self.repair_obstacle(array_use, context).map_or(Ok(subscripts), Err)),
                 statement_location: statement.provenance.clone(),
+                branch: array_use.subscripts.is_some().then_some(statement.branch),
                 ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message)
             });
         }
@@ -134,7 +135,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let mut subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
         if !self.changes.is_implied_by_bounds(&array_use.array) {
             Some("the bounds alone do not determine the new layout")
-        } else if self.changes.has_stale_declaration(&array_use.array) {
+        } else if !self.changes.stale_branches(&array_use.array).is_empty() {
             Some("another declaration of the array still has the old bounds")
         } else if layout.moves_storage() && is_by_storage {
             Some("the use may depend on the order of the elements in memory")

@@ -277,6 +277,7 @@ impl<'t> FileRecorder<'t> {
         Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
             head: self.texts.intern(statement_head(&statement.kind, &self.tree.names)),
             hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
+            branch: self.branch_at(statement.span.start),
             depth: self.loop_depth(id),
             loops: collect_exact(loops.into_iter()),
             uses: collect_exact(uses.into_iter()),

@@ -103,8 +103,14 @@ impl FileRecorder<'_> {
             }
         };
         let file = texts.text_at(span.start);
-        let line = file.line_at(span.start);
-        let branch = self.branches[texts.index_at(span.start)].get_or_init(|| Branches::new(file)).branch_at(line);
-        WrittenBounds { text: self.texts.intern(text), line: text_hash(file.line(line)), branch }
+        let line = text_hash(file.line(file.line_at(span.start)));
+        WrittenBounds { text: self.texts.intern(text), line, branch: self.branch_at(span.start) }
+    }
+
+    /// Returns a hash of the directives that select the innermost preprocessor branch around an offset, or 0.
+    pub(super) fn branch_at(&self, offset: u32) -> u64 {
+        let texts = &self.tree.source.texts;
+        let file = texts.text_at(offset);
+        self.branches[texts.index_at(offset)].get_or_init(|| Branches::new(file)).branch_at(file.line_at(offset))
     }
 }

@@ -114,6 +114,8 @@ pub struct StatementSnapshot {
     pub head: Arc<str>,
     /// A hash of the statement's text, excluding array subscripts and loop bounds.
     pub hash: u64,
+    /// A hash of the directives that select the innermost preprocessor branch around the statement, or 0.
+    pub branch: u64,
     /// The number of enclosing loops.
     pub depth: u32,
     /// The loops that the statement opens. For a one-line FORALL, these loops enclose the statement itself.

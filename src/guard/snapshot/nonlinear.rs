@@ -1,7 +1,7 @@
 //! Indices that are not sums, such as `min(i+1,n)`. A shift of the array or of a loop may be written inside them.
 
-use camfort_source::PrescanOptions;
 use camfort_source::prescan::prescan;
+use camfort_source::{PrescanOptions, is_name_byte, limits};
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::{StatementKind, nesting};
 
@@ -10,6 +10,9 @@ use super::footprints::substituted;
 
 /// The intrinsic functions whose arguments are treated as indices.
 const FUNCTIONS: [&str; 8] = ["min", "max", "min0", "max0", "mod", "modulo", "merge", "abs"];
+
+/// The maximum number of parentheses in an index that is split. Each level of MIN or MAX may double its normal form.
+const MAX_PARENTHESES: usize = 8;
 
 /// Replaces variables in a sum, also inside products, quotients and the intrinsic functions of indices. The subscripts
 /// of an index array stay as they are, because they have their own verdict.
@@ -38,8 +41,9 @@ pub(crate) fn normal_form(sum: &TextualSum) -> TextualSum {
                 plus_scaled(&base, 1, &call(function, differences(&base)))
             }
             ("modulo", [index, period]) => {
-                let periods = period.terms().next().map_or(0, |(atom, factor)| index.coefficient(atom) / factor);
-                call(function, [plus_scaled(index, -periods, period), period.clone()])
+                let periods =
+                    period.terms().next().and_then(|(atom, factor)| index.coefficient(atom).checked_div(factor));
+                call(function, [plus_scaled(index, periods.unwrap_or(0).saturating_neg(), period), period.clone()])
             }
             _ => call(function, arguments),
         }
@@ -60,7 +64,7 @@ fn map_atoms(sum: &TextualSum, value: &dyn Fn(&str) -> TextualSum) -> TextualSum
 
 /// Returns whether a text refers to an array or a function.
 fn has_reference(text: &str) -> bool {
-    text.as_bytes().windows(2).any(|pair| camfort_source::is_name_byte(pair[0]) && pair[1] == b'(')
+    text.as_bytes().windows(2).any(|pair| is_name_byte(pair[0]) && pair[1] == b'(')
 }
 
 fn call(function: &str, arguments: impl IntoIterator<Item = TextualSum>) -> TextualSum {
@@ -71,6 +75,9 @@ fn call(function: &str, arguments: impl IntoIterator<Item = TextualSum>) -> Text
 /// Splits an atom that is a reference to one of [`FUNCTIONS`] into the name and the arguments.
 fn intrinsic_call(atom: &str) -> Option<(&str, Vec<TextualSum>)> {
     let (function, _) = atom.split_once('(').filter(|(name, _)| FUNCTIONS.contains(name))?;
+    if limits::exceeds!(atom.matches('(').count(), MAX_PARENTHESES) {
+        return None;
+    }
     let source = prescan("index.f90", format!("x = {atom}\nend\n").into_bytes(), &PrescanOptions::default());
     let tree = nesting::parse(source);
     let StatementKind::Assignment { value, .. } = &tree.statements.first()?.kind else { return None };

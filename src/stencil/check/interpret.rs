@@ -39,9 +39,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
         if budget.is_exhausted() {
             // The interpretation lacks a region, so a verdict on these reads could be wrong.
             let (array, spelling, _) = parts_of(&description);
-            let (array, spelling, span) = (array.clone(), spelling.to_owned(), reads[0].span);
-            description =
-                Err(UndescribedArray { array, spelling, reason: Reason::SearchLimit, span, classified: Vec::new() });
+            description = Err(UndescribedArray::new(array, spelling, (Reason::SearchLimit, reads[0].span)));
         }
         if let (Ok(access), Ok(inferred_access)) = (&mut description, &computation.arrays[index]) {
             access.inferred = Some(Box::new(ArrayAccess { classified: Vec::new(), ..inferred_access.clone() }));

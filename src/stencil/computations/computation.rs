@@ -137,7 +137,7 @@ pub struct UndescribedArray {
 
 impl UndescribedArray {
     /// Creates the description of an array without its classified reads.
-    pub(super) fn new(array: &ArrayKey, spelling: &str, (reason, span): (Reason, Span)) -> Self {
+    pub(crate) fn new(array: &ArrayKey, spelling: &str, (reason, span): (Reason, Span)) -> Self {
         UndescribedArray { array: array.clone(), spelling: spelling.to_owned(), reason, span, classified: Vec::new() }
     }
 }
