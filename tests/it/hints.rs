@@ -187,3 +187,12 @@ fn the_code_is_not_repaired_where_repeated_reads_leave_a_choice() {
         assert_eq!(folder.text("a.f90"), text);
     }
 }
+
+#[test]
+fn an_array_of_another_rank_is_not_hinted() {
+    let text = "subroutine s(n, dx, base, h, d)\nreal :: base(n), h(n,n), d(n,n)\ndo k = 1, n\ndo i = 2, n - 1\n\
+                factor = base(k) + 100*exp(-h(i,k))\n!= stencil diff2(dim=1)/dx**2 :: h\n\
+                d(i,k) = factor*(h(i+1,k) - 2*h(i,k) + h(i-1,k))/dx**2\nend do\nend do\nend\n";
+    let output = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]).output;
+    assert!(output.contains("this further term") && !output.contains("base(i,k)"), "{output}");
+}

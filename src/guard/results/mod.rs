@@ -171,7 +171,9 @@ impl ResultComparer<'_> {
                 .map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
         );
         results.extend(through_callers);
-        Ok(results.into_values().collect())
+        let mut results = Vec::from_iter(results.into_values());
+        verdict::acquit_cleared_procedures(&mut results);
+        Ok(results)
     }
 
     fn run_some(

@@ -454,6 +454,12 @@ impl<'p> Search<'p> {
             }
             return;
         }
+        // A division by an invented zero spoils a value in both versions, but only a branch on it halts the run.
+        let has_zeros = !matches!(scenario.reals, Reals::Positive | Reals::Signed);
+        let has_halted = matches!(runs[NEW].halt, Some(Halt { kind: HaltKind::Fault(_), .. }));
+        if has_zeros && has_halted && runs[OLD].outputs.iter().any(|output| !output.value.data.is_usable()) {
+            return;
+        }
         self.run_count += 1;
         let comparison = compare_runs(&runs, self.has_new_words);
         let mut findings = self.explain(&runs, &comparison.differences);

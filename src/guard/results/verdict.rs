@@ -48,6 +48,7 @@ pub struct ProcedureResult {
     pub findings: Vec<Finding>,
     /// The dummy arguments in lower case.
     pub dummies: Vec<String>,
+    heading: Location,
     /// The paths of the callees that only this procedure's runs have tested.
     tested_callees: Vec<String>,
 }
@@ -81,6 +82,7 @@ impl ProcedureResult {
             runs: 0,
             findings: Vec::new(),
             dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
+            heading: heading(unit),
             tested_callees: Vec::new(),
         }
     }
@@ -140,6 +142,24 @@ impl ProcedureResult {
             verdict: *verdict,
             reason: reason.as_deref(),
             runs: *runs,
+        }
+    }
+}
+
+/// Moves the errors that mark a statement of a cleared procedure to the procedure that differs. That statement only
+/// passed on a wrong value.
+pub(super) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
+    let is_cleared = |result: &&ProcedureResult| result.verdict == Verdict::Same && result.runs > 0;
+    let cleared_locations = Vec::from_iter(results.iter().filter(is_cleared).map(|result| result.location.clone()));
+    for result in results.iter_mut().filter(|result| result.verdict == Verdict::Differs) {
+        let is_acquitted = |finding: &&mut Finding| {
+            let mut others = cleared_locations.iter().filter(|cleared| !cleared.encloses(&result.location));
+            others.any(|cleared| cleared.encloses(&finding.location))
+        };
+        for finding in result.findings.iter_mut().filter(is_acquitted) {
+            finding.location = result.heading.clone();
+            finding.marks.clear();
+            finding.blame(result.heading.clone(), "a callee that is the same as before gets other inputs");
         }
     }
 }

@@ -77,7 +77,8 @@ impl AttributedFinding {
     /// inferred specification could say as much.
     pub(super) fn mark_as_unchecked_operator(&mut self) {
         let code = self.finding.rule.code;
-        let advice = format!("If the operator is true, write '! camfort: allow({code})' above it. Otherwise delete it");
+        let advice =
+            format!("Look for a slip first. '! camfort: allow({code})' accepts the operator without verifying it");
         self.finding.add_remark(advice);
         self.stale_claims.clear();
         self.is_unchecked_operator = true;

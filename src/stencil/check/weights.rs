@@ -43,7 +43,8 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
         if own_factor.is_empty() { "code".to_owned() } else { format!("code, times {}", own_factor.applied_to("1")) }
     };
     let labels: Vec<String> = groups.iter().take(MAX_GROUPS).map(label).collect();
-    let mut rows = vec![("specified", specified)];
+    // If all terms agree, the table shows only what the code has besides.
+    let mut rows = Vec::from_iter((!terms.is_empty()).then_some(("specified", specified)));
     rows.extend(labels.iter().zip(groups).map(|(label, group)| (label.as_str(), &group.weights)));
     rows.extend(groups.is_empty().then_some(("code", actual)));
     weight_table(&rows).into_iter().for_each(|row| finding.add_remark(row));
@@ -154,7 +155,7 @@ fn diagnosis(Mismatch { terms, specified, groups, actual, .. }: &Mismatch) -> St
     let computed = || OperatorSum::from_weights(actual).map(|sum| format!("The code computes {sum}"));
     let sentence = match actual.ratio_to(specified) {
         _ if groups.is_empty() => Some("The code has no term with these weights".to_owned()),
-        _ if terms.is_empty() => Some("The code has a further term, with another symbolic factor".to_owned()),
+        _ if terms.is_empty() => Some("The code has this further term, with another symbolic factor".to_owned()),
         Some(ratio) if ratio == Rational::ONE && terms.iter().any(|term| term.names != terms[0].names) => {
             Some("The weights are right, but the terms do not have the stated factors".to_owned())
         }

@@ -440,9 +440,12 @@ pub(super) fn rename_change(
 ) -> Option<Change> {
     let (moved_reads, remaining_reads): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
         statement.reads(old_array).iter().cloned().partition(|read| read.span == span);
+    let has_other_rank = |read: &ClassifiedRead| {
+        statement.reads(new_array).iter().any(|other| other.coordinates.len() != read.coordinates.len())
+    };
     if !statement.is_changeable(old_array)
         || !statement.is_changeable(new_array)
-        || moved_reads.iter().any(|read| read.ordinal != 0)
+        || moved_reads.iter().any(|read| read.ordinal != 0 || has_other_rank(read))
     {
         return None;
     }
