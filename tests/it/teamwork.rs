@@ -289,6 +289,22 @@ fn a_call_that_allocates_an_array_concerns_its_users() {
 }
 
 #[test]
+fn only_the_files_whose_statements_a_header_changes_are_compared() {
+    let header = "#ifdef WIDE\n#define PLANE 4,3\n#endif\n#define LEVELS 5\n";
+    let user = |name: &str, bounds: &str| {
+        format!("#include \"sizes.h\"\nsubroutine {name}\n#ifdef WIDE\nreal :: a({bounds})\na(4,1) = 0\n#endif\nend\n")
+    };
+    let folder =
+        committed(&[("sizes.h", header), ("a.F90", &user("one", "PLANE")), ("b.F90", &user("two", "4,LEVELS"))]);
+    edit(&folder, "sizes.h", "#define LEVELS", "/* The number of levels. */\n#define LEVELS");
+    edit(&folder, "b.F90", "#endif\n", "#endif\n! The end.\n");
+    expect(&folder, ".", "guard", 0, "2 files are unchanged and unaffected");
+    edit(&folder, "sizes.h", "4,3", "3,4");
+    let text = expect(&folder, ".", "guard", 1, "a.F90:5:1: G002");
+    assert!(text.contains("1 file is unchanged and unaffected"), "{text}");
+}
+
+#[test]
 fn only_the_named_files_are_edited() {
     let folder = model();
     transpose(&folder, "grid/state.f90");

@@ -4,6 +4,7 @@
 
 pub mod affected;
 pub(crate) mod branches;
+mod changed_files;
 pub(crate) mod collect;
 mod definitions;
 mod footprints;
@@ -21,12 +22,13 @@ use camfort_diagnostics::{Finding, Registry, Rule, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
-use camfort_source::{Configuration, SourceTexts};
+use camfort_source::Configuration;
 use camfort_syntax::UnitKind;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
-use self::affected::{FileWords, Reach, Relevance, relevance_of_files, retain_affected_uses};
+use self::affected::{Reach, Relevance, retain_affected_uses};
 use self::branches::{add_configuration, configuration_views};
+use self::changed_files::file_relevance;
 use self::lexical_mentions::add_lexical_mentions;
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::units::record_units;
@@ -227,8 +229,10 @@ impl ProgramRecorder<'_> {
     }
 
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
-    pub fn record_with_base(&mut self, Versions { old: old_program, new: new_program }: &Versions) -> RecordedVersions {
-        let (relevance_of, changed_words) = self.file_relevance(old_program, new_program);
+    pub fn record_with_base(&mut self, versions: &Versions) -> RecordedVersions {
+        let Versions { old: old_program, new: new_program } = versions;
+        let (relevance_of, changed_words) = file_relevance(self.driver, versions, self.reach);
+        (self.progress)(old_program.files.len() + new_program.files.len());
         let relevance =
             |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
         let adapt =
@@ -255,62 +259,6 @@ impl ProgramRecorder<'_> {
         recorded_before.failures.extend(failure.map(|error| error.to_string()));
         let unaffected_count = new_program.files.iter().filter(|file| relevance(file) < Relevance::SharesNames).count();
         RecordedVersions { old: recorded_before, new: recorded_now, project, unaffected_files: unaffected_count }
-    }
-
-    /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
-    /// occur in the changed files.
-    fn file_relevance(
-        &mut self,
-        old_program: &Program,
-        new_program: &Program,
-    ) -> (FxHashMap<String, Relevance>, FileWords) {
-        let old_by_name: FxHashMap<&String, usize> =
-            old_program.files.iter().enumerate().map(|(index, file)| (&file.name, index)).collect();
-        // An unreadable file counts as changed, and is reported when it is recorded.
-        let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
-        let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
-        let scan_file = |file: &SourceFile| {
-            let bytes = read(new_program, file);
-            let old = old_by_name.get(&file.name).map(|&index| &old_program.files[index]);
-            let is_unchanged = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| old_program.is_same_file(old, bytes));
-            (is_unchanged, words_of(bytes))
-        };
-        let scanned_files: Vec<(bool, FileWords)> = self.driver.map(&new_program.files, scan_file);
-        (self.progress)(new_program.files.len());
-        let (mut unchanged_files, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
-        for (file, (is_unchanged, words)) in new_program.files.iter().zip(scanned_files) {
-            if is_unchanged {
-                unchanged_files.push(file);
-                unchanged_words.push(words);
-            } else {
-                changed_words.push(words);
-            }
-        }
-        let unchanged_names: FxHashSet<&str> = unchanged_files.iter().map(|file| file.name.as_str()).collect();
-        let changed_before: Vec<&SourceFile> =
-            old_program.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str())).collect();
-        changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(old_program, file))));
-        (self.progress)(old_program.files.len());
-        let includes = old_program.changed_includes(new_program);
-        let [old_texts, new_texts] = [old_program, new_program].map(|program| {
-            let changed_files = program.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str()));
-            Vec::from_iter(changed_files.filter_map(|file| Some(SourceTexts::new(&file.path, read(program, file)?))))
-        });
-        changed_words.push(FileWords::reallocated_arrays(&old_texts, &new_texts));
-        // A module may declare its arrays in a changed included file, and then the users of the module are affected.
-        let modules_including =
-            |name: &str| Vec::from_iter(unchanged_words.iter().filter_map(|words| words.modules_including(name)));
-        let include_texts = old_program.changed_include_texts(new_program, |name| !modules_including(name).is_empty());
-        changed_words.extend(include_texts.iter().map(|text| FileWords::new(text)));
-        changed_words.extend(includes.iter().flat_map(|name| modules_including(name)));
-        let all_changed_words = FileWords::union(changed_words);
-        let by_words =
-            relevance_of_files(&all_changed_words, &unchanged_words, self.reach).into_iter().zip(&unchanged_words);
-        let relevances = by_words.map(|(relevance, words)| match includes.iter().any(|name| words.contains(name)) {
-            true => Relevance::IncludesChangedFile,
-            false => relevance,
-        });
-        (unchanged_files.iter().map(|file| file.name.clone()).zip(relevances).collect(), all_changed_words)
     }
 }
 

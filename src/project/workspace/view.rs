@@ -372,6 +372,19 @@ impl<'p> FileView<'p> {
         self.has_same_statements(&self.project.with_text(included_path, edited_text), self.bytes())
     }
 
+    /// Returns whether another version of the file has the same statements in each configuration of this version.
+    pub fn is_same_program_as(&self, other: &FileView<'_>) -> bool {
+        let hash = |view: &FileView<'_>, configuration: &Configuration| {
+            view.project.fingerprint(&view.tree().source, configuration, view.path(), view.bytes(), None)
+        };
+        let is_same =
+            |own: &Configuration| hash(self, own) == hash(other, &other.branch_model().equivalent_configuration(own));
+        fingerprint(&self.tree().source) == fingerprint(&other.tree().source)
+            && self.configurations()[1..].iter().map(FileView::configuration).all(is_same)
+            && (!self.depends_on_openmp() && !other.depends_on_openmp()
+                || is_same(self.in_openmp_build().configuration()))
+    }
+
     fn has_same_statements(&self, edited_project: &Project, edited_text: &[u8]) -> bool {
         self.configurations().iter().all(|view| {
             let source = &view.tree().source;
