@@ -292,7 +292,9 @@ fn a_call_that_allocates_an_array_concerns_its_users() {
 fn only_the_files_whose_statements_a_header_changes_are_compared() {
     let header = "#ifdef WIDE\n#define PLANE 4,3\n#endif\n#define LEVELS 5\n";
     let user = |name: &str, bounds: &str| {
-        format!("#include \"sizes.h\"\nsubroutine {name}\n#ifdef WIDE\nreal :: a({bounds})\na(4,1) = 0\n#endif\nend\n")
+        format!(
+            "#include \"sizes.h\"\nsubroutine {name}\n#ifdef WIDE\nreal :: a({bounds})\na(4,1) = len(__FILE__)\n#endif\nend\n"
+        )
     };
     let folder =
         committed(&[("sizes.h", header), ("a.F90", &user("one", "PLANE")), ("b.F90", &user("two", "4,LEVELS"))]);

@@ -11,7 +11,7 @@ use rustc_hash::FxHashMap;
 
 use super::allocations;
 use super::array_report::{ArrayReport, ComparedUse, UseClass};
-use super::calls::{find_callee, procedures_by_name};
+use super::calls::{dummy_name, find_callee, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in};
@@ -81,12 +81,9 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
                 let dummy = format!("{}::{dummy}", callee.name);
                 let bounds = Vec::from_iter(allocated_arrays.remove(&*dummy).into_iter().flatten());
                 let Some(argument) = uses(unit).find(|own| is_argument_at(own, location)) else { continue };
-                let is_passed_on = |own: &ArrayUse| {
-                    matches!(&own.role, UseKind::Argument(_, position) if !position.is_empty()) && *own.array == dummy
-                };
                 match &bounds[..] {
                     [Some(bounds)] => edits.push((index, location.clone(), UseKind::Allocate, Some(bounds[..].into()))),
-                    [] if !uses(callee).any(is_passed_on) => {}
+                    [] if !may_allocate(&procedures, callee, &dummy, MAX_DEPTH) => {}
                     [] => add(&argument.array, None),
                     _ => {
                         // The dummy argument gets new bounds, so its old ones need not match.
@@ -101,6 +98,31 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
         }
     }
     (edits, indirect_allocations)
+}
+
+/// Returns whether a unit allocates an array, or passes it through at most `depth` procedures to one that does.
+fn may_allocate(
+    procedures: &FxHashMap<&str, Vec<&UnitSnapshot>>,
+    unit: &UnitSnapshot,
+    array: &str,
+    depth: usize,
+) -> bool {
+    let mut dummies = BTreeMap::new();
+    for array_use in uses(unit).filter(|own| *own.array == *array) {
+        match &array_use.role {
+            UseKind::Allocate => return true,
+            UseKind::Argument(procedure, position) if depth > 0 && array_use.subscripts.is_none() => {
+                let callee = find_callee(procedures, unit, procedure);
+                dummies.extend(
+                    callee.and_then(|callee| {
+                        Some((format!("{}::{}", callee.name, dummy_name(callee, position)?), callee))
+                    }),
+                );
+            }
+            _ => {}
+        }
+    }
+    dummies.iter().any(|(dummy, callee)| may_allocate(procedures, callee, dummy, depth - 1))
 }
 
 fn uses(unit: &UnitSnapshot) -> impl Iterator<Item = &ArrayUse> {

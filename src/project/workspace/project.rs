@@ -245,7 +245,7 @@ impl Project {
     }
 
     /// Hashes the statements of one version of a file, ignoring comments. `bytes` is read with the source form and line
-    /// length of `first`, and `line` overrides the value of `__LINE__`.
+    /// length of `first`, and `line` overrides the value of `__LINE__` and makes `__FILE__` empty.
     pub(super) fn fingerprint(
         &self,
         first: &Prescanned,
@@ -258,7 +258,7 @@ impl Project {
             return fingerprint(&prescan_like(first, configuration, path, bytes, &self.options));
         };
         let mut options = self.options.clone();
-        options.defines.push(format!("__LINE__={line}"));
+        options.defines.extend([format!("__LINE__={line}"), "__FILE__=''".to_owned()]);
         fingerprint(&prescan_like(first, configuration, path, bytes, &options))
     }
 

@@ -372,14 +372,15 @@ impl<'p> FileView<'p> {
         self.has_same_statements(&self.project.with_text(included_path, edited_text), self.bytes())
     }
 
-    /// Returns whether another version of the file has the same statements in each configuration of this version.
+    /// Returns whether another version of the file has the same statements in each configuration of this version. The
+    /// values of `__LINE__` and `__FILE__` may differ.
     pub fn is_same_program_as(&self, other: &FileView<'_>) -> bool {
         let hash = |view: &FileView<'_>, configuration: &Configuration| {
-            view.project.fingerprint(&view.tree().source, configuration, view.path(), view.bytes(), None)
+            view.project.fingerprint(&view.tree().source, configuration, view.path(), view.bytes(), Some(0))
         };
         let is_same =
             |own: &Configuration| hash(self, own) == hash(other, &other.branch_model().equivalent_configuration(own));
-        fingerprint(&self.tree().source) == fingerprint(&other.tree().source)
+        hash(self, self.configuration()) == hash(other, other.configuration())
             && self.configurations()[1..].iter().map(FileView::configuration).all(is_same)
             && (!self.depends_on_openmp() && !other.depends_on_openmp()
                 || is_same(self.in_openmp_build().configuration()))
