@@ -8,7 +8,7 @@
 //! Entry points: [`run_program`] and [`run_procedure`]. Read the modules in this order:
 //!
 //! 1. [`program`]: the files, declarations and procedures, loaded on demand.
-//! 2. [`exact`] and [`value`]: a real is a pair of its floating-point value and its exact value.
+//! 2. [`hash`] and [`value`]: a real is a pair of its floating-point value and its exact value.
 //! 3. [`trace`]: the graph of the operations and statements that led to each value.
 //! 4. [`inputs`]: invents the inputs of a procedure, and learns from each run which sizes are valid.
 //! 5. [`execution`]: the result of a run.
@@ -26,8 +26,8 @@
 
 #![warn(missing_docs)]
 
-pub mod exact;
 pub mod execution;
+pub mod hash;
 pub mod inputs;
 mod machine;
 pub mod program;

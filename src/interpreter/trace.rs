@@ -82,11 +82,16 @@ impl Traces {
 
     /// Returns the backward slice of some values: all nodes on which they depend, the oldest first.
     pub fn slice(&self, roots: impl IntoIterator<Item = Trace>) -> Vec<Trace> {
+        self.slice_until(roots, &|_| false)
+    }
+
+    /// Returns a backward slice that does not continue through the steps that `is_end` accepts.
+    pub fn slice_until(&self, roots: impl IntoIterator<Item = Trace>, is_end: &dyn Fn(&Step) -> bool) -> Vec<Trace> {
         let mut is_needed = vec![false; self.nodes.len()];
         roots.into_iter().for_each(|root| is_needed[root.0 as usize] = true);
         let mut slice = Vec::new();
-        for (index, (_, operands)) in self.nodes.iter().enumerate().skip(1).rev() {
-            if is_needed[index] {
+        for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1).rev() {
+            if is_needed[index] && !is_end(step) {
                 operands.iter().for_each(|operand| is_needed[operand.0 as usize] = true);
                 slice.push(Trace(index as u32));
             }

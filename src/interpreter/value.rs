@@ -3,10 +3,11 @@
 use std::fmt;
 use std::rc::Rc;
 
+use camfort_math::exact::Exact;
 use camfort_syntax::intrinsics::{ArithmeticOperation, integer_to_real, round_to_kind};
 use oxc_index::define_index_type;
 
-use crate::exact::{Exact, hash_text, mix};
+use crate::hash::{hash_text, mix};
 use crate::inputs::Form;
 use crate::program::TypeKey;
 use crate::trace::Trace;

@@ -6,66 +6,51 @@
 
 use std::ops::{Add, Mul, Neg, Sub};
 
+use crate::exact::{Exact, MODULUS};
 use crate::operator::Rational;
-
-const PRIME: u64 = (1 << 61) - 1;
 
 /// The exact values of a function at the two points, and its value at a real point, of which only the sign is used.
 #[derive(Clone, Copy, Debug)]
-pub struct Value([u64; 2], f64);
-
-fn product(left: u64, right: u64) -> u64 {
-    (u128::from(left) * u128::from(right) % u128::from(PRIME)) as u64
-}
-
-/// Returns a power, and takes 0 as the reciprocal of 0.
-fn power(mut base: u64, exponent: i32) -> u64 {
-    let (mut exponent, mut result) = (i64::from(exponent).rem_euclid(PRIME.cast_signed() - 1), 1);
-    while exponent > 0 {
-        result = if exponent & 1 == 1 { product(result, base) } else { result };
-        (base, exponent) = (product(base, base), exponent >> 1);
-    }
-    result
-}
+pub struct Value([Exact; 2], f64);
 
 impl Value {
-    pub const ZERO: Self = Value([0; 2], 0.0);
-    pub const ONE: Self = Value([1; 2], 1.0);
-    pub const HALF: Self = Value([PRIME.div_ceil(2); 2], 0.5);
+    pub const ZERO: Self = Value([Exact::ZERO; 2], 0.0);
+    pub const ONE: Self = Value([Exact::ONE; 2], 1.0);
+    pub const HALF: Self = Value([Exact::HALF; 2], 0.5);
 
     /// Returns the value of the unknown that two numbers identify.
     pub fn random(left: u64, right: u64) -> Self {
         let hash = twox_hash::XxHash3_128::oneshot(&(u128::from(left) << 64 | u128::from(right)).to_le_bytes());
-        let exact = [hash as u64 % PRIME, (hash >> 64) as u64 % PRIME];
-        Value(exact, 0.5 + exact[0] as f64 / PRIME as f64)
+        let exact = [hash as u64, (hash >> 64) as u64].map(Exact::from_hash);
+        Value(exact, 0.5 + exact[0].residue() as f64 / MODULUS as f64)
     }
 
     pub fn number(number: Rational) -> Self {
         let [numerator, denominator] = [*number.numer(), *number.denom()];
-        let integer = |value: i128| Value([value.rem_euclid(PRIME.into()) as u64; 2], value as f64);
+        let integer = |value: i128| Value([Exact::from_wide_integer(value); 2], value as f64);
         if denominator == 1 { integer(numerator) } else { integer(numerator) * integer(denominator).power(-1) }
     }
 
     /// Returns the number that identifies the function.
     pub fn fingerprint(self) -> u64 {
-        self.0[0]
+        self.0[0].residue()
     }
 
     pub fn is_zero(self) -> bool {
-        self.0 == [0; 2]
+        self.0 == [Exact::ZERO; 2]
     }
 
     pub fn power(self, exponent: i32) -> Self {
-        Value(self.0.map(|base| power(base, exponent)), self.1.powi(exponent))
+        Value(self.0.map(|base| base.power(exponent.into())), self.1.powi(exponent))
     }
 
     /// Returns the sign. The ratio of the exact values identifies a function up to a constant factor, and the real
     /// value follows the sign of that factor.
     pub fn sign(self) -> Self {
         let magnitude = match self.0 {
-            [0, 0] => Value::ZERO,
+            [Exact::ZERO, Exact::ZERO] => Value::ZERO,
             [first, second] if first == second => Value::ONE,
-            [first, second] => Value::random(0, product(first, power(second, -1))),
+            [first, second] => Value::random(0, (first / second).residue()),
         };
         if self.1 < 0.0 { -magnitude } else { magnitude }
     }
@@ -84,7 +69,7 @@ impl Add for Value {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        Value([0, 1].map(|point| (self.0[point] + other.0[point]).rem_euclid(PRIME)), self.1 + other.1)
+        Value([0, 1].map(|point| self.0[point] + other.0[point]), self.1 + other.1)
     }
 }
 
@@ -92,7 +77,7 @@ impl Neg for Value {
     type Output = Self;
 
     fn neg(self) -> Self {
-        Value(self.0.map(|value| (PRIME - value) % PRIME), -self.1)
+        Value(self.0.map(Exact::neg), -self.1)
     }
 }
 
@@ -108,6 +93,6 @@ impl Mul for Value {
     type Output = Self;
 
     fn mul(self, other: Self) -> Self {
-        Value([0, 1].map(|point| product(self.0[point], other.0[point])), self.1 * other.1)
+        Value([0, 1].map(|point| self.0[point] * other.0[point]), self.1 * other.1)
     }
 }

@@ -4,9 +4,10 @@
 //! `camfort-source`. The decision procedures for these objects are in `camfort-solve`.
 //!
 //! Start with [`region`] and [`operator`] for stencils, and with [`symbolic`] for bounds and path conditions.
-//! [`fingerprint`] tests formulas for equality.
+//! [`fingerprint`] tests formulas for equality, in the arithmetic of [`exact`].
 
 mod budget;
+pub mod exact;
 pub mod fingerprint;
 pub mod operator;
 pub mod region;

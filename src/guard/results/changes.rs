@@ -275,7 +275,7 @@ pub(super) fn module_declarations(file: &File) -> Vec<(String, u64)> {
                     }
                     hashes.push((
                         format!("{}%{name}", file.text(type_name.name)),
-                        camfort_interpreter::exact::hash_text(text),
+                        camfort_interpreter::hash::hash_text(text),
                     ));
                 } else {
                     hashes

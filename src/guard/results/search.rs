@@ -5,7 +5,7 @@
 //! of reals, with forced comparisons, and with each axis long.
 
 use camfort_diagnostics::Finding;
-use camfort_interpreter::exact::mix;
+use camfort_interpreter::hash::mix;
 use camfort_interpreter::inputs::{Assumption, Comparisons, Inputs, Reals, Scenario};
 use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};

@@ -173,7 +173,9 @@ impl Witness<'_> {
             matches!(*run.traces.step(trace), Step::RealStore(site, value)
                 if !known.contains(&value.exact) && innocent.binary_search(&trace).is_err() && !self.is_new_constant(site))
         };
-        run.traces.slice([output]).into_iter().find(is_new)
+        // A partial sum may be new, although the old version computes the whole sum too.
+        let is_known = |step: &Step| matches!(step, Step::Operation(_, value) if known.contains(&value.exact));
+        run.traces.slice_until([output], &is_known).into_iter().find(is_new)
     }
 
     /// Returns the statement to blame for a value, with a label. That is the first assignment of a new value, or else

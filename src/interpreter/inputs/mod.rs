@@ -24,8 +24,8 @@ pub(crate) use self::forms::{Form, Forms, Terms};
 use self::roles::Role;
 pub use self::scenario::{Comparisons, Reals, Scenario};
 pub(crate) use self::solve::Constraint;
-use crate::exact::mix;
 use crate::execution::Violation;
+use crate::hash::mix;
 use crate::value::Number;
 
 /// The maximum number of constants that are remembered for one variable, or for all reals.

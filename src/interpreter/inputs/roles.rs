@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS, Reals};
-use crate::exact::mix;
+use crate::hash::mix;
 
 /// The least upper bound in a long run. It exceeds the boundary layers that codes peel off.
 const MIN_LONG_AXIS: i64 = 11;

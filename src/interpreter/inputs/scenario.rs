@@ -3,7 +3,7 @@
 use rustc_hash::FxHashMap;
 
 use super::InputId;
-use crate::exact::mix;
+use crate::hash::mix;
 use crate::value::Number;
 
 /// The kinds of real inputs.
@@ -33,7 +33,7 @@ pub enum Comparisons {
     /// By the floating-point values, as a compiled program does.
     #[default]
     True,
-    /// By the [sign](crate::exact::Exact::is_positive) of the exact difference. This agrees for `a > b` and
+    /// By the [sign](camfort_math::exact::Exact::is_positive) of the exact difference. This agrees for `a > b` and
     /// `2*(a - b) > 0`, but is not transitive.
     ForcedByDifference,
     /// By hashes of the exact values. This is a total order, so the order of the arguments of MAX does not matter.

@@ -1,12 +1,12 @@
 //! Evaluates expressions.
 
+use camfort_math::exact::Exact;
 use camfort_semantics::names::{ExpressionContext, TypeCategory};
 use camfort_syntax::*;
 use smallvec::SmallVec;
 
 use super::references::Referent;
 use super::{Machine, Result};
-use crate::exact::Exact;
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 impl<'p> Machine<'p> {

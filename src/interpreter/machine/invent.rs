@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use camfort_math::exact::Exact;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::visit::walk_subexpressions;
@@ -13,8 +14,8 @@ use super::memory::{Region, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View}
 use super::observe::Root;
 use super::variables::DeclaredBounds;
 use super::{Arguments, Frame, Layout, Machine, Result};
-use crate::exact::{Exact, hash_text, mix};
 use crate::execution::{Element, HaltKind, Input};
+use crate::hash::{hash_text, mix};
 use crate::inputs::{Assumption, InputId, InputKind};
 use crate::program::{Declaration, Entity, Located, ProgramUnit, global_variable_count};
 use crate::trace::{Step, Trace};

@@ -92,7 +92,7 @@ impl<'p> Machine<'p> {
         }
         let (mut observation, mut results) = (Observation::default(), Vec::new());
         for &(keyword, value) in &specifiers {
-            let source = Source::new(keyword, crate::exact::hash_text(keyword));
+            let source = Source::new(keyword, crate::hash::hash_text(keyword));
             let is_result = RESULT_SPECIFIERS.contains(&keyword)
                 || statement.operation == IoOperation::Inquire && !matches!(keyword, "unit" | "file");
             match (keyword, self.namelist(value)) {
@@ -151,7 +151,7 @@ impl<'p> Machine<'p> {
             let name = self.file.text(member.name.name);
             let Some(symbol) = self.file.names.symbol_at(self.statement, member.name.name) else { continue };
             let (referent, source) =
-                (Referent::Whole(self.slot_of(symbol)?), Source::new(name, crate::exact::hash_text(name)));
+                (Referent::Whole(self.slot_of(symbol)?), Source::new(name, crate::hash::hash_text(name)));
             // A file need not give every member, so the values before a READ matter too.
             self.observe_argument(&referent, false, &source, observation)?;
             results.extend((!is_output).then_some((referent, source)));

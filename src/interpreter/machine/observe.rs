@@ -5,8 +5,8 @@ use rustc_hash::FxHashSet;
 use super::invent::Source;
 use super::memory::{SlotId, Storage, View};
 use super::{Machine, Result};
-use crate::exact::mix;
 use crate::execution::Output;
+use crate::hash::mix;
 use crate::trace::Trace;
 use crate::value::{Data, RecordId, Type, Value};
 

@@ -2,13 +2,14 @@
 
 use std::cmp::Ordering;
 
+use camfort_math::exact::Exact;
 use camfort_semantics::names::OperatorName;
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_power, wrap_to_kind};
 use camfort_syntax::{BinaryOperator, UnaryOperator};
 
 use super::{Machine, Result};
-use crate::exact::{Exact, hash_text, mix};
+use crate::hash::{hash_text, mix};
 use crate::inputs::{Comparisons, Form};
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};

@@ -10,7 +10,7 @@ use super::calls::{Actual, Callee};
 use super::invent::Source;
 use super::references::Referent;
 use super::{Machine, Result};
-use crate::exact::{hash_text, mix};
+use crate::hash::{hash_text, mix};
 use crate::value::{Data, Operand, Type, Value};
 
 /// The number of nodes that are searched for the name of a token.

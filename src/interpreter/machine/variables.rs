@@ -7,7 +7,7 @@ use camfort_syntax::*;
 
 use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::{Arguments, Machine, Result};
-use crate::exact::{hash_text, mix};
+use crate::hash::{hash_text, mix};
 use crate::inputs::Reals;
 use crate::program::{Declaration, Entity};
 use crate::trace::Trace;

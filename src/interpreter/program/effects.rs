@@ -12,7 +12,7 @@ use camfort_syntax::*;
 use rustc_hash::FxHashSet;
 
 use super::{Entity, Program, ProgramUnit};
-use crate::exact::hash_text;
+use crate::hash::hash_text;
 
 /// The maximum number of procedures that are read to find the effects of one.
 const MAX_PROCEDURES: usize = 12;

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::{Entity, EntityKey, File, FileId, Program, ProgramUnit, Site};
-use crate::exact::{hash_text, mix};
+use crate::hash::{hash_text, mix};
 
 /// The maximum number of files that are parsed to answer one question.
 const MAX_CANDIDATES: usize = 4;

@@ -1,20 +1,29 @@
-//! Exact arithmetic on rational numbers, modulo the prime 2^61 − 1, and the hash that invents values.
+//! Exact arithmetic on rational numbers, modulo the prime 2^61 − 1.
 //!
 //! Two formulas that are algebraically equal give the same residue, however they round. Two that are not almost never
 //! do (the Schwartz–Zippel lemma). So neither algebra nor a tolerance is needed to tell rounding from a real change.
 
 use std::ops::{Add, Div, Mul, Neg, Sub};
 
-const MODULUS: u64 = (1 << 61) - 1;
+pub(crate) const MODULUS: u64 = (1 << 61) - 1;
 
 /// A rational number, modulo the prime 2^61 − 1.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Exact(u64);
 
 impl Exact {
+    pub const ZERO: Exact = Exact(0);
+    pub const ONE: Exact = Exact(1);
+    pub const HALF: Exact = Exact(MODULUS.div_ceil(2));
+
     /// Converts an integer.
     pub fn from_integer(value: i64) -> Exact {
         Exact(value.rem_euclid(MODULUS as i64) as u64)
+    }
+
+    /// Converts an integer that may need more than 64 bits.
+    pub fn from_wide_integer(value: i128) -> Exact {
+        Exact(value.rem_euclid(MODULUS.into()) as u64)
     }
 
     /// Returns an arbitrary number that stands for a value without a rational formula, such as a square root.
@@ -112,21 +121,6 @@ impl Div for Exact {
     fn div(self, other: Exact) -> Exact {
         self.mul(other.reciprocal())
     }
-}
-
-/// Combines two hashes. The result depends on their order.
-pub fn mix(first: u64, second: u64) -> u64 {
-    let scramble = |value: u64| {
-        let value = (value ^ (value >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let value = (value ^ (value >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        value ^ (value >> 31)
-    };
-    scramble(scramble(first.wrapping_add(0x9e37_79b9_7f4a_7c15)).wrapping_add(second))
-}
-
-/// Hashes a name or a string.
-pub fn hash_text(text: impl AsRef<[u8]>) -> u64 {
-    camfort_project::workspace::digest(text.as_ref()) as u64
 }
 
 #[cfg(test)]
