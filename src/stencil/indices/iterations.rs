@@ -210,9 +210,15 @@ impl<'a, 't> Iterations<'a, 't> {
                     Outcome::Case(select, case) if select == position => Some(control.block_of[case]),
                     Outcome::Case(..) | Outcome::Logical(_) => None,
                 });
+                // The cases are constants, so only a selector that depends on the counter can exclude one.
+                let value = self.counter.as_ref().and_then(|&(symbol, _)| {
+                    let value = Evaluator::new(values, position).exact(selector).form;
+                    (value.coefficient(&IndexAtom::Variable(symbol)) != 0).then_some(value)
+                });
                 let may_match = |next: &BlockId| {
+                    let Some(value) = &value else { return true };
                     let ranges = cases.iter().find(|(case, _)| case == next).map(|(_, ranges)| ranges);
-                    ranges.is_none_or(|ranges| ranges.iter().any(|range| self.may_match(position, selector, range)))
+                    ranges.is_none_or(|ranges| ranges.iter().any(|range| self.may_match(position, value, range)))
                 };
                 successors.iter().map(|next| chosen.is_none_or(|case| case == *next) && may_match(next)).collect()
             }
@@ -220,11 +226,10 @@ impl<'a, 't> Iterations<'a, 't> {
         successors.into_iter().zip(is_possible).filter_map(|(next, is_possible)| is_possible.then_some(next)).collect()
     }
 
-    fn may_match(&self, position: FlowPosition, selector: &Expression, range: &CaseRange) -> bool {
+    fn may_match(&self, position: FlowPosition, value: &IndexSum, range: &CaseRange) -> bool {
         let evaluator = Evaluator::new(self.values, position);
-        let value = evaluator.exact(selector).form;
         let may_hold = |bound: &Expression, accepts: fn(Ordering) -> bool| {
-            self.may_differ(position, &value, &evaluator.exact(bound).form, &accepts)
+            self.may_differ(position, value, &evaluator.exact(bound).form, &accepts)
         };
         match range {
             CaseRange::Value(bound) => may_hold(bound, Ordering::is_eq),
