@@ -14,7 +14,7 @@ pub(super) struct FileTypes<'t> {
     resolved: &'t Resolved,
     /// The meaning of a missing kind, which is unknown if the file has an unknown kind or lacks an include file.
     unstated_kind: TypeKind,
-    /// Whether the IMPLICIT statements may be in a missing include file.
+    /// Whether the IMPLICIT statements may be in a missing include file, or in a file that includes this one.
     is_incomplete: bool,
 }
 
@@ -31,7 +31,8 @@ impl<'t> FileTypes<'t> {
                 || matches!(kind, StatementKind::Implicit(ImplicitRule::Types(rules))
                     if rules.iter().any(|rule| is_unknown(&rule.0)))
         });
-        let lacks_text = tree.source.missing_includes.iter().any(|(_, name)| external_include(name).is_none());
+        let lacks_text = tree.source.missing_includes.iter().any(|(_, name)| external_include(name).is_none())
+            || tree.units.indices().any(|unit| tree.is_fragment(unit));
         let is_incomplete =
             lacks_text && !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Implicit(_)));
         let unstated_kind = if has_unknown || lacks_text { TypeKind::Unknown } else { TypeKind::Default };
