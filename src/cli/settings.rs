@@ -1,7 +1,7 @@
 //! The effective settings of a run. The command line overrides the configuration file, which overrides the defaults.
 //!
-//! [`Settings::new`] combines the three key by key, and concatenates lists. It records the value and origin of each key
-//! for `--show-settings`.
+//! [`Settings::load`] combines the three key by key, and concatenates lists. It records the value and origin of each
+//! key for `--show-settings`.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -24,8 +24,8 @@ use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
 pub struct ProgramComparison {
     /// The arrays whose dimensions or declaration changed, or that have a use to report, sorted by name.
     pub arrays: Vec<ArrayReport>,
-    /// Whether an array of a module, a type or a COMMON block is gone. Its users may show where it moved.
-    pub has_removed_global_array: bool,
+    /// Whether the change may affect the layout of an array in a file that uses the changed ones.
+    pub may_concern_users: bool,
     /// The number of program units that were matched between the two versions.
     pub matched_units: usize,
     /// The number of unparsed statements in the new program.
@@ -68,7 +68,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
             changes.is_changed(&array_use.array)
                 || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
         };
-        if !unit.statements.iter().flat_map(|statement| &statement.uses).any(is_concerned) {
+        if !unit.uses().any(is_concerned) {
             continue;
         }
         let loops = &UnitLoops::new(unit, pairs.as_ref(), &changes);
@@ -101,20 +101,26 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     }
     withhold_shared_repairs(new, &mut arrays);
     ProgramComparison {
+        may_concern_users: !arrays.is_empty() || has_lost_global_bounds(old, new) || edits.redefines_global(new),
         arrays,
-        has_removed_global_array: has_removed_global_array(old, new),
         matched_units: versions.units.len(),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
     }
 }
 
-fn has_removed_global_array(old: &Snapshot, new: &Snapshot) -> bool {
-    let new_arrays: FxHashSet<&String> = new.units.iter().flat_map(|unit| &unit.arrays).map(|own| &own.array).collect();
-    old.units.iter().any(|unit| {
-        let is_global = |array: &&String| unit.kind == UnitKind::Module || array.contains(['/', '%']);
-        unit.arrays.iter().map(|own| &own.array).filter(is_global).any(|array| !new_arrays.contains(array))
-    })
+/// Returns whether a declaration or an allocation of an array that other files may use is gone. The array may have
+/// moved, or be declared in a file that was not recorded.
+fn has_lost_global_bounds(old: &Snapshot, new: &Snapshot) -> bool {
+    let [old_bounds, new_bounds] = [old, new].map(|program| {
+        let procedures = program.units.iter().filter(|unit| unit.kind != UnitKind::Module);
+        let procedures: FxHashSet<&str> = procedures.map(|unit| unit.name.as_str()).collect();
+        let declarations = program.units.iter().flat_map(|unit| &unit.arrays).map(|own| (own.array.as_str(), None));
+        let allocations = program.units.iter().flat_map(allocations).map(|(own, bounds)| (&*own.array, Some(bounds)));
+        let is_global = |array: &str| array.rsplit_once("::").is_none_or(|(scope, _)| !procedures.contains(scope));
+        FxHashSet::from_iter(declarations.chain(allocations).filter(|(array, _)| is_global(array)))
+    });
+    !old_bounds.is_subset(&new_bounds)
 }
 
 /// Reports the lower bounds that have the same text as before, but depend on a variable or a constant that was edited.

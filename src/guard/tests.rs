@@ -5,7 +5,7 @@ use std::path::Path;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Project, SourceOptions};
 
-use super::record::affected::{FileWords, retain_affected_uses};
+use super::record::{affected::retain_affected_uses, words::FileWords};
 use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {
@@ -553,9 +553,7 @@ fn unparsed_statements_are_reported() {
 /// Only the uses that another file's change can affect are retained, with their enclosing loops.
 #[test]
 fn uses_that_no_changed_file_names_are_dropped() {
-    let changed_words = FileWords::new(
-        b"subroutine first\n common /grid/ t(9,9,9), own(3)\nend\nsubroutine paint(x)\n real :: x(9)\nend",
-    );
+    let changed_words = FileWords::new(["common /grid/ t(9,9,9), own(3)", "subroutine paint(x)"].map(str::as_bytes));
     let text = "subroutine s(own)\n common /grid/ t(9,9), u(3)\n real :: own(9), other(9), local(9)\n do i = 1, 9\n\
                 \x20 own(i) = 0\n  other(i) = own(i)\n  t(i,1) = 1\n end do\n call paint(local)\n call draw(other)\nend\n\
                 subroutine quiet\n real :: a(9)\n do i = 1, 9\n  a(i) = 0\n end do\nend\n";

@@ -46,6 +46,11 @@ impl PlainText {
         reader.plain
     }
 
+    /// Returns the text of each item that is not a comment.
+    pub fn statements(&self) -> impl Iterator<Item = &[u8]> {
+        self.items.iter().filter(|item| !item.is_comment).map(|item| &item.text[..])
+    }
+
     /// Returns the index of the item at a position, or `None` if the line is blank.
     pub fn index_at(&self, position: LineColumn) -> Option<usize> {
         let (start, index) = self.starts[..self.starts.partition_point(|(start, _)| *start <= position)].last()?;
@@ -193,8 +198,7 @@ mod tests {
 
     fn statements(path: &str, text: &str) -> Vec<String> {
         let texts = SourceTexts::new(path, text.into());
-        let statements = texts.root().plain().items.iter().filter(|item| !item.is_comment);
-        statements.map(|item| String::from_utf8_lossy(&item.text).into_owned()).collect()
+        texts.root().plain().statements().map(|text| String::from_utf8_lossy(text).into_owned()).collect()
     }
 
     #[test]

@@ -307,6 +307,45 @@ fn only_the_files_whose_statements_a_header_changes_are_compared() {
 }
 
 #[test]
+fn a_use_is_found_in_a_file_that_its_user_includes() {
+    for (user, included) in [("#include \"body.h\"\n", "calm.h"), ("include 'calm.inc'\n", "calm.inc")] {
+        let body = format!("#include \"{included}\"\n");
+        let folder = committed(&[("state.f90", STATE), ("user.F90", user), ("body.h", &body), (included, CALM)]);
+        transpose(&folder, "state.f90");
+        expect(&folder, ".", "guard", 1, &format!("{included}:8:3: G002"));
+    }
+}
+
+#[test]
+fn a_change_is_found_in_a_header_that_another_header_includes() {
+    let user = "subroutine put(a)\n#include \"all.h\"\nreal :: a(PLANE)\na(4,1) = FIRST\nend\n";
+    let sizes = "#define PLANE 4,3\n#define FIRST 1.0\n";
+    let folder = committed(&[("put.F90", user), ("all.h", "#include \"sizes.h\"\n"), ("sizes.h", sizes)]);
+    edit(&folder, "sizes.h", "1.0", "2.0");
+    expect(&folder, ".", "guard --same-results", 1, "G012");
+    edit(&folder, "sizes.h", "4,3", "3,4");
+    expect(&folder, ".", "guard", 1, "put.F90:4:1: G002");
+}
+
+#[test]
+fn a_moved_line_number_is_not_a_change() {
+    let text = "subroutine put(a)\nreal :: a(4), b(4)\ndo i = 2, 4\nif (failed(a(i-1), __LINE__, __FILE__)) return\n\
+                a(i) = a(i-1)\nend do\nend\n";
+    let folder = committed(&[("put.F90", text)]);
+    edit(&folder, "put.F90", "real :: a(4), b(4)", "! One line more.\nreal :: a(4)");
+    assert!(!expect(&folder, ".", "guard", 0, "1 changed unit").contains("G010"));
+    expect(&folder, ".", "guard --same-results --error-on-warning", 0, "no procedure changed");
+}
+
+#[test]
+fn a_comment_does_not_connect_two_files() {
+    let other = "! This subroutine computes nothing.\nsubroutine other\nend subroutine\n";
+    let folder = committed(&[("fill.f90", &format!("! It computes.\n{FILL}")), ("other.f90", other)]);
+    edit(&folder, "fill.f90", "w(4)", "w(3)");
+    expect(&folder, ".", "guard", 0, "1 file is unchanged and unaffected");
+}
+
+#[test]
 fn only_the_named_files_are_edited() {
     let folder = model();
     transpose(&folder, "grid/state.f90");
@@ -321,10 +360,7 @@ fn other_findings_are_reported_only_for_the_named_files() {
     let folder = model();
     edit(&folder, "step/calm.f90", "0.5*wind(i,j)", "0.5*wind(i-1,j)");
     expect(&folder, ".", "guard", 0, "G008");
-    // The rest of the project is not parsed unless a layout may have changed.
-    edit(&folder, "tools/fill.f90", "  w(4)", "  real :: t(2)\n  x = 1\n  call show(x)\n  w(4)");
-    assert!(!expect(&folder, ".", "guard tools", 0, "1 unit compared").contains("G008"));
-    edit(&folder, "tools/fill.f90", "  x = 1", "  integer, parameter :: n = 1");
+    edit(&folder, "tools/fill.f90", "  w(4)", "  x = 1\n  w(4)");
     assert!(!expect(&folder, ".", "guard tools", 0, "3 units compared").contains("G008"));
 }
 

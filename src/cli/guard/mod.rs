@@ -133,12 +133,15 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     }
     let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
     let source_options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
-    let named = base::open_base(&arguments.base, &paths.paths, discovery.files, current, source_options, &exclusions)?;
+    let mut named =
+        base::open_base(&arguments.base, &paths.paths, discovery.files, current, source_options, &exclusions)?;
+    named.old.options.fix_position_macros(1);
+    named.new.options.fix_position_macros(1);
     if let Some(note) = named.old.revision.as_ref().and_then(|base| base.note.as_ref()).filter(|_| !options.quiet) {
         terminal.note(&format!("note: {note}"));
     }
     let project = named.whole_project(base, &paths.paths, &exclusions);
-    let scope = Scope::new(&driver, named, project);
+    let scope = Scope::new(named, project);
     let exit =
         GuardRun { driver, arguments, settings, named_paths: paths.paths, exclusions, scope }.compare(terminal)?;
     Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })

@@ -114,7 +114,7 @@ type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
 fn array_renamings(unit: &UnitSnapshot, version: ProgramVersion, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
     let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
     let mut names = ArrayRenamings::default();
-    for array_use in unit.statements.iter().flat_map(|statement| &statement.uses) {
+    for array_use in unit.uses() {
         if seen_arrays.insert(&array_use.array)
             && let Some(name) = new_name(version, unit, &array_use.array)
         {

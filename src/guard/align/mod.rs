@@ -109,7 +109,7 @@ impl<'s> AlignedVersions<'s> {
                 self.statements[new_index] = Some((old_unit, StatementPairs::InOrder));
                 continue;
             }
-            let names = old_unit.statements.iter().flat_map(|statement| &statement.uses).filter_map(|array_use| {
+            let names = old_unit.uses().filter_map(|array_use| {
                 let new_name = self.renamings.arrays.get(&*array_use.array)?;
                 Some((array_use.name.to_string(), unqualified_name(new_name).to_owned()))
             });
@@ -202,14 +202,11 @@ impl<'s> AlignedVersions<'s> {
             old_arrays.contains(&name) && !new_arrays.contains(name.as_str())
         };
         let is_added = |array: &&str| new_arrays.contains(array) && !old_arrays.contains(*array);
-        let used_arrays = |unit: &'s UnitSnapshot| -> FxHashSet<&'s str> {
-            unit.statements.iter().flat_map(|statement| &statement.uses).map(|array_use| &*array_use.array).collect()
-        };
+        let used_arrays = |unit: &'s UnitSnapshot| unit.uses().map(|array_use| &*array_use.array);
         let mut moves = FxHashSet::default();
         for &(old, new) in &self.units {
-            for added in used_arrays(&self.new.units[new]).into_iter().filter(is_added) {
+            for added in FxHashSet::from_iter(used_arrays(&self.new.units[new]).filter(is_added)) {
                 let namesakes = used_arrays(&self.old.units[old])
-                    .into_iter()
                     .filter(|array| unqualified_name(array) == unqualified_name(added));
                 moves.extend(namesakes.filter(is_removed).map(|removed| (removed, added)));
             }

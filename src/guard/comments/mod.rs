@@ -26,7 +26,7 @@ use self::file_comments::{CommentLocation, FileComments};
 use self::out_of_date::UseOutcomes;
 use self::region_variables::{CommentUpdate, RegionUpdate, region_updates};
 use crate::compare::ProgramComparison;
-use crate::record::affected::FileWords;
+use crate::record::words::FileWords;
 use crate::rules::SPECIFICATION_OUT_OF_DATE;
 use crate::snapshot::{Snapshot, UnitSnapshot};
 use camfort_stencil::{Check, CheckOptions, rules};
@@ -120,7 +120,7 @@ impl CommentChecker<'_> {
         let project = self.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
         let read_words =
-            |path: &PathBuf| options.files.read(path).map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
+            |path: &PathBuf| options.files.read(path).map(|bytes| FileWords::new([&bytes[..]])).unwrap_or_default();
         let described_paths: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
         let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
         let words = self.driver.map(&left, read_words);

@@ -61,12 +61,12 @@ pub fn compare_versions(
     comment_findings.retain(|finding| !suppressions.suppress(finding, None));
     let groups = groups.into_iter().map(|group| group.without_suppressed(suppressions)).collect();
     let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
-    let (old_slips, mut locations) = (&recordings.old.slips, FxHashSet::default());
-    for (statement, finding) in &recordings.new.slips {
-        let key = |statement: &str, finding: &Finding| {
-            [statement, &finding.message].map(|text| without_layout(text.as_bytes()))
-        };
-        let is_old = old_slips.iter().any(|(old_statement, old)| key(old_statement, old) == key(statement, finding));
+    let key = |(statement, finding): &(String, Finding)| {
+        [statement, &finding.message].map(|text| without_layout(text.as_bytes()))
+    };
+    let (old_slips, mut locations) = (FxHashSet::from_iter(recordings.old.slips.iter().map(key)), FxHashSet::default());
+    for slip @ (_, finding) in &recordings.new.slips {
+        let is_old = old_slips.contains(&key(slip));
         if !suppressions.suppress(finding, None) && !is_old && locations.insert(finding.suspect_location()) {
             footprint_findings.push(finding.clone());
         }

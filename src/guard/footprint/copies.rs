@@ -24,15 +24,20 @@ pub(super) fn pair_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Target
 /// Does the work of [`pair_copies`] in one direction. The first footprint of a pair is the original.
 fn add_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Vec<Footprint>) {
     let mut candidates = Vec::new();
-    for (pair, (original, _)) in
-        pairs.iter().enumerate().filter(|(_, (own, moved))| own.region_hash != moved.region_hash)
-    {
-        for (leftover, copy) in leftovers.iter().enumerate() {
-            let has_same_reads = !original.reads.is_empty() && copy.reads == original.reads;
-            let score = similarity(original, copy).filter(|_| has_same_reads || copy.range == original.range);
-            let [own, other] = [original, copy].map(|own| own.formula.as_ref().map(FootprintFormula::fingerprint));
-            candidates.extend(score.map(|score| (own == other, score, pair, leftover)));
+    let fingerprint = |footprint: &Footprint| footprint.formula.as_ref().map(FootprintFormula::fingerprint);
+    let moved_pairs =
+        pairs.iter().enumerate().filter(|(_, (original, moved))| original.region_hash != moved.region_hash);
+    for (pair, (original, _)) in moved_pairs {
+        let may_be_copy = |copy: &Footprint| {
+            copy.range == original.range || !original.reads.is_empty() && copy.reads == original.reads
+        };
+        for (leftover, copy) in leftovers.iter().enumerate().filter(|(_, copy)| may_be_copy(copy)) {
+            let Some(score) = similarity(original, copy) else { continue };
+            candidates.push((fingerprint(original) == fingerprint(copy), score, pair, leftover));
         }
+    }
+    if candidates.is_empty() {
+        return;
     }
     candidates.sort_by_key(|&(has_same_formula, score, ..)| std::cmp::Reverse((has_same_formula, score)));
     let mut unpaired = Vec::from_iter(leftovers.drain(..).map(Some));

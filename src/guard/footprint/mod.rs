@@ -75,11 +75,11 @@ pub(crate) fn compare(
         let reshaped_arrays =
             arrays_of(units[1]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();
         let mut old = renamed_footprints(old, &names);
-        for (name, _) in
-            arrays_of(units[1]).filter(|(_, array)| arrays.is_reconfigured(array)).collect::<FxHashSet<_>>()
-        {
-            old.footprints.retain(|footprint| footprint.kind != FootprintKind::Bounds || footprint.target != name);
-        }
+        let reconfigured_arrays: FxHashSet<&str> =
+            arrays_of(units[1]).filter(|(_, array)| arrays.is_reconfigured(array)).map(|(name, _)| name).collect();
+        old.footprints.retain(|footprint| {
+            footprint.kind != FootprintKind::Bounds || !reconfigured_arrays.contains(footprint.target.as_str())
+        });
         let mut changes = UnitVersions { units, old: &old, new, reshaped_arrays, calls }.changes();
         changes.retain(|change| !has_same_text || change.finding.rule == &FORMULA_CHANGED);
         result.changes.extend((!has_same_text || !changes.is_empty()).then_some(changes));
@@ -89,7 +89,7 @@ pub(crate) fn compare(
 
 /// Returns the local and the qualified name of each array that a unit declares or uses.
 fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
-    let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
+    let uses = unit.uses();
     let used_arrays = uses.map(|array_use| (&*array_use.name, &*array_use.array));
     unit.arrays
         .iter()

@@ -80,7 +80,7 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
             for (dummy, location) in &call.arrays {
                 let dummy = format!("{}::{dummy}", callee.name);
                 let bounds = Vec::from_iter(allocated_arrays.remove(&*dummy).into_iter().flatten());
-                let Some(argument) = uses(unit).find(|own| is_argument_at(own, location)) else { continue };
+                let Some(argument) = unit.uses().find(|own| is_argument_at(own, location)) else { continue };
                 match &bounds[..] {
                     [Some(bounds)] => edits.push((index, location.clone(), UseKind::Allocate, Some(bounds[..].into()))),
                     [] if !may_allocate(&procedures, callee, &dummy, MAX_DEPTH) => {}
@@ -108,7 +108,7 @@ fn may_allocate(
     depth: usize,
 ) -> bool {
     let mut dummies = BTreeMap::new();
-    for array_use in uses(unit).filter(|own| *own.array == *array) {
+    for array_use in unit.uses().filter(|own| *own.array == *array) {
         match &array_use.role {
             UseKind::Allocate => return true,
             UseKind::Argument(procedure, position) if depth > 0 && array_use.subscripts.is_none() => {
@@ -123,10 +123,6 @@ fn may_allocate(
         }
     }
     dummies.iter().any(|(dummy, callee)| may_allocate(procedures, callee, dummy, depth - 1))
-}
-
-fn uses(unit: &UnitSnapshot) -> impl Iterator<Item = &ArrayUse> {
-    unit.statements.iter().flat_map(|statement| &statement.uses)
 }
 
 /// Returns the different bounds with which a call allocates each array. They are `None` if they depend on a local

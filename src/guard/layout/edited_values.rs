@@ -11,6 +11,7 @@
 //! real number, is a counter, or comes from an unknown procedure. The sizes of the shifted arrays are never opaque,
 //! because they are not indices.
 
+use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
@@ -215,6 +216,13 @@ impl<'s> EditedValues<'s> {
         let has = |inquiry| names_in(text).any(|name| name == inquiry);
         let is_changed = |&is_resized: &bool| has("lbound") || has("ubound") || is_resized && has("size");
         names_in(text).find(|name| self.moved_arrays.get(unqualified_name(name)).is_some_and(is_changed))
+    }
+
+    /// Returns whether the definition of a variable was replaced that other files of a program may use.
+    pub(crate) fn redefines_global(&self, program: &Snapshot) -> bool {
+        let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
+        let modules: FxHashSet<&str> = modules.map(|unit| unit.name.as_str()).collect();
+        self.redefined_variables.iter().any(|variable| variable.unit.is_empty() || modules.contains(variable.unit))
     }
 
     /// Returns a variable in the text of a bound whose definition was replaced.

@@ -130,6 +130,14 @@ impl<'a, 's> UnitLoops<'a, 's> {
         self.old.as_ref().is_some_and(|(old, _)| terms(old) != terms(&self.new))
     }
 
+    /// Returns whether a callee can read the variable of a loop around a statement, other than as an argument.
+    pub(super) fn shares_counter(&self, index: usize) -> bool {
+        let terms = self.unit().footprints.iter().flat_map(|footprints| &footprints.counter_terms);
+        let header_at = |header: usize| self.unit().statements[header].provenance.location();
+        let mut headers = terms.filter(|term| term.is_in_callee).map(|term| term.header.location());
+        headers.any(|own| self.new.headers(index).any(|header| header_at(header) == own))
+    }
+
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
     pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
         let Some((old, _)) = self.old.as_ref().filter(|_| !self.shifted_loops.is_empty()) else { return };

@@ -375,8 +375,8 @@ fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
 
 /// Returns each allocation in a unit, with its bounds.
 pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&ArrayUse, &[SymbolicSubscript])> {
-    let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
-    uses.filter(|array_use| array_use.role == UseKind::Allocate)
+    unit.uses()
+        .filter(|array_use| array_use.role == UseKind::Allocate)
         .filter_map(|array_use| Some((array_use, array_use.subscripts.as_deref()?)))
 }
 

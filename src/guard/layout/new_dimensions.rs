@@ -12,12 +12,18 @@ use crate::align::dimensions::has_same_extent;
 use crate::snapshot::affine::{SymbolicSubscript, is_offset_from, names_in};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 
-/// The loops by which the old statements of a unit now index each new dimension, keyed by array and dimension.
-pub(crate) struct NewDimensions<'s>(FxHashMap<(&'s str, usize), Vec<&'s LoopBounds>>);
+/// How the old statements of a unit now index each new dimension. The keys are an array and a dimension.
+pub(crate) struct NewDimensions<'s> {
+    /// The loops whose variables are in the subscripts.
+    loops: FxHashMap<(&'s str, usize), Vec<&'s LoopBounds>>,
+    /// The dimensions in which some subscript grows with such a variable.
+    forwards: FxHashSet<(&'s str, usize)>,
+}
 
 impl<'s> NewDimensions<'s> {
     pub(crate) fn new(loops: &UnitLoops<'_, 's>, changes: &ChangedArrays<'_>) -> Self {
         let mut dimensions: FxHashMap<_, Vec<&LoopBounds>> = FxHashMap::default();
+        let mut forwards = FxHashSet::default();
         for (index, statement) in loops.unit().statements.iter().enumerate() {
             let Some((old_unit, old_index)) = loops.old_version(index) else { continue };
             for array_use in statement.uses.iter().filter(|array_use| changes.moves_indices(&array_use.array)) {
@@ -25,9 +31,12 @@ impl<'s> NewDimensions<'s> {
                 let old_uses = || old_unit.statements[old_index].uses.iter().filter(|old| old.name == array_use.name);
                 let is_new = |around: &&LoopBounds| old_uses().all(|old| indexed_by(old, around).is_empty());
                 for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
-                    let own_loops =
-                        loops.around(index).into_iter().filter(|around| indexed_by(array_use, around) == [dimension]);
-                    dimensions.entry((&*array_use.array, dimension)).or_default().extend(own_loops.filter(is_new));
+                    let (key, mut own_loops) = ((&*array_use.array, dimension), loops.around(index));
+                    own_loops.retain(|around| indexed_by(array_use, around) == [dimension] && is_new(around));
+                    if own_loops.iter().any(|around| strides(array_use, around).nth(dimension) > Some(0)) {
+                        forwards.insert(key);
+                    }
+                    dimensions.entry(key).or_default().extend(own_loops);
                 }
             }
         }
@@ -40,7 +49,7 @@ impl<'s> NewDimensions<'s> {
             }
             own_loops.dedup();
         }
-        NewDimensions(dimensions)
+        NewDimensions { loops: dimensions, forwards }
     }
 
     /// Reports the uses of a statement whose index in a new dimension disagrees with the other uses.
@@ -59,6 +68,10 @@ impl<'s> NewDimensions<'s> {
                 let (text, number) = (array_use.text(), dimension + 1);
                 let message = if offsets.is_neighbour(array_use, dimension) {
                     format!("'{text}' differs from the rest of the statement in the new dimension {number}")
+                } else if self.forwards.contains(&(&*array_use.array, dimension))
+                    && offsets.is_reversed(uses, array_use, dimension)
+                {
+                    format!("'{text}' runs backwards in the new dimension {number}, unlike other uses")
                 } else if let Some(LoopBounds { variable, .. }) =
                     self.ignored_loop(array_use, dimension, &added_dimensions, loops)
                 {
@@ -83,7 +96,7 @@ impl<'s> NewDimensions<'s> {
         loops: &[&'l LoopBounds],
     ) -> Option<&'l LoopBounds> {
         let is_element = array_use.role != UseKind::Allocate && !array_use.spans(dimension);
-        let own_loops = self.0.get(&(&*array_use.array, dimension)).filter(|_| is_element)?;
+        let own_loops = self.loops.get(&(&*array_use.array, dimension)).filter(|_| is_element)?;
         let is_over_dimension = |around: &&LoopBounds| {
             own_loops.iter().any(|own| own.variable == around.variable || own.bounds == around.bounds)
         };
@@ -101,6 +114,15 @@ fn indexed_by(array_use: &ArrayUse, around: &LoopBounds) -> Vec<usize> {
     let has_variable =
         |subscript: &SymbolicSubscript| names_in(&subscript.to_string()).any(|name| *name == *around.variable);
     subscripts.filter(|(_, subscript)| has_variable(subscript)).map(|(dimension, _)| dimension).collect()
+}
+
+/// Returns the coefficient of a loop's variable in each subscript of a use. That of a section is 0.
+fn strides(array_use: &ArrayUse, around: &LoopBounds) -> impl Iterator<Item = i64> {
+    let variable = around.variable.to_string();
+    array_use.values.iter().flat_map(|values| values.iter()).map(move |subscript| match subscript {
+        SymbolicSubscript::Index(index) => index.coefficient(&variable),
+        _ => 0,
+    })
 }
 
 /// A loop variable, and the number that a subscript adds to it.
@@ -129,6 +151,16 @@ impl<'a> StatementOffsets<'a> {
             Some((&counter.variable, index.constant_term()))
         };
         array_use.values.iter().flat_map(|values| values.iter()).map(offset).collect()
+    }
+
+    /// Returns whether an index falls with a loop variable, while the indices of the statement's other arrays grow.
+    fn is_reversed(&self, uses: &[ArrayUse], array_use: &ArrayUse, dimension: usize) -> bool {
+        self.loops.iter().any(|around| {
+            let other_uses = uses.iter().filter(|other| other.array != array_use.array);
+            let other_strides = other_uses.flat_map(|other| strides(other, around)).filter(|&stride| stride != 0);
+            strides(array_use, around).nth(dimension).is_some_and(i64::is_negative)
+                && other_strides.min().is_some_and(i64::is_positive)
+        })
     }
 
     /// Returns whether an index is a neighbour of the statement's own, such as `k+1` beside `k`. The statement's own

@@ -143,6 +143,8 @@ impl<'s> ComparedStatement<'_, 's> {
             Some("the bounds are arguments of a call")
         } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
             Some("another use of a loop variable was edited, so the loop may be meant to shift")
+        } else if layout.shifts_indices() && self.loops.shares_counter(self.index) {
+            Some("a callee can read a loop variable, so the loop may be meant to shift")
         } else if is_edited {
             Some("the statement or a loop around it was edited too")
         } else if subscripts.any(|index| {

@@ -11,6 +11,7 @@ mod footprints;
 mod lexical_mentions;
 pub(crate) mod spelling;
 mod units;
+pub(crate) mod words;
 mod written;
 
 use std::ops::ControlFlow;
@@ -233,8 +234,7 @@ impl ProgramRecorder<'_> {
         let Versions { old: old_program, new: new_program } = versions;
         let (relevance_of, changed_words) = file_relevance(self.driver, versions, self.reach);
         (self.progress)(old_program.files.len() + new_program.files.len());
-        let relevance =
-            |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
+        let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
         let adapt =
             |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
                 units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));

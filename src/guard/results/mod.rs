@@ -34,7 +34,7 @@ use self::versions::{NEW, OLD, ProgramPair, Surroundings};
 #[cfg(all(test, feature = "schema"))]
 pub(crate) use self::witness::DifferenceRecord;
 use crate::compare::ProgramComparison;
-use crate::record::affected::FileWords;
+use crate::record::words::{FileWords, WordScanner};
 
 /// The events that a progress bar shows.
 #[derive(Clone, Copy, Debug)]
@@ -116,18 +116,11 @@ impl ResultComparer<'_> {
     ) -> Vec<&'f SourceFile> {
         let (new, names) = (&self.versions.new, &surroundings.redeclared_names);
         let edited: FxHashSet<&str> = edited_files.iter().map(|file| file.name.as_str()).collect();
+        let scanner = WordScanner::new(&new.options);
+        let has_name = |words: FileWords| names.iter().any(|name| words.contains(name));
         let is_affected = |file: &SourceFile| {
             edited.contains(file.name.as_str())
-                || !names.is_empty() && {
-                    let text = new.options.files.read(&file.path).unwrap_or_default();
-                    // A name may also be the kind of a literal, as in `1.0_wp`.
-                    let kinds = camfort_source::words(&text)
-                        .filter(|word| !word[0].is_ascii_alphabetic())
-                        .flat_map(|word| word.splitn(2, |&byte| byte == b'_').skip(1));
-                    let words =
-                        FileWords::union([FileWords::new(&text), FileWords::new(&Vec::from_iter(kinds).join(&b' '))]);
-                    names.iter().any(|name| words.contains(name))
-                }
+                || !names.is_empty() && new.read(file).is_some_and(|texts| has_name(scanner.words(texts.root())))
         };
         new.files
             .iter()

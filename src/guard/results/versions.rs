@@ -14,7 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::changes::{self, UnitChanges};
 use crate::align::dimensions::LayoutChange;
 use crate::compare::ProgramComparison;
-use crate::record::affected::FileWords;
+use crate::record::words::WordScanner;
 use crate::snapshot::affine::is_zero;
 use crate::snapshot::unqualified_name;
 
@@ -26,10 +26,11 @@ pub(super) const NEW: usize = 1;
 pub(super) fn edited_files<'v>(driver: &Driver, Versions { old, new }: &'v Versions) -> [Vec<&'v SourceFile>; 2] {
     let includes = old.changed_includes(new);
     let old_files: FxHashMap<&str, &SourceFile> = old.files.iter().map(|file| (file.name.as_str(), file)).collect();
+    let scanner = WordScanner::new(&new.options);
     let is_unchanged = |file: &SourceFile| {
-        let bytes = new.options.files.read(&file.path).unwrap_or_default();
-        let words = (!includes.is_empty()).then(|| FileWords::new(&bytes));
-        old_files.get(file.name.as_str()).is_some_and(|own| old.is_same_file(own, &bytes))
+        let Some(texts) = new.read(file) else { return false };
+        let words = (!includes.is_empty()).then(|| scanner.words(texts.root()));
+        old_files.get(file.name.as_str()).is_some_and(|own| old.is_same_file(own, &texts.root().bytes))
             && !words.is_some_and(|words| includes.iter().any(|name| words.contains(name)))
     };
     let verdicts = new.files.iter().zip(driver.map(&new.files, is_unchanged));

@@ -61,6 +61,11 @@ pub struct UnitSnapshot {
 }
 
 impl UnitSnapshot {
+    /// Returns the array uses of all statements, in source order.
+    pub(crate) fn uses(&self) -> impl Iterator<Item = &ArrayUse> {
+        self.statements.iter().flat_map(|own| &own.uses)
+    }
+
     /// Returns whether the unit holds nothing that a comparison needs.
     pub(crate) fn is_empty(&self) -> bool {
         let counts = [self.arrays.len(), self.statements.len(), self.dummies.len(), self.mentions.len()];

@@ -62,6 +62,13 @@ impl<'o> ModuleSearch<'o> {
         FileModules { modules, used_modules, included_files }
     }
 
+    /// Returns the files that a file includes directly or indirectly, according to a quick scan of its text.
+    pub fn included_files(&self, path: &Path, bytes: &[u8]) -> HashSet<PathBuf> {
+        let mut files = HashSet::new();
+        self.record_uses(&self.source(path), path, &QuickScan::from_text(bytes), &mut HashSet::new(), &mut files);
+        files
+    }
+
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
     /// configurations if these differ.
     fn summaries(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> Vec<ModuleSummary> {

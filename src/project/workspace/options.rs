@@ -72,6 +72,11 @@ impl Default for SourceOptions {
 }
 
 impl SourceOptions {
+    /// Gives `__LINE__` a fixed value and makes `__FILE__` empty, so that moving a statement does not change it.
+    pub fn fix_position_macros(&mut self, line: u32) {
+        self.defines.extend([format!("__LINE__={line}"), "__FILE__=''".to_owned()]);
+    }
+
     /// Returns the include path of a source file: the user's directories, and then those of the build.
     pub(super) fn include_path(&self, source: &Path) -> Vec<PathBuf> {
         let mut directories = self.include_directories.clone();

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::bail;
 use camfort_diagnostics::paths;
+use camfort_source::SourceTexts;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
@@ -50,6 +51,11 @@ impl Program {
         self.files.iter().map(|file| file.path.clone()).collect()
     }
 
+    /// Returns the text of one of the program's files, or `None` if it cannot be read.
+    pub fn read(&self, file: &SourceFile) -> Option<SourceTexts> {
+        Some(SourceTexts::new(&file.path, self.options.files.read(&file.path).ok()?))
+    }
+
     /// Returns whether a file of this program is unchanged in the other version, where its contents are `bytes`.
     pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
         self.options.files.read(&file.path).is_ok_and(|own_bytes| own_bytes == bytes)
@@ -61,14 +67,6 @@ impl Program {
         let words: BTreeSet<String> =
             self.changed_non_fortran_files(other).iter().filter_map(|path| include_word(path)).collect();
         words.into_iter().collect()
-    }
-
-    /// Returns the text that `other` has for each changed non-Fortran file whose word passes a test.
-    pub fn changed_include_texts(&self, other: &Program, is_included: impl Fn(&str) -> bool) -> Vec<Vec<u8>> {
-        let mut paths = self.changed_non_fortran_files(other);
-        paths.retain(|path| include_word(path).is_some_and(|word| is_included(&word)));
-        paths.retain(|path| path.metadata().map_or(0, |metadata| metadata.len()) <= MAX_INCLUDE_BYTES);
-        paths.iter().filter_map(|path| other.options.files.read(path).ok()).collect()
     }
 
     /// Returns the non-Fortran files that differ between this program and `other`, by their paths in `other` if it has

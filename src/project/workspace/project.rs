@@ -258,7 +258,7 @@ impl Project {
             return fingerprint(&prescan_like(first, configuration, path, bytes, &self.options));
         };
         let mut options = self.options.clone();
-        options.defines.extend([format!("__LINE__={line}"), "__FILE__=''".to_owned()]);
+        options.fix_position_macros(line);
         fingerprint(&prescan_like(first, configuration, path, bytes, &options))
     }
 

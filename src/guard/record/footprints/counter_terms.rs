@@ -30,10 +30,8 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
     let mut terms = Vec::new();
     for position in positions() {
         // The mask in the header of a DO CONCURRENT construct is inside its loops.
-        let own_counters = values.counters.iter().filter(|counter| counter.header == position);
-        let counters = Vec::from_iter(
-            own_counters.chain(values.active_counters(position).map(|counter| &values.counters[counter])),
-        );
+        let counters = values.counters_of(position).chain(values.active_counters(position));
+        let counters = Vec::from_iter(counters.map(|counter| &values.counters[counter]));
         let Some(innermost) = counters.first() else { continue };
         let mut finder = TermFinder {
             values,
@@ -109,7 +107,8 @@ impl TermFinder<'_, '_> {
             let is_contained =
                 callee.scope == variable.scope && callee.kind.interface().is_some() && !callee.use_associated;
             if is_call && (is_global || is_contained) {
-                self.push(reference.span(), None, TextualSum::atom(file.text(counter).to_owned()), 0.0);
+                let term = self.term(reference.span(), TextualSum::atom(file.text(counter).to_owned()));
+                self.terms.push(CounterTerm { is_in_callee: true, ..term });
             }
         });
     }
@@ -128,14 +127,14 @@ impl TermFinder<'_, '_> {
                 None => sum = plus_scaled(&sum, coefficient, &TextualSum::atom(atom.clone())),
             }
         }
-        self.push(span, comparison, sum, offset);
+        self.terms.push(CounterTerm { comparison, offset, ..self.term(span, sum) });
     }
 
-    fn push(&mut self, span: Span, comparison: Option<BinaryOperator>, sum: TextualSum, offset: f64) {
+    fn term(&self, span: Span, sum: TextualSum) -> CounterTerm {
         let file = self.values.file;
         let head = statement_head(&self.values.statement(self.position).kind, &file.tree.names);
         let (header, location) = (file.provenance(self.header), file.provenance(span));
-        self.terms.push(CounterTerm { head, comparison, sum, offset, header, location });
+        CounterTerm { head, comparison: None, sum, offset: 0.0, is_in_callee: false, header, location }
     }
 
     /// Evaluates an expression as a sum. A conversion to a real number does not change the value.

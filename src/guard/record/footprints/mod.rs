@@ -60,7 +60,7 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     let declared_bounds = unit.arrays.iter().flat_map(|array| array.bounds.iter());
     let loops =
         unit.statements.iter().flat_map(|statement| &statement.loops).map(|enclosing_loop| &*enclosing_loop.bounds);
-    let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
+    let uses = unit.uses();
     let subscripts = uses.flat_map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
     let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
     let texts: FxHashSet<String> = declared_bounds.chain(loops).chain(sections).map(ToString::to_string).collect();

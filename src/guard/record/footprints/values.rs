@@ -1,6 +1,7 @@
 //! Writes the indices of a unit as sums over text, since two versions share no symbols.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, UnitFlow, Use, VariableId, assignment_of, canonical_symbol,
@@ -137,10 +138,16 @@ impl<'t> UnitValues<'t> {
     /// Returns the counters of the loops around a position, innermost loop first.
     pub(super) fn active_counters(&self, position: FlowPosition) -> impl Iterator<Item = usize> {
         let loops = &self.flow.loops;
+
+        let headers = loops.self_and_ancestors(loops.innermost(position)).map(|id| loops.loops[id].first_position);
+        headers.flat_map(|header| self.counters_of(header))
+    }
+
+    /// Returns the counters of the loops that a statement opens.
+    pub(super) fn counters_of(&self, header: FlowPosition) -> Range<usize> {
         let counters_before =
             |position: FlowPosition| self.counters.partition_point(|counter| counter.header < position);
-        let headers = loops.self_and_ancestors(loops.innermost(position)).map(|id| loops.loops[id].first_position);
-        headers.flat_map(move |header| counters_before(header)..counters_before(header + 1))
+        counters_before(header)..counters_before(header + 1)
     }
 
     /// Returns whether a variable has no value on entry to the unit.

@@ -51,7 +51,7 @@ pub fn omitted_files(path: &Path) -> Vec<PathBuf> {
 ///
 /// # Errors
 ///
-/// When there is no repository, or its index cannot be read.
+/// If the path is not in a repository, or the index cannot be read.
 pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let (root, index) = (repository.root(), Index::read(&repository)?);
@@ -76,7 +76,7 @@ pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
 }
 
 /// Reads a work tree together with the files that a sparse checkout omits. Returns `None` if no file is omitted, or if
-/// there is no readable index.
+/// the index cannot be read.
 ///
 /// # Errors
 ///

@@ -13,7 +13,7 @@ use super::Revision;
 pub struct CloneGaps {
     /// The source files that a sparse checkout omits and a partial clone has not fetched.
     pub(super) sources: BTreeSet<PathBuf>,
-    /// The submodules that are not checked out, and whose commit is no longer the current one.
+    /// The submodules that are not checked out, and whose commit has changed.
     pub(super) changed_submodules: BTreeSet<PathBuf>,
     /// The other submodules that are not checked out.
     pub(super) unchanged_submodules: BTreeSet<PathBuf>,

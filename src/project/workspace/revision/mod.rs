@@ -272,7 +272,7 @@ impl Revision {
 ///
 /// # Errors
 ///
-/// When there is no repository, no such revision, or a part of the revision is not in this clone.
+/// If the repository or the revision does not exist, or a part of the revision is not in this clone.
 pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let (commit, note) = names::base_commit(&repository, name)?;

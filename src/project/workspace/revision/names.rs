@@ -31,7 +31,7 @@ pub fn exists(name: &str, path: &Path) -> bool {
 ///
 /// # Errors
 ///
-/// When there is no such revision, or a shallow clone lacks the merge base.
+/// If the revision does not exist, or a shallow clone lacks the merge base.
 pub(super) fn base_commit(repository: &Repository, name: &str) -> anyhow::Result<(String, Option<String>)> {
     let (name, is_exact) = split_name(name);
     let commit = commit_id(repository, name)?;

@@ -1,0 +1,141 @@
+//! The words in the statements of a file and of the files that it includes, which are found without parsing.
+
+use std::hash::BuildHasher;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use camfort_project::workspace::{ModuleSearch, SourceOptions};
+use camfort_source::{SourceText, SourceTexts, is_name_byte};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+
+use crate::snapshot::unqualified_name;
+
+/// Collects the words of the files of one program. It reads each included file once.
+pub(crate) struct WordScanner<'o> {
+    options: &'o SourceOptions,
+    search: ModuleSearch<'o>,
+    included: Mutex<FxHashMap<PathBuf, Arc<FileWords>>>,
+}
+
+impl<'o> WordScanner<'o> {
+    pub(crate) fn new(options: &'o SourceOptions) -> Self {
+        WordScanner { options, search: ModuleSearch::new(options), included: Mutex::default() }
+    }
+
+    /// Returns the words of a file, with those of every file that some branch of it includes by name.
+    pub(crate) fn words(&self, text: &SourceText) -> FileWords {
+        let mut words = FileWords::new(text.plain().statements());
+        for path in self.search.included_files(&text.path, &text.bytes) {
+            words.add(&self.included_words(path));
+        }
+        words
+    }
+
+    fn included_words(&self, path: PathBuf) -> Arc<FileWords> {
+        let mut included = self.included.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(included.entry(path).or_insert_with_key(|path| {
+            let texts = SourceTexts::new(path, self.options.files.read(path).unwrap_or_default());
+            // All includers have the same version of a COMMON block, so it does not connect them.
+            let statements = texts.root().plain().statements();
+            let (blocks, others): (Vec<_>, Vec<_>) = statements.partition(|text| text.starts_with(b"common"));
+            let mut words = FileWords::new(others);
+            words.all.extend(FileWords::new(blocks).all);
+            Arc::new(words)
+        }))
+    }
+}
+
+/// The words of a file, as hashes.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct FileWords {
+    pub(super) all: FxHashSet<u64>,
+    /// The names of the modules, procedures, entries and COMMON blocks.
+    pub(super) defined: FxHashSet<u64>,
+    pub(super) modules: FxHashSet<u64>,
+}
+
+impl FileWords {
+    /// Collects the words of some statements, ignoring letter case. The kind in `1.0_wp` is a word too.
+    pub(crate) fn new<'t>(statements: impl IntoIterator<Item = &'t [u8]>) -> Self {
+        let mut words = FileWords::default();
+        for statement in statements {
+            let statement = statement.to_ascii_lowercase();
+            for word in camfort_source::words(&statement) {
+                words.all.insert(hash(word));
+                if !word[0].is_ascii_alphabetic() {
+                    words.all.extend(word.splitn(2, |&byte| byte == b'_').nth(1).map(hash));
+                }
+            }
+            // A preprocessor line, a line of a C comment or a character constant defines nothing.
+            if statement.first().is_some_and(u8::is_ascii_alphanumeric) {
+                words.add_definition(statement.split(|byte| b"'\"".contains(byte)).next().unwrap_or_default());
+            }
+        }
+        words
+    }
+
+    /// Adds the name that a lower-case statement defines, if any.
+    fn add_definition(&mut self, statement: &[u8]) {
+        let words = Vec::from_iter(camfort_source::words(statement));
+        let is_keyword = |word: &[u8]| matches!(word, b"subroutine" | b"function" | b"entry" | b"common");
+        match words[..] {
+            [b"module", name] => {
+                self.modules.insert(hash(name));
+                self.defined.insert(hash(name));
+            }
+            [b"module", b"procedure", name] => _ = self.defined.insert(hash(name)),
+            _ => self.defined.extend(words.windows(2).find(|pair| is_keyword(pair[0])).map(|pair| hash(pair[1]))),
+        }
+    }
+
+    /// Returns whether the file contains a word, which must be in lower case.
+    pub(crate) fn contains(&self, word: &str) -> bool {
+        self.all.contains(&hash(word.as_bytes()))
+    }
+
+    /// Returns whether the file defines a procedure, module or COMMON block with this name. For `part%procedure`, only
+    /// the last name is used.
+    pub(super) fn defines(&self, name: &str) -> bool {
+        self.defined.contains(&hash(unqualified_name(name).as_bytes()))
+    }
+
+    /// Returns, as defined words, the names of the arrays that two versions of the changed files may allocate in
+    /// different ways. Their users need not mention anything else that these files define.
+    pub(crate) fn reallocated_arrays(old_files: &[SourceTexts], new_files: &[SourceTexts]) -> Self {
+        let mut defined = FxHashSet::default();
+        for (keyword, has_subscripts) in [("allocate(", true), ("call ", false)] {
+            let (old, new) = (statements_after(keyword, old_files), statements_after(keyword, new_files));
+            let names = |own: &FxHashSet<&[u8]>, other| {
+                FxHashSet::from_iter(own.difference(other).flat_map(|text| names_with(has_subscripts, text)).map(hash))
+            };
+            defined.extend(names(&old, &new).intersection(&names(&new, &old)));
+        }
+        FileWords { defined, ..FileWords::default() }
+    }
+
+    /// Adds the words of another file.
+    pub(super) fn add(&mut self, other: &FileWords) {
+        self.all.extend(&other.all);
+        self.defined.extend(&other.defined);
+        self.modules.extend(&other.modules);
+    }
+}
+
+/// Returns the plain text after a keyword, for each statement of some files that has it.
+fn statements_after<'t>(keyword: &str, files: &'t [SourceTexts]) -> FxHashSet<&'t [u8]> {
+    let statements = files.iter().flat_map(|texts| texts.root().plain().statements());
+    let start =
+        |text: &[u8]| Some(text.windows(keyword.len()).position(|part| part == keyword.as_bytes())? + keyword.len());
+    statements.filter_map(|statement| Some(&statement[start(statement)?..])).collect()
+}
+
+/// Returns either the names that are followed by a parenthesis, or the others.
+fn names_with(has_subscripts: bool, text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let parts = text.split_inclusive(|&byte| !is_name_byte(byte)).filter_map(<[u8]>::split_last);
+    let names = parts.filter(move |&(&next, _)| (next == b'(') == has_subscripts).map(|(_, name)| name);
+    names.filter(|name| name.first().is_some_and(u8::is_ascii_alphabetic))
+}
+
+fn hash(word: &[u8]) -> u64 {
+    FxBuildHasher.hash_one(word)
+}
