@@ -24,17 +24,18 @@ pub fn open_base(
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
     let path = Path::new(name);
+    let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
+    let is_revision = revision::exists(name, first);
     // A change under review must not replace the revision that it is compared with by adding a directory `main`.
-    if path.exists() && named_paths.first().is_some_and(|first| revision::exists(name, first)) {
+    if path.exists() && is_revision {
         bail!("'{name}' is both a path and a git revision: write './{name}' for the path, or the id of the commit");
     }
     if path.is_dir() && current.is_none() {
         return program::versions_from_directory(path, named_paths, options, exclusions);
     }
-    let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
     let revision = match current {
-        Some(_) if name == "HEAD" && !revision::exists(name, first) => Revision::default(),
-        _ if revision::exists(name, first) => revision::read(name, first)?,
+        _ if is_revision => revision::read(name, first)?,
+        Some(_) if name == "HEAD" => Revision::default(),
         _ => revision::read(name, first).with_context(|| format!("'{name}' is not a directory"))?,
     };
     let old_options = old_options(&revision);

@@ -7,8 +7,8 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::Finding;
-use camfort_project::workspace::program::{SourceFile, Versions};
-use rustc_hash::{FxHashMap, FxHashSet};
+use camfort_project::workspace::program::Versions;
+use rustc_hash::FxHashSet;
 
 use crate::compare::ProgramComparison;
 use crate::findings::GuardOutcome;
@@ -44,7 +44,8 @@ impl Scope {
             None => ProjectRest::Unknown,
             Some(project) if file_count(&project) == file_count(&named) => ProjectRest::Empty,
             Some(project) => {
-                let has_named_cause = has_edited_file(&named) || !project.old.changed_includes(&project.new).is_empty();
+                let has_edited_file = 2 * named.identical_files().count() < file_count(&named);
+                let has_named_cause = has_edited_file || !project.old.changed_includes(&project.new).is_empty();
                 ProjectRest::Known { project: Box::new(project), has_named_cause }
             }
         };
@@ -109,14 +110,4 @@ impl Scope {
         };
         comparison.has_changed_layout().then_some(sentence)
     }
-}
-
-/// Returns whether a file was added, removed or edited.
-fn has_edited_file(Versions { old, new }: &Versions) -> bool {
-    let old_files: FxHashMap<&String, &SourceFile> = old.files.iter().map(|file| (&file.name, file)).collect();
-    let is_same = |file: &SourceFile| {
-        let versions = old_files.get(&file.name).zip(new.options.files.read(&file.path).ok());
-        versions.is_some_and(|(old_file, bytes)| old.is_same_file(old_file, &bytes))
-    };
-    old.files.len() != new.files.len() || !new.files.iter().all(is_same)
 }

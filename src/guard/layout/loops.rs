@@ -126,13 +126,12 @@ impl<'a, 's> UnitLoops<'a, 's> {
 
     /// Returns whether a term with a loop variable was edited, as if for a shift of its loop.
     pub(super) fn has_edited_terms(&self) -> bool {
-        let terms = |nest: &LoopNest<'s>| nest.unit.footprints.as_ref().map(|footprints| &footprints.counter_terms);
-        self.old.as_ref().is_some_and(|(old, _)| terms(old) != terms(&self.new))
+        self.old.as_ref().is_some_and(|(old, _)| old.unit.counter_terms() != self.unit().counter_terms())
     }
 
     /// Returns whether a callee can read the variable of a loop around a statement, other than as an argument.
     pub(super) fn shares_counter(&self, index: usize) -> bool {
-        let terms = self.unit().footprints.iter().flat_map(|footprints| &footprints.counter_terms);
+        let terms = self.unit().counter_terms().iter();
         let header_at = |header: usize| self.unit().statements[header].provenance.location();
         let mut headers = terms.filter(|term| term.is_in_callee).map(|term| term.header.location());
         headers.any(|own| self.new.headers(index).any(|header| header_at(header) == own))
@@ -141,12 +140,11 @@ impl<'a, 's> UnitLoops<'a, 's> {
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
     pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
         let Some((old, _)) = self.old.as_ref().filter(|_| !self.shifted_loops.is_empty()) else { return };
-        let terms = |unit: &'s UnitSnapshot| unit.footprints.iter().flat_map(|footprints| &footprints.counter_terms);
         let unit = self.unit();
         let headers: FxHashMap<_, usize> =
             unit.statements.iter().map(|own| own.provenance.location()).zip(0..).collect();
         let mut new_terms = Vec::new();
-        for term in terms(unit) {
+        for term in unit.counter_terms() {
             let Some(&header) = headers.get(&term.header.location()) else { continue };
             let has_variable = |shifted_loop: &&ShiftedLoop<'_>| {
                 term.sum.atoms().any(|atom| shifted_loop.change.shift.contains_key(atom))
@@ -155,13 +153,14 @@ impl<'a, 's> UnitLoops<'a, 's> {
         }
         // Each old term explains one new term. The terms in other loops come first, because they are surely unchanged.
         new_terms.sort_by_key(|(.., shifted_loops)| !shifted_loops.is_empty());
-        let mut old_terms = Vec::from_iter(terms(old.unit));
+        let mut old_terms = Vec::from_iter(old.unit.counter_terms());
         for (term, header, shifted_loops) in new_terms {
             let change = LoopChange::merged(shifted_loops.iter().map(|shifted_loop| &shifted_loop.change));
             if let Some(position) = old_terms.iter().position(|old| follows(old, term, &change)) {
                 old_terms.swap_remove(position);
             } else if let Some(ShiftedLoop { array, change: own_change }) = shifted_loops.first() {
-                let is_unchanged = terms(old.unit).any(|old| follows(old, term, &LoopChange::default()));
+                let is_unchanged =
+                    old.unit.counter_terms().iter().any(|old| follows(old, term, &LoopChange::default()));
                 let text = SumText(&term.sum).to_string();
                 let is_stale = is_unchanged
                     && term.comparison.is_some()

@@ -14,7 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::changes::{self, UnitChanges};
 use crate::align::dimensions::LayoutChange;
 use crate::compare::ProgramComparison;
-use crate::record::words::WordScanner;
+use crate::record::words::{FileWords, WordScanner};
 use crate::snapshot::affine::is_zero;
 use crate::snapshot::unqualified_name;
 
@@ -23,17 +23,15 @@ pub(super) const OLD: usize = 0;
 pub(super) const NEW: usize = 1;
 
 /// Returns the files of each version that differ from the other version, or that include such a file.
-pub(super) fn edited_files<'v>(driver: &Driver, Versions { old, new }: &'v Versions) -> [Vec<&'v SourceFile>; 2] {
-    let includes = old.changed_includes(new);
-    let old_files: FxHashMap<&str, &SourceFile> = old.files.iter().map(|file| (file.name.as_str(), file)).collect();
-    let scanner = WordScanner::new(&new.options);
-    let is_unchanged = |file: &SourceFile| {
-        let Some(texts) = new.read(file) else { return false };
-        let words = (!includes.is_empty()).then(|| scanner.words(texts.root()));
-        old_files.get(file.name.as_str()).is_some_and(|own| old.is_same_file(own, &texts.root().bytes))
-            && !words.is_some_and(|words| includes.iter().any(|name| words.contains(name)))
+pub(super) fn edited_files<'v>(driver: &Driver, versions: &'v Versions) -> [Vec<&'v SourceFile>; 2] {
+    let Versions { old, new } = versions;
+    let (includes, scanner) = (old.changed_includes(new), WordScanner::new(&new.options));
+    let has_same_includes = |file: &&SourceFile| {
+        let mentions_none = |words: FileWords| !includes.iter().any(|name| words.contains(name));
+        includes.is_empty() || new.read(file).is_some_and(|texts| mentions_none(scanner.words(texts.root())))
     };
-    let verdicts = new.files.iter().zip(driver.map(&new.files, is_unchanged));
+    let identical_files = Vec::from_iter(versions.identical_files());
+    let verdicts = identical_files.iter().zip(driver.map(&identical_files, has_same_includes));
     let unchanged: FxHashSet<&str> =
         verdicts.filter_map(|(file, is_unchanged)| is_unchanged.then_some(file.name.as_str())).collect();
     [old, new].map(|program| program.files.iter().filter(|file| !unchanged.contains(file.name.as_str())).collect())

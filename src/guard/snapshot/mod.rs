@@ -21,7 +21,7 @@ use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
 use self::affine::SymbolicSubscript;
-use self::footprints::UnitFootprints;
+use self::footprints::{CounterTerm, UnitFootprints};
 use self::written::{UnexpandedSource, WrittenBounds};
 
 /// The recorded form of a program.
@@ -64,6 +64,11 @@ impl UnitSnapshot {
     /// Returns the array uses of all statements, in source order.
     pub(crate) fn uses(&self) -> impl Iterator<Item = &ArrayUse> {
         self.statements.iter().flat_map(|own| &own.uses)
+    }
+
+    /// Returns the terms outside subscripts that have a loop variable.
+    pub(crate) fn counter_terms(&self) -> &[CounterTerm] {
+        self.footprints.as_ref().map_or(&[], |footprints| &footprints.counter_terms)
     }
 
     /// Returns whether the unit holds nothing that a comparison needs.

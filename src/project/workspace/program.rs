@@ -56,11 +56,6 @@ impl Program {
         Some(SourceTexts::new(&file.path, self.options.files.read(&file.path).ok()?))
     }
 
-    /// Returns whether a file of this program is unchanged in the other version, where its contents are `bytes`.
-    pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
-        self.options.files.read(&file.path).is_ok_and(|own_bytes| own_bytes == bytes)
-    }
-
     /// Returns a word from the name of each non-Fortran file that differs between this program and `other`. A source
     /// file that includes such a file counts as changed too.
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
@@ -117,6 +112,16 @@ pub struct Versions {
 }
 
 impl Versions {
+    /// Returns the files of the new version that have the same bytes in the old one.
+    pub fn identical_files(&self) -> impl Iterator<Item = &SourceFile> {
+        let old_paths: HashMap<&String, &PathBuf> =
+            self.old.files.iter().map(|file| (&file.name, &file.path)).collect();
+        self.new.files.iter().filter(move |file| {
+            let old_bytes = old_paths.get(&file.name).and_then(|path| self.old.options.files.read(path).ok());
+            old_bytes.is_some() && old_bytes == self.new.options.files.read(&file.path).ok()
+        })
+    }
+
     /// Returns the source files of the old and the new project that the named paths leave out. `base` is the directory
     /// of the old version, unless that is a revision.
     pub fn other_files(&self, base: &Path, named_paths: &[PathBuf], exclusions: &Exclusions) -> [Vec<PathBuf>; 2] {
