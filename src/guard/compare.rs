@@ -137,14 +137,16 @@ fn report_redefined_bounds(
         let allocations = allocations(unit).map(|(own, bounds)| (&*own.array, bounds, &own.provenance));
         for (array, bounds, location) in declarations.chain(allocations) {
             // The uses of a changed array are compared, but only a changed file has all of them recorded.
-            if changes.is_changed(array) && unit.footprints.is_some() || changes.bounds(array).is_none() {
+            if changes.is_changed(array) && unit.footprints.is_some() {
                 continue;
             }
             let lower_bounds =
                 Vec::from_iter(bounds.iter().map(|bounds| SumText(&bounds.lower()).to_string())).join(",");
             if let Some(name) = edits.redefined_name(unit, &lower_bounds)
-                && reported_names.insert(name.to_owned())
+                && !reported_names.contains(name)
+                && changes.bounds(array).is_some()
             {
+                reported_names.insert(name.to_owned());
                 let message = format!(
                     "'{name}' may have a new value, and the uses of arrays such as '{}' whose lower bounds depend on it \
                      are not compared",

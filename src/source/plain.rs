@@ -41,7 +41,8 @@ pub struct PlainText {
 impl PlainText {
     pub(super) fn new(source: &SourceText) -> Self {
         let form = guess_form(&source.path, &source.bytes);
-        let mut reader = Reader { source, form, plain: PlainText::default(), line: 0, statement: None };
+        let mut reader =
+            Reader { source, form, plain: PlainText::default(), line: 0, statement: None, c_comment_end: 0 };
         (1..=source.line_count()).for_each(|line| reader.read_line(line));
         reader.plain
     }
@@ -76,6 +77,8 @@ struct Reader<'s> {
     /// The number of the current line.
     line: u32,
     statement: Option<OpenStatement>,
+    /// The last line that lies wholly in the latest C comment.
+    c_comment_end: u32,
 }
 
 impl Reader<'_> {
@@ -85,7 +88,12 @@ impl Reader<'_> {
         let sentinel = self.sentinel(&line);
         line[sentinel].fill(b' ');
         let Some(first) = first_nonblank(&line) else { return };
-        if line[first] == b'#' && (self.form == SourceForm::Free || first != 5) {
+        if number > self.c_comment_end && line[first..].starts_with(b"/*") {
+            self.c_comment_end = self.last_line_of_c_comment(first).unwrap_or(0);
+        }
+        if number <= self.c_comment_end {
+            self.add_item(0, PlainItem { text: line[first..].to_vec(), is_comment: true });
+        } else if line[first] == b'#' && (self.form == SourceForm::Free || first != 5) {
             self.add_item(0, PlainItem { text: line[first..].to_vec(), is_comment: false });
         } else if self.form == SourceForm::Fixed {
             self.read_card(&line);
@@ -95,6 +103,15 @@ impl Reader<'_> {
             let continued = self.statement.take().filter(|statement| statement.ends_in_ampersand);
             self.read_code(&line, if line[first] == b'&' { first + 1 } else { 0 }, continued);
         }
+    }
+
+    /// Returns the last line that lies wholly in the C comment which begins at an offset of the current line.
+    fn last_line_of_c_comment(&self, offset: usize) -> Option<u32> {
+        let start = self.source.line_start(self.line) as usize + offset + 2;
+        // A format may continue with `/*(`.
+        let rest = self.source.bytes.get(start..).filter(|rest| !rest.starts_with(b"("))?;
+        let line = self.source.line_at((start + memchr::memmem::find(rest, b"*/")?) as u32);
+        Some(if trim_end(self.source.line(line)).ends_with(b"*/") { line } else { line - 1 })
     }
 
     /// Returns the range of the sentinel that begins a directive or a conditional compilation line. It is empty for
@@ -213,6 +230,14 @@ mod tests {
         ] {
             assert_eq!(statements(path, text), ["call put(a,'It! &;')", "x=1"], "{text}");
         }
+    }
+
+    #[test]
+    fn a_c_comment_at_the_start_of_a_line_is_a_comment() {
+        assert_eq!(statements("a.F", "/* One.\n      A subroutine call\n*/\n      x = 1\n"), ["x=1"]);
+        assert_eq!(statements("a.F90", "/* One. */\nx = 1\n/* Two.\n */ y = 2\n"), ["x=1", "*/y=2"]);
+        assert_eq!(statements("a.f90", "1 format(a&\n/*(i2))\n! */\n"), ["1 format(a/*(i2))"]);
+        assert_eq!(statements("a.F90", "/*\nx = 1\n"), ["/*", "x=1"]);
     }
 
     #[test]

@@ -328,6 +328,15 @@ fn a_change_is_found_in_a_header_that_another_header_includes() {
 }
 
 #[test]
+fn a_use_is_found_through_the_body_of_a_macro() {
+    let header = "#ifndef PLAIN\n#define IMPORT use state\n#endif\n";
+    let user = "#include \"names.h\"\nsubroutine put\nIMPORT\nwind(4,1) = 0\nend subroutine\n";
+    let folder = committed(&[("state.f90", STATE), ("put.F90", user), ("names.h", header)]);
+    transpose(&folder, "state.f90");
+    expect(&folder, ".", "guard", 1, "put.F90:4:1: G002");
+}
+
+#[test]
 fn a_moved_line_number_is_not_a_change() {
     let text = "subroutine put(a)\nreal :: a(4), b(4)\ndo i = 2, 4\nif (failed(a(i-1), __LINE__, __FILE__)) return\n\
                 a(i) = a(i-1)\nend do\nend\n";
@@ -342,6 +351,15 @@ fn a_comment_does_not_connect_two_files() {
     let other = "! This subroutine computes nothing.\nsubroutine other\nend subroutine\n";
     let folder = committed(&[("fill.f90", &format!("! It computes.\n{FILL}")), ("other.f90", other)]);
     edit(&folder, "fill.f90", "w(4)", "w(3)");
+    expect(&folder, ".", "guard", 0, "1 file is unchanged and unaffected");
+}
+
+#[test]
+fn a_header_of_options_connects_no_files() {
+    let options = "/*\n   A subroutine designed for tiles.\n*/\n#define OTHER\n#ifdef OTHER\n#undef OTHER\n#endif\n";
+    let [fill, other] = [FILL, "subroutine other\nend subroutine\n"].map(|text| format!("#include \"all.h\"\n{text}"));
+    let folder = committed(&[("fill.F90", &fill), ("other.F90", &other), ("all.h", options)]);
+    edit(&folder, "fill.F90", "w(4)", "w(3)");
     expect(&folder, ".", "guard", 0, "1 file is unchanged and unaffected");
 }
 

@@ -60,13 +60,13 @@ impl FileWords {
         let mut words = FileWords::default();
         for statement in statements {
             let statement = statement.to_ascii_lowercase();
-            for word in camfort_source::words(&statement) {
+            for word in significant_words(&statement) {
                 words.all.insert(hash(word));
                 if !word[0].is_ascii_alphabetic() {
                     words.all.extend(word.splitn(2, |&byte| byte == b'_').nth(1).map(hash));
                 }
             }
-            // A preprocessor line, a line of a C comment or a character constant defines nothing.
+            // A preprocessor line or a character constant defines nothing.
             if statement.first().is_some_and(u8::is_ascii_alphanumeric) {
                 words.add_definition(statement.split(|byte| b"'\"".contains(byte)).next().unwrap_or_default());
             }
@@ -119,6 +119,17 @@ impl FileWords {
         self.defined.extend(&other.defined);
         self.modules.extend(&other.modules);
     }
+}
+
+/// Returns the words of a statement or a preprocessor line that may name a Fortran entity or an included file. The
+/// options of a model are often spelt like its procedures and modules.
+fn significant_words(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let skipped_count = match statement.strip_prefix(b"#").and_then(|rest| camfort_source::words(rest).next()) {
+        Some(b"if" | b"ifdef" | b"ifndef" | b"elif" | b"else" | b"endif" | b"undef") => usize::MAX,
+        Some(b"define") => 2,
+        _ => 0,
+    };
+    camfort_source::words(statement).skip(skipped_count)
 }
 
 /// Returns the plain text after a keyword, for each statement of some files that has it.
