@@ -146,6 +146,7 @@ impl Polynomial {
         let base = if exponent < 0 { self.reciprocal(budget)? } else { self.clone() };
         match exponent.unsigned_abs() {
             0 => Some(Polynomial::constant(Rational::ONE)),
+            1 => Some(base),
             count => (1..count).try_fold(base.clone(), |product, _| product.times(&base, budget)),
         }
     }

@@ -41,6 +41,7 @@ impl CheckedArithmetic for Rational {
         steps::count();
         match (self.is_integer(), *other.numer(), *other.denom()) {
             (_, 1, 1) => Some(self),
+            (_, -1, 1) => Some(-self),
             (true, factor, 1) => i128::checked_mul(*self.numer(), factor).map(Rational::from).filter(is_bounded),
             _ => self.checked_mul(&other).filter(is_bounded),
         }

@@ -1,6 +1,6 @@
 //! Compares the weights of an array with an operator. They agree if they do in some reading.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
 use camfort_math::operator::{
@@ -89,21 +89,32 @@ impl<'f> ArrayWeights<'f> {
         readings: &[Reading],
         budget: &mut Budget,
     ) -> Result<Option<Disagreement>, Obstacle> {
-        let (mut disagreements, mut obstacle) = (Vec::new(), None);
-        for &reading in readings {
+        let (mut disagreements, mut obstacles) = (BTreeMap::new(), BTreeMap::new());
+        for (index, reading) in self.likeliest_first(readings) {
             match self.disagreement_in(comparison, reading, budget) {
                 Ok(None) => return Ok(None),
-                Ok(Some(disagreement)) => disagreements.push(disagreement),
-                Err(error) => obstacle = obstacle.or(Some(error)),
+                Ok(Some(disagreement)) => _ = disagreements.insert(index, disagreement),
+                Err(obstacle) => _ = obstacles.insert(index, obstacle),
             }
         }
         // The weights may agree in a reading that was not reached.
         if budget.is_exhausted() {
             return Err(Obstacle::TooLarge);
         }
-        let closest =
-            disagreements.into_iter().rev().min_by_key(|found| (found.unknowns.is_empty(), distance(&found.mismatch)));
-        closest.map(Some).ok_or(obstacle.unwrap_or(Obstacle::TooLarge))
+        let closest = disagreements
+            .into_values()
+            .rev()
+            .min_by_key(|found| (found.unknowns.is_empty(), distance(&found.mismatch)));
+        closest.map(Some).ok_or(obstacles.into_values().next().unwrap_or(Obstacle::TooLarge))
+    }
+
+    /// Returns some readings with their indices, beginning with the extreme ones. Of hundreds, one of these few
+    /// usually agrees with a true operator.
+    fn likeliest_first(&self, readings: &[Reading]) -> impl Iterator<Item = (usize, Reading)> {
+        let extremes = self.extreme_readings();
+        let (likely, others): (Vec<_>, Vec<_>) =
+            readings.iter().copied().enumerate().partition(|(_, reading)| extremes.contains(reading));
+        likely.into_iter().chain(others)
     }
 
     /// Returns at most `count` readings in which the weights come closest to an operator.
@@ -123,7 +134,9 @@ impl<'f> ArrayWeights<'f> {
     pub fn agrees_with(&self, sum: &OperatorSum, budget: &mut Budget) -> bool {
         let weights = ArrayWeights::new(self.formula, self.samples, self.reads.clone(), sum.into());
         let Ok(comparison) = weights.comparison(sum, budget) else { return false };
-        weights.readings().into_iter().any(|reading| weights.disagreement_in(&comparison, reading, budget) == Ok(None))
+        weights
+            .likeliest_first(&weights.readings())
+            .any(|(_, reading)| weights.disagreement_in(&comparison, reading, budget) == Ok(None))
     }
 
     fn disagreement_in(
