@@ -29,6 +29,25 @@ pub struct DependentLines<'p> {
     pub dependencies: Vec<(&'p Path, RangeInclusive<u32>)>,
 }
 
+impl DependentLines<'_> {
+    /// Returns the goals that compile the statement with and without each conditional line on which it depends.
+    fn goals(&self, runs_by_file: &FxHashMap<&Path, Vec<&GuardedLines>>) -> Vec<Goal> {
+        let conditions = |path: &Path, lines: &RangeInclusive<u32>| -> Vec<Gate> {
+            let overlaps = |run: &&&GuardedLines| run.lines.start() <= lines.end() && lines.start() <= run.lines.end();
+            runs_by_file.get(path).into_iter().flatten().filter(overlaps).map(|run| run.is_active).collect()
+        };
+        let (path, line) = self.statement;
+        let own_conditions = conditions(path, &(line..=line));
+        let mut goals = Vec::new();
+        for other in self.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines)) {
+            if other != Gate::TRUE && !own_conditions.contains(&other) {
+                goals.extend(own_conditions.iter().flat_map(|&own| [[own, other], [own, !other]]));
+            }
+        }
+        goals
+    }
+}
+
 impl BranchModel {
     /// Returns the preprocessor configurations to analyse in addition to the primary configuration. Each configuration
     /// activates as many lines as possible that are inactive in the primary configuration and in the earlier results.
@@ -57,7 +76,12 @@ impl BranchModel {
         known: &[&Configuration],
         max_configurations: usize,
     ) -> (Vec<Configuration>, Vec<usize>) {
-        let statement_goals: Vec<Vec<Goal>> = statements.iter().map(|lines| self.combinations(lines)).collect();
+        let mut runs_by_file: FxHashMap<&Path, Vec<&GuardedLines>> = FxHashMap::default();
+        for runs in self.runs.chunk_by(|previous, next| previous.text_index == next.text_index) {
+            let with_code = runs.iter().filter(|run| run.code_lines > 0);
+            runs_by_file.entry(&self.paths[runs[0].text_index]).or_default().extend(with_code);
+        }
+        let statement_goals = Vec::from_iter(statements.iter().map(|lines| lines.goals(&runs_by_file)));
         let mut goals = statement_goals.concat();
         goals.sort_unstable();
         goals.dedup();
@@ -78,28 +102,6 @@ impl BranchModel {
         });
         let is_untested = |index: &usize| statement_goals[*index].iter().any(|goal| goals.binary_search(goal).is_ok());
         (configurations, (0..statements.len()).filter(is_untested).collect())
-    }
-
-    /// Returns the goals that compile a statement with and without each conditional line on which it depends.
-    fn combinations(&self, lines: &DependentLines<'_>) -> Vec<Goal> {
-        let conditions = |path: &Path, lines: &RangeInclusive<u32>| -> Vec<Gate> {
-            let overlaps = |run: &&GuardedLines| {
-                run.lines.start() <= lines.end()
-                    && lines.start() <= run.lines.end()
-                    && run.code_lines > 0
-                    && self.paths[run.text_index] == path
-            };
-            self.runs.iter().filter(overlaps).map(|run| run.is_active).collect()
-        };
-        let (path, line) = lines.statement;
-        let own_conditions = conditions(path, &(line..=line));
-        let mut goals = Vec::new();
-        for other in lines.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines)) {
-            if other != Gate::TRUE && !own_conditions.contains(&other) {
-                goals.extend(own_conditions.iter().flat_map(|&own| [[own, other], [own, !other]]));
-            }
-        }
-        goals
     }
 
     /// Greedily packs goals into at most `max_configurations` configurations. The goals that are beyond this limit
@@ -123,7 +125,7 @@ impl BranchModel {
                     return true;
                 }
                 if is_started {
-                    return !search.require(goal);
+                    return !search.require_if_easy(goal);
                 }
                 // If the first goal fails, no configuration reaches it.
                 is_started = search.require(&[constraints, goal].concat());
