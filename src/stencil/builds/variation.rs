@@ -359,7 +359,7 @@ impl<'v> Variations<'v> {
 fn constants_with_alternatives(tree: &Tree, resolved: &Resolved) -> impl Iterator<Item = SymbolId> {
     let texts = &tree.source.texts;
     let branches = tree.source.inactive_spans.iter().filter(|&&span| !texts.is_in_root(span));
-    let names: FxHashSet<Name> = branches.flat_map(|&span| names_assigned_in(tree, span)).collect();
+    let names = names_assigned_in(tree, branches.copied());
     let constants = resolved.symbols().enumerate().filter(move |(_, symbol)| {
         // Without its branch, the constant has no declaration.
         let is_declared = symbol.declaration_span.is_some();
@@ -378,7 +378,7 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
     // A conditional is listed after those that are nested in it.
     let mut branches: Vec<Span> = branches.rev().copied().collect();
     branches.dedup_by(|inner, outer| outer.encloses(*inner));
-    let mut names: FxHashSet<Name> = branches.into_iter().flat_map(|span| names_assigned_in(tree, span)).collect();
+    let mut names = names_assigned_in(tree, branches.into_iter());
     let has_statement_macro = macros.values().any(|varying_macro| varying_macro.form == MacroForm::Other);
     let lines = texts.root().bytes.split(|&byte| byte == b'\n').take_while(|_| has_statement_macro);
     for line in lines.filter(|line| line_role(line, source.form) == LineRole::Code) {
@@ -402,18 +402,24 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
     scalars.map(|(index, _)| SymbolId::from_usize(index))
 }
 
-/// Returns the names of a tree that the lines of code in a span give a value, whether or not they are compiled.
-fn names_assigned_in(tree: &Tree, span: Span) -> impl Iterator<Item = Name> {
-    let mut rest = tree.source.texts.bytes(span);
-    // Few lines of a header have an equals sign.
-    let lines = std::iter::from_fn(move || {
+/// Returns the names of a tree that the lines of code in some spans give a value, whether or not they are compiled.
+fn names_assigned_in(tree: &Tree, spans: impl Iterator<Item = Span>) -> FxHashSet<Name> {
+    // Each procedure includes the same headers, and few of their lines have an equals sign.
+    let texts: FxHashSet<&[u8]> = spans.map(|span| tree.source.texts.bytes(span)).collect();
+    let code_lines = texts
+        .into_iter()
+        .flat_map(lines_with_equals_sign)
+        .filter(|line| line_role(line, tree.source.form) == LineRole::Code);
+    code_lines.flat_map(assigned_words).filter_map(|word| name_of(tree, word)).collect()
+}
+
+fn lines_with_equals_sign(mut rest: &[u8]) -> impl Iterator<Item = &[u8]> {
+    std::iter::from_fn(move || {
         let sign = memchr::memchr(b'=', rest)?;
         let start = memchr::memrchr(b'\n', &rest[..sign]).map_or(0, |previous_end| previous_end + 1);
         let end = memchr::memchr(b'\n', &rest[sign..]).map_or(rest.len(), |length| sign + length);
         Some(&rest.split_off(..end)?[start..])
-    });
-    let code_lines = lines.filter(|line| line_role(line, tree.source.form) == LineRole::Code);
-    code_lines.flat_map(|line| assigned_words(line).filter_map(|word| name_of(tree, word)))
+    })
 }
 
 /// Returns the name that a word of source text spells, if the tree has it.

@@ -112,7 +112,7 @@ impl Analysis for Infer {
 
 impl Infer {
     /// Infers the specifications of a file, and checks its existing ones.
-    fn infer_and_check(
+    pub(super) fn infer_and_check(
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,

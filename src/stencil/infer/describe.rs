@@ -9,7 +9,9 @@ use super::{Infer, InferOptions};
 
 /// Returns, for each statement and array name, one note for each inferred specification of the array at the statement.
 pub fn describe_reads(view: &FileView<'_>, reads: &[(StatementId, &str)]) -> Vec<Vec<Note>> {
-    let inference = AnalysisState::<Infer>::new(InferOptions::default()).analyse(view).inference;
+    let state = AnalysisState::<Infer>::new(InferOptions::default());
+    // Nothing is inserted, so the other includers of a statement need not agree.
+    let (inference, _) = state.query_file(view, |infer, context| infer.infer_and_check(view, context));
     let notes = |&(statement, array): &(StatementId, &str)| {
         let computations = inference.computations.iter().filter(|computation| computation.statement == statement);
         computations

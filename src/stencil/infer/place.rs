@@ -3,7 +3,7 @@
 //! In the paper's model a comment describes only the next statement. A later statement on the line gets one only if the
 //! first opens a loop, FORALL or WHERE around it, and no other computation in that construct reads the array.
 
-use camfort_source::{LogicalStatement, SourceNote};
+use camfort_source::{LogicalStatement, SourceNote, is_name_byte};
 use camfort_syntax::{StatementId, Tree};
 use rustc_hash::FxHashMap;
 
@@ -104,13 +104,14 @@ impl<'t> InsertionPoints<'t> {
 /// Returns whether a file defines a macro such as `diff(x)`. The preprocessor expands macros in Fortran comments too.
 fn has_clashing_macro(tree: &Tree) -> bool {
     let defines_word = |line: &[u8]| {
-        let definition = line.strip_prefix(b"#")?.trim_ascii_start().strip_prefix(b"define")?.trim_ascii_start();
-        WORDS
-            .iter()
-            .find(|word| definition.strip_prefix(word.word.as_bytes()).is_some_and(|rest| rest.starts_with(b"(")))
+        let definition = line.trim_ascii_start().strip_prefix(b"define")?.trim_ascii_start();
+        let (name, rest) = definition.split_at(definition.iter().position(|&byte| !is_name_byte(byte))?);
+        (rest[0] == b'(' && WORDS.iter().any(|word| word.word.as_bytes() == name)).then_some(())
     };
     let mut texts = tree.source.texts.all().iter();
-    texts.any(|text| memchr::memchr_iter(b'#', &text.bytes).any(|start| defines_word(&text.bytes[start..]).is_some()))
+    texts.any(|text| {
+        memchr::memchr_iter(b'#', &text.bytes).any(|start| defines_word(&text.bytes[start + 1..]).is_some())
+    })
 }
 
 /// Returns the sorted offsets of the macros that could not be expanded.
