@@ -26,7 +26,7 @@ mod weights;
 
 pub use changes::{CoefficientChange, TokenEdit};
 pub use fingerprint::text_hash;
-pub use naming::NamedWeights;
+pub use naming::{NamedWeights, OperatorCache};
 pub use structure::{Reading, StatedNames};
 pub use verdict::{Comparison, Disagreement};
 pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Occurrence, Sample, WrittenGroup};
@@ -118,7 +118,7 @@ impl Node {
 }
 
 /// The kinds of operations in a formula.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Operation {
     /// The number 1.
     Number,

@@ -1,11 +1,18 @@
 //! Chooses the operator that `infer` writes for an array.
 
+use std::sync::{Mutex, PoisonError};
+
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Rational, Term, WeightGroup, Weights};
+use camfort_project::workspace::digest;
+use rustc_hash::FxHashMap;
 
 use super::derivatives::{Factor, Setting};
 use super::weights::Groups;
-use super::{ArrayWeights, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, NodeId, Operation, Reading, StatedNames, WrittenGroup};
+use super::{
+    ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Operation, Reading, Sample, StatedNames,
+    WrittenGroup,
+};
 use crate::spec::is_factor_name;
 
 /// A multiple of the denominators in the factors of the usual schemes.
@@ -30,7 +37,57 @@ struct Candidate<'f> {
     weights: Groups<'f>,
 }
 
+/// The operators that a run has derived, shared by all threads. A formula recurs in each preprocessor configuration.
+#[derive(Debug, Default)]
+pub struct OperatorCache(Mutex<FxHashMap<u128, Option<NamedWeights>>>);
+
+impl OperatorCache {
+    /// Returns the result of [`ArrayWeights::operator`].
+    pub fn operator(&self, array: &ArrayWeights<'_>) -> Option<NamedWeights> {
+        let (key, lock) = (array.digest(), || self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        let known_operator = lock().get(&key).cloned();
+        known_operator.unwrap_or_else(|| {
+            let operator = array.operator();
+            lock().insert(key, operator.clone());
+            operator
+        })
+    }
+}
+
 impl<'f> ArrayWeights<'f> {
+    /// Returns a hash of everything on which the weights depend. The numbers that identify values and origins differ
+    /// between configurations, so only their equality counts. For fixed indices, which sort the groups, the order does.
+    fn digest(&self) -> u128 {
+        let mut numbers = FxHashMap::default();
+        let mut renumber = |number: u64| {
+            let next = numbers.len();
+            *numbers.entry(number).or_insert(next)
+        };
+        let nodes = Vec::from_iter(self.formula.nodes.iter().map(|node| {
+            let Node {
+                coefficient,
+                literal,
+                operation,
+                span: _,
+                is_term,
+                is_integer,
+                is_foreign,
+                is_argument,
+                identity,
+            } = node;
+            let flags = [is_term, is_integer, is_foreign, is_argument];
+            (coefficient.into_raw(), literal.to_bits(), operation, flags, renumber(*identity))
+        }));
+        let samples =
+            Vec::from_iter(self.samples.iter().map(|Sample { array, field, offsets, origins, is_in_inner_loop }| {
+                (array, field, offsets, Vec::from_iter(origins.iter().copied().map(&mut renumber)), is_in_inner_loop)
+            }));
+        let reads = Vec::from_iter(self.reads.iter().map(|GridRead { element, offsets, fixed_indices }| {
+            (element, offsets, self.reads.iter().filter(|other| other.fixed_indices < *fixed_indices).count())
+        }));
+        digest(&(nodes, samples, reads, &self.names))
+    }
+
     /// Returns the operator that describes the weights, if there is one. It states the divisor of each derivative, and
     /// the scalar that probably makes up for a numeric factor.
     pub fn operator(&self) -> Option<NamedWeights> {

@@ -22,7 +22,7 @@ const MAX_READINGS: usize = 512;
 pub type Reading = u64;
 
 /// The names that an operator states.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Default, Debug, Hash)]
 pub struct StatedNames<'f> {
     pub(super) factors: Vec<&'f str>,
     /// The factors that multiply some term, and those that divide some term.

@@ -22,7 +22,7 @@ use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray, specifiable_offsets,
     to_paper_model,
 };
-use crate::formula::NamedWeights;
+use crate::formula::{NamedWeights, OperatorCache};
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Specification, union_to_region, union_to_short_region};
 
@@ -128,11 +128,14 @@ impl ReadPattern {
 /// A cache of the inferred specifications for each pattern of reads, shared by all threads. The same patterns recur
 /// throughout a code base.
 #[derive(Debug, Default)]
-pub struct DraftCache(Mutex<FxHashMap<ReadPattern, Arc<[Option<InferredSpecification>]>>>);
+pub struct DraftCache {
+    regions: Mutex<FxHashMap<ReadPattern, Arc<[Option<InferredSpecification>]>>>,
+    operators: OperatorCache,
+}
 
 impl DraftCache {
     fn drafts(&self, pattern: ReadPattern) -> Arc<[Option<InferredSpecification>]> {
-        let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = || self.regions.lock().unwrap_or_else(PoisonError::into_inner);
         let cached_drafts = lock().get(&pattern).cloned();
         cached_drafts.unwrap_or_else(|| {
             // Compute without the lock, so that other threads can continue.
@@ -151,6 +154,7 @@ fn array_lines(
     access: &ArrayAccess,
     drafts: &[Option<InferredSpecification>],
     language: Language,
+    operators: &OperatorCache,
 ) -> Vec<InferredSpecification> {
     let with_array = |draft: &InferredSpecification| InferredSpecification {
         text: draft.text.clone() + &access.spelling,
@@ -161,7 +165,7 @@ fn array_lines(
     if let [line] = &mut lines[..]
         && line.approximation == Approximation::Exact
         && !(language.paper || language.fixed && line.has_fixed_index())
-        && let Some(name) = operator_of(computation, index, access)
+        && let Some(name) = operator_of(computation, index, access, operators)
     {
         *line = with_operator(line.clone(), name);
     }
@@ -265,7 +269,7 @@ fn infer_computation(
             let boundary_subscript =
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
             inferred.boundary_subscripts.extend(boundary_subscript);
-            lines.extend(array_lines(computation, index, access, &drafts, language));
+            lines.extend(array_lines(computation, index, access, &drafts, language, &cache.operators));
         }
     }
     inferred.specifications = merged_lines(lines);
@@ -296,7 +300,7 @@ pub fn specifications_of(computation: &Computation, index: usize, language: Lang
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
     let access = access.inferred.as_deref().unwrap_or(access);
     let drafts = ReadPattern::for_array(computation, index, access, language).drafts();
-    let lines = array_lines(computation, index, access, &drafts, language);
+    let lines = array_lines(computation, index, access, &drafts, language, &OperatorCache::default());
     lines.into_iter().map(|line| line.text).collect()
 }
 

@@ -9,7 +9,7 @@ use camfort_math::operator::Term;
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 
 use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead};
-use crate::formula::{NamedWeights, StatedNames};
+use crate::formula::{NamedWeights, OperatorCache, StatedNames};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
 /// The length, without named factors, up to which an operator is written, even if the region is shorter.
@@ -17,7 +17,12 @@ const MAX_LENGTH: usize = 100;
 
 /// Returns the operator of the array at a position in a computation, if it has one. `access` is the description from
 /// which its region is inferred.
-pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess) -> Option<NamedWeights> {
+pub fn operator_of(
+    computation: &Computation,
+    index: usize,
+    access: &ArrayAccess,
+    cache: &OperatorCache,
+) -> Option<NamedWeights> {
     let formula = computation.formula_for(index).ok()?;
     let rank = access.default_dimensions.len();
     if access.reads.iter().all(|read| read.offsets == access.reads[0].offsets)
@@ -26,7 +31,8 @@ pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess
         return None;
     }
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
-    let NamedWeights { mut sum, may_mislead } = formula.weights(measured, StatedNames::default()).ok()?.operator()?;
+    let NamedWeights { mut sum, may_mislead } =
+        cache.operator(&formula.weights(measured, StatedNames::default()).ok()?)?;
     // In `a(i) = a(i) + a(i-1)`, the neighbour is a running total and not a value of the same field.
     let is_total = |term: &Term| term.derivative() == 0 && !term.operators.is_empty() && term.factor.numer().abs() > 1;
     if computation.left.array.as_ref() == Some(&access.array) && sum.terms.iter().any(is_total) {

@@ -20,6 +20,10 @@ fn inferred(assignment: &str) -> InferredComputation {
 
 /// Like [`inferred`], with a restricted language.
 fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
+    inferred_with(language, assignment, &DraftCache::default())
+}
+
+fn inferred_with(language: Language, assignment: &str, cache: &DraftCache) -> InferredComputation {
     let text = format!(
         "subroutine s(a, b, c, d, e)\n integer :: i, j\n real :: a(99), b(99), c(99,99), d(99,99), e(99)\n \
          do j = 9, 90\n do i = 9, 90\n {assignment}\n end do\n end do\nend subroutine\n"
@@ -31,7 +35,7 @@ fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
         view.tree(),
         &array_computations,
         &StencilOptions { paper: language.paper, fixed: language.fixed, ..StencilOptions::default() },
-        &DraftCache::default(),
+        cache,
     );
     assert_eq!(inference.computations.len(), 1, "{text}");
     inference.computations.remove(0)
@@ -172,5 +176,26 @@ proptest! {
                 prop_assert!(is_specified == read, "{} at ({}, {})", specification.text, x, y);
             }
         }
+    }
+}
+
+#[test]
+fn a_cached_operator_is_not_reused_for_another_formula() {
+    let assignments = [
+        "b(i) = (a(i+1) - a(i))/dx",
+        "b(i) = (a(i+1) - a(i))/dy",
+        "b(i) = (a(i+1) + a(i))/dx",
+        "b(i) = (a(i+2) - a(i))/dx",
+        "b(i+1) = (a(i+1) - a(i))/dx",
+        "b(i) = (c(i+1,1) - c(i,1))/dx",
+        "b(i) = (c(i+1,1) - c(i,2))/dx",
+        "b(i) = p*a(i+1) - p*a(i)",
+        "b(i) = p*a(i+1) - q*a(i)",
+    ];
+    let (cache, language) = (DraftCache::default(), Language::default());
+    let texts =
+        |computation: InferredComputation| Vec::from_iter(computation.specifications.into_iter().map(|line| line.text));
+    for assignment in assignments.repeat(2) {
+        assert_eq!(texts(inferred_with(language, assignment, &cache)), texts(inferred(assignment)), "{assignment}");
     }
 }
