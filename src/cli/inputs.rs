@@ -14,7 +14,7 @@ use camfort_inputs::{
 };
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{FileView, files};
-use camfort_source::SourceTexts;
+use camfort_source::{SourceText, SourceTexts};
 use clap::{Args, ValueEnum};
 
 use super::Exit;
@@ -279,7 +279,7 @@ fn render_validations(
             if result.has_plan && result.failure.is_none() { &mut unreached_reasons } else { &mut outcome.failures };
         reasons.extend(coverage.add(file, &result, is_approximate));
         match (file.bytes.as_ref().filter(|_| !result.findings.is_empty()), &mut texts) {
-            (Some(bytes), Some(texts)) => _ = texts.add(&file.path, bytes.clone()),
+            (Some(bytes), Some(texts)) => _ = texts.add(SourceText::new(&file.path, bytes.clone())),
             (Some(bytes), None) => texts = Some(SourceTexts::new(&file.path, bytes.clone())),
             // The lines of a large file are not quoted.
             (None, _) => {

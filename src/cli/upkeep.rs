@@ -163,7 +163,7 @@ fn find_candidates(outcome: Option<CheckOutcome>, view: &FileView<'_>) -> Vec<Ca
         let claims = stale_claims.iter().flatten().filter(|(path, _)| *path == file.path);
         let stale_claims = BTreeSet::from_iter(claims.map(|(_, claim)| claim.clone()));
         if removes_all || !stale_claims.is_empty() {
-            let text = CommentedText::new(file.bytes.clone(), view.tree().source.form);
+            let text = CommentedText::new(file.bytes.to_vec(), view.tree().source.form);
             let (path, reader) = (file.path.clone(), view.path().to_path_buf());
             candidates.extend(text.has_comments().then_some(Candidate { path, text, stale_claims, reader }));
         }

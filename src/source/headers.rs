@@ -12,6 +12,7 @@ use super::form::{form_compatibility, is_written_for_both_forms};
 use super::preprocess::{InactiveText, TextOutline};
 use super::prescan::PrescanOptions;
 use super::prescanned::{IncludeObstacle, SourceForm};
+use super::span::SourceText;
 
 /// The included files that have been read so far, by path. Clones share the entries, and must be used with the same
 /// [`PrescanOptions::may_include`].
@@ -21,7 +22,7 @@ pub struct HeaderCache(Arc<RwLock<FxHashMap<PathBuf, Arc<Header>>>>);
 /// An included file. Each fact is computed on first use, for the source form of the including file.
 #[derive(Debug)]
 pub(crate) struct Header {
-    pub bytes: Arc<Vec<u8>>,
+    pub text: SourceText,
     forms: [OnceLock<SourceForm>; 2],
     outlines: [OnceLock<Arc<TextOutline>>; 2],
     /// The inactive texts that have been skipped, by their offset and the form in which they were read.
@@ -34,14 +35,14 @@ impl Header {
         let bytes = (options.read_file)(path).map_err(|_| IncludeObstacle::NotFound)?;
         let headers = &options.header_cache.0;
         let known_header = headers.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
-        if let Some(header) = known_header.filter(|header| *header.bytes == bytes) {
+        if let Some(header) = known_header.filter(|header| *header.text.bytes == bytes) {
             return Ok(header);
         }
         if !(options.may_include)(path) {
             return Err(IncludeObstacle::Forbidden);
         }
         let (forms, outlines, inactive_texts) = Default::default();
-        let header = Arc::new(Header { bytes: Arc::new(bytes), forms, outlines, inactive_texts });
+        let header = Arc::new(Header { text: SourceText::new(path, bytes), forms, outlines, inactive_texts });
         headers.write().unwrap_or_else(PoisonError::into_inner).insert(path.to_path_buf(), Arc::clone(&header));
         Ok(header)
     }
@@ -54,8 +55,8 @@ impl Header {
                 SourceForm::Free => SourceForm::Fixed,
             };
             // In a text for both forms, a line that only fixed form accepts is a mistake and not evidence.
-            let has_other_form = form_compatibility(other_form, &self.bytes) == (true, true)
-                && !(other_form == SourceForm::Fixed && is_written_for_both_forms(&self.bytes));
+            let has_other_form = form_compatibility(other_form, &self.text.bytes) == (true, true)
+                && !(other_form == SourceForm::Fixed && is_written_for_both_forms(&self.text.bytes));
             if has_other_form { other_form } else { includer_form }
         })
     }
@@ -75,6 +76,6 @@ impl Header {
     }
 
     pub(crate) fn outline(&self, form: SourceForm) -> Arc<TextOutline> {
-        Arc::clone(self.outlines[form as usize].get_or_init(|| Arc::new(TextOutline::new(&self.bytes, form))))
+        Arc::clone(self.outlines[form as usize].get_or_init(|| Arc::new(TextOutline::new(&self.text.bytes, form))))
     }
 }

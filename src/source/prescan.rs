@@ -23,7 +23,7 @@ use super::headers::{Header, HeaderCache};
 use super::notes::Notes;
 use super::preprocess::{IncludeCache, Preprocessor};
 use super::prescanned::{Comment, Directive, Prescanned, SourceForm, SourceNote};
-use super::span::{SourceTexts, Span, line_end};
+use super::span::{SourceText, SourceTexts, Span};
 
 /// The way in which the source form of a file is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -115,17 +115,9 @@ pub fn prescan(path: impl Into<PathBuf>, bytes: Vec<u8>, options: &PrescanOption
         prescanner.notes.add(Span::default(), SourceNote::FormGuessed { used: form });
     }
     prescanner.preprocessor.prepare(&path, &bytes, options);
-    prescanner.open(path, Arc::new(bytes), None, false);
+    prescanner.open(SourceText::new(path, bytes), None, false);
     prescanner.run();
     prescanner.into_result()
-}
-
-/// A file that the prescanner has opened: the main file or an included file.
-pub(super) struct OpenedText {
-    pub path: PathBuf,
-    pub bytes: Arc<Vec<u8>>,
-    /// The offset of the file's first byte in the translation unit's offset space.
-    pub base: u32,
 }
 
 /// The reading position in one open file.
@@ -206,7 +198,7 @@ pub(super) struct Prescanner<'o> {
     pub cooker: Cooker,
     pub notes: Notes,
     pub preprocessor: Preprocessor,
-    pub texts: Vec<OpenedText>,
+    pub texts: Vec<SourceText>,
     pub frames: Vec<ScanFrame>,
     pub include_cache: IncludeCache,
     /// The files that `#include` lines have requested, each with the span of its line.
@@ -249,22 +241,16 @@ impl<'o> Prescanner<'o> {
     }
 
     /// Pushes a file on the stack of open files. The caller has checked that the file fits into the offset space.
-    pub(super) fn open(
-        &mut self,
-        path: PathBuf,
-        bytes: Arc<Vec<u8>>,
-        header: Option<Arc<Header>>,
-        by_include_line: bool,
-    ) {
-        let base = self.texts.last().map_or(0, |last| last.base + last.bytes.len() as u32 + 1);
+    pub(super) fn open(&mut self, mut text: SourceText, header: Option<Arc<Header>>, by_include_line: bool) {
+        text.base = self.texts.last().map_or(0, |last| last.base + last.bytes.len() as u32 + 1);
+        let SourceText { ref bytes, base, line_end, .. } = text;
         let byte_order_mark = if bytes.starts_with(b"\xef\xbb\xbf") { 3 } else { 0 };
-        let line_end = line_end(&bytes);
         self.frames.push(ScanFrame {
             form: header.as_ref().map_or(self.form, |header| header.form(self.form)),
             header,
             text_index: self.texts.len(),
-            has_c_comments: memchr::memmem::find(&bytes, b"/*").is_some(),
-            bytes: Arc::clone(&bytes),
+            has_c_comments: memchr::memmem::find(bytes, b"/*").is_some(),
+            bytes: Arc::clone(bytes),
             base,
             position: byte_order_mark,
             line: 0,
@@ -276,7 +262,7 @@ impl<'o> Prescanner<'o> {
             comment_continues: false,
             lacks_c_comment_end: false,
         });
-        self.texts.push(OpenedText { path, bytes, base });
+        self.texts.push(text);
     }
 
     /// Reads all files on the stack to their ends.
@@ -408,14 +394,7 @@ impl<'o> Prescanner<'o> {
 
     fn into_result(self) -> Prescanned {
         let Prescanner { cooker, options, notes, preprocessor, texts, root_form: form, .. } = self;
-        let mut files = texts.into_iter().map(|text| (text.path, Arc::unwrap_or_clone(text.bytes)));
-        let mut texts = match files.next() {
-            Some((path, bytes)) => SourceTexts::new(path, bytes),
-            None => SourceTexts::default(),
-        };
-        for (path, bytes) in files {
-            texts.add(path, bytes);
-        }
+        let texts = SourceTexts { texts };
         let mut statements = cooker.statements;
         for statement in &mut statements {
             let origins = &cooker.origins[statement.start as usize..statement.end as usize];

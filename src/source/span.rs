@@ -6,7 +6,7 @@
 //! syntax node needs no file id.
 
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use serde::{Deserialize, Serialize};
 
@@ -43,23 +43,24 @@ pub struct LineColumn {
     pub column: u32,
 }
 
-/// The source text of one file in a translation unit: the main file or an included file.
+/// The source text of one file in a translation unit: the main file or an included file. Clones share the bytes and the
+/// index of lines, so a header is in memory once, however many files and configurations include it.
 #[derive(Clone, Debug)]
 pub struct SourceText {
     /// The file's path, as the caller supplied it or as it was found on the include path.
     pub path: PathBuf,
     /// The bytes as they are on disk.
-    pub bytes: Vec<u8>,
+    pub bytes: Arc<Vec<u8>>,
     /// Offset of the first byte in the unit's offset space.
     pub base: u32,
     /// The offset of the first byte of each line within this file, computed on first use.
-    line_starts: OnceLock<Vec<u32>>,
+    line_starts: Arc<OnceLock<Vec<u32>>>,
     /// Whether the text is ASCII, computed on first use. Columns then need no counting, however long a line is.
     is_ascii: OnceLock<bool>,
     /// The statements and comments without their layout, computed on first use.
     plain: OnceLock<PlainText>,
     /// The byte that ends a line: LF, or CR if the text has no LF.
-    line_end: u8,
+    pub(super) line_end: u8,
 }
 
 /// Returns the byte that ends the lines of a file. This is LF (optionally after CR), or CR if the file has no LF, as on
@@ -70,13 +71,14 @@ pub fn line_end(text: &[u8]) -> u8 {
 }
 
 impl SourceText {
-    fn new(path: PathBuf, bytes: Vec<u8>, base: u32) -> Self {
+    /// Creates a text at the start of the offset space.
+    pub fn new(path: impl Into<PathBuf>, bytes: Vec<u8>) -> Self {
         SourceText {
-            path,
+            path: path.into(),
             line_end: line_end(&bytes),
-            bytes,
-            base,
-            line_starts: OnceLock::new(),
+            bytes: Arc::new(bytes),
+            base: 0,
+            line_starts: Arc::default(),
             is_ascii: OnceLock::new(),
             plain: OnceLock::new(),
         }
@@ -143,22 +145,22 @@ fn character_count(bytes: &[u8]) -> u32 {
 /// The source texts of one translation unit: the main file and its included files.
 #[derive(Clone, Debug, Default)]
 pub struct SourceTexts {
-    texts: Vec<SourceText>,
+    pub(super) texts: Vec<SourceText>,
 }
 
 impl SourceTexts {
     /// Creates a translation unit from its main file.
     pub fn new(path: impl Into<PathBuf>, bytes: Vec<u8>) -> Self {
-        SourceTexts { texts: vec![SourceText::new(path.into(), bytes, 0)] }
+        SourceTexts { texts: vec![SourceText::new(path, bytes)] }
     }
 
     /// Adds an included file and returns its index, or `None` if the offset space (4 GiB) is full.
-    pub fn add(&mut self, path: impl Into<PathBuf>, bytes: Vec<u8>) -> Option<usize> {
+    pub fn add(&mut self, text: SourceText) -> Option<usize> {
         let base = self.texts.last().map_or(0, |last| u64::from(last.base) + last.bytes.len() as u64 + 1);
-        if base + bytes.len() as u64 >= u64::from(u32::MAX) {
+        if base + text.bytes.len() as u64 >= u64::from(u32::MAX) {
             return None;
         }
-        self.texts.push(SourceText::new(path.into(), bytes, base as u32));
+        self.texts.push(SourceText { base: base as u32, ..text });
         Some(self.texts.len() - 1)
     }
 
@@ -166,7 +168,7 @@ impl SourceTexts {
     pub fn add_missing(&mut self, other: &SourceTexts) {
         for text in &other.texts {
             if self.find_by_path(&text.path).is_none() {
-                self.add(text.path.clone(), text.bytes.clone());
+                self.add(text.clone());
             }
         }
     }

@@ -137,7 +137,7 @@ impl ExpandedText {
     pub(super) fn map_to_original(&self, mut source: Prescanned) -> Prescanned {
         let mut texts = SourceTexts::new(&source.texts.root().path, self.original.clone());
         for text in source.texts.all().iter().skip(1) {
-            texts.add(&text.path, text.bytes.clone());
+            texts.add(text.clone());
         }
         source.texts = texts;
         for statement in &mut source.statements {

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use camfort_source::SourceTexts;
+use camfort_source::{SourceText, SourceTexts};
 use serde::{Deserialize, Serialize};
 
 use super::coverage::Coverage;
@@ -29,9 +29,8 @@ impl FileOutline {
     pub(super) fn texts(&self, view: &FileView<'_>) -> SourceTexts {
         let mut texts = SourceTexts::new(view.path(), view.bytes().to_vec());
         for path in &self.included {
-            let loaded_bytes = texts.find_by_path(path).map(|text| text.bytes.clone());
-            texts
-                .add(path, loaded_bytes.or_else(|| view.project().options().files.read(path).ok()).unwrap_or_default());
+            let read = || SourceText::new(path, view.project().options().files.read(path).unwrap_or_default());
+            texts.add(texts.find_by_path(path).cloned().unwrap_or_else(read));
         }
         texts
     }

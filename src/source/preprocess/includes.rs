@@ -72,16 +72,16 @@ impl Prescanner<'_> {
             return self.report_not_included(name, span, IncludeObstacle::IncludesItself);
         }
         let base = self.texts.last().map_or(0, |last| last.base as usize + last.bytes.len());
-        let fits = base + header.bytes.len() + 2 < u32::MAX as usize;
+        let fits = base + header.text.bytes.len() + 2 < u32::MAX as usize;
         if self.frames.len() >= MAX_INCLUDE_DEPTH || self.texts.len() >= MAX_INCLUDED_FILES || !fits {
             return self.report_not_included(name, span, IncludeObstacle::TooManyIncluded);
         }
-        self.included_bytes += header.bytes.len();
+        self.included_bytes += header.text.bytes.len();
         if self.included_bytes > MAX_INCLUDED_BYTES {
             return self.report_not_included(name, span, IncludeObstacle::TooMuchText);
         }
         let is_template = path.file_name() != Path::new(&name).file_name();
-        self.open(path, Arc::clone(&header.bytes), Some(header), by_include_line);
+        self.open(header.text.clone(), Some(header), by_include_line);
         if (is_template || !alternatives.is_empty()) && self.preprocessor.reported_files.insert(name.clone()) {
             let start = self.texts.last().map_or(0, |text| text.base);
             self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, alternatives });

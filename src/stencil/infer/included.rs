@@ -169,7 +169,7 @@ impl InclusionAgreement<'_> {
             comments.retain(|line, comment| !comment.specifications.is_empty() && self.is_agreed(path, *line));
             if let Some(text) = tree.source.texts.find_by_path(path).filter(|_| !comments.is_empty()) {
                 let insertions = laid_out(&comments, self.options.layout(text));
-                included_files.push(IncludedInsertions { path: path.clone(), bytes: text.bytes.clone(), insertions });
+                included_files.push(IncludedInsertions { path: path.clone(), bytes: text.bytes.to_vec(), insertions });
             }
         }
         included_files

@@ -110,7 +110,7 @@ impl OutlineReader<'_> {
         let included_text =
             find_included(&texts[includer].0, name.trim(), self.options, &mut self.include_cache).ok()?;
         texts.iter().position(|(path, _)| *path == included_text.path).or_else(|| {
-            self.unit.included_texts.iter_mut().for_each(|all| all.push(Arc::clone(&included_text.header.bytes)));
+            self.unit.included_texts.iter_mut().for_each(|all| all.push(Arc::clone(&included_text.header.text.bytes)));
             texts.push((included_text.path, included_text.header.outline(self.form)));
             Some(texts.len() - 1)
         })
