@@ -89,7 +89,7 @@ impl Reader<'_> {
         line[sentinel].fill(b' ');
         let Some(first) = first_nonblank(&line) else { return };
         if number > self.c_comment_end && line[first..].starts_with(b"/*") {
-            self.c_comment_end = self.last_line_of_c_comment(first).unwrap_or(0);
+            self.c_comment_end = self.last_line_of_c_comment(first).unwrap_or_default();
         }
         if number <= self.c_comment_end {
             self.add_item(0, PlainItem { text: line[first..].to_vec(), is_comment: true });
@@ -105,13 +105,23 @@ impl Reader<'_> {
         }
     }
 
-    /// Returns the last line that lies wholly in the C comment which begins at an offset of the current line.
+    /// Returns the last line that lies wholly in the C comment which begins at an offset of the current line. Returns
+    /// `None` if the text may be Fortran, or a directive or another comment comes before its end.
     fn last_line_of_c_comment(&self, offset: usize) -> Option<u32> {
-        let start = self.source.line_start(self.line) as usize + offset + 2;
-        // A format may continue with `/*(`.
-        let rest = self.source.bytes.get(start..).filter(|rest| !rest.starts_with(b"("))?;
-        let line = self.source.line_at((start + memchr::memmem::find(rest, b"*/")?) as u32);
-        Some(if trim_end(self.source.line(line)).ends_with(b"*/") { line } else { line - 1 })
+        let is_continuation = match self.form {
+            SourceForm::Fixed => offset == 5,
+            SourceForm::Free => self.statement.as_ref().is_some_and(|statement| statement.ends_in_ampersand),
+        };
+        if is_continuation {
+            return None;
+        }
+        let first = (self.line, &self.source.line(self.line)[offset + 2..]);
+        let others = (self.line + 1..=self.source.line_count()).map(|number| (number, self.source.line(number)));
+        let others = others.take_while(|(_, text)| !matches!(text.trim_ascii_start(), [b'#', ..] | [b'/', b'*', ..]));
+        [first].into_iter().chain(others).find_map(|(number, text)| {
+            let rest = &text[memchr::memmem::find(text, b"*/")? + 2..];
+            Some(if first_nonblank(rest).is_none() { number } else { number - 1 })
+        })
     }
 
     /// Returns the range of the sentinel that begins a directive or a conditional compilation line. It is empty for
@@ -236,6 +246,14 @@ mod tests {
     fn a_c_comment_at_the_start_of_a_line_is_a_comment() {
         assert_eq!(statements("a.F", "/* One.\n      A subroutine call\n*/\n      x = 1\n"), ["x=1"]);
         assert_eq!(statements("a.F90", "/* One. */\nx = 1\n/* Two.\n */ y = 2\n"), ["x=1", "*/y=2"]);
+    }
+
+    #[test]
+    fn code_is_not_taken_for_a_c_comment() {
+        assert_eq!(statements("a.F90", "/* a */ use m /* b */\n"), ["/*a*/use m/*b*/"]);
+        assert_eq!(statements("a.F90", "#if 0\n/*\n#endif\nx = 1\n! */\n"), ["#if 0", "/*", "#endif", "x=1"]);
+        assert_eq!(statements("a.f", "      x = y\n     /*2\n      z = 1\nC */\n"), ["x=y*2", "z=1"]);
+        assert_eq!(statements("a.f90", "call f('a&\n/*.nc')\n! */\n"), ["call f('a/*.nc')"]);
         assert_eq!(statements("a.f90", "1 format(a&\n/*(i2))\n! */\n"), ["1 format(a/*(i2))"]);
         assert_eq!(statements("a.F90", "/*\nx = 1\n"), ["/*", "x=1"]);
     }

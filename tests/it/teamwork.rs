@@ -364,6 +364,23 @@ fn a_header_of_options_connects_no_files() {
 }
 
 #[test]
+fn a_region_stays_if_a_file_that_begins_with_a_directive_shares_it() {
+    let regions = "module regions\n!= region :: r = forward(depth=1, dim=1)*pointed(dim=2)\nend module\n";
+    let user = |name: &str| {
+        format!(
+            "#ifdef X\n#endif\nsubroutine {name}(a, b)\nuse regions\nreal :: a(9,8), b(9,8)\ndo j = 1, 7\ndo i = 1, 8\n\
+             != stencil readOnce, r :: a\nb(i,j) = a(i,j) + a(i+1,j)\nend do\nend do\nend\n"
+        )
+    };
+    let folder = committed(&[("regions.f90", regions), ("s.F90", &user("s")), ("t.F90", &user("t"))]);
+    edit(&folder, "s.F90", "a(9,8), b(9,8)", "a(8,9), b(8,9)");
+    edit(&folder, "s.F90", "b(i,j) = a(i,j) + a(i+1,j)", "b(j,i) = a(j,i) + a(j,i+1)");
+    expect(&folder, ".", "guard --fix", 0, "1 file rewritten");
+    assert_eq!(folder.text("regions.f90"), regions);
+    expect(&folder, ".", "check", 0, "all hold");
+}
+
+#[test]
 fn only_the_named_files_are_edited() {
     let folder = model();
     transpose(&folder, "grid/state.f90");

@@ -119,8 +119,9 @@ impl CommentChecker<'_> {
         let paths = self.program.paths();
         let project = self.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
-        let read_words =
-            |path: &PathBuf| options.files.read(path).map(|bytes| FileWords::new([&bytes[..]])).unwrap_or_default();
+        let read_words = |path: &PathBuf| {
+            FileWords::new(options.files.read(path).unwrap_or_default().split(|byte| matches!(byte, b'\n' | b'\r')))
+        };
         let described_paths: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
         let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
         let words = self.driver.map(&left, read_words);

@@ -45,7 +45,7 @@ impl<'o> WordScanner<'o> {
     }
 }
 
-/// The words of a file, as hashes.
+/// The words of a file, as hashes. The names that only `#if`, `#define` and `#undef` test or set are left out.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FileWords {
     pub(super) all: FxHashSet<u64>,
@@ -55,7 +55,8 @@ pub(crate) struct FileWords {
 }
 
 impl FileWords {
-    /// Collects the words of some statements, ignoring letter case. The kind in `1.0_wp` is a word too.
+    /// Collects the [`significant_words`] of some statements or lines, ignoring letter case. The kind in `1.0_wp` is a
+    /// word too.
     pub(crate) fn new<'t>(statements: impl IntoIterator<Item = &'t [u8]>) -> Self {
         let mut words = FileWords::default();
         for statement in statements {
