@@ -125,7 +125,7 @@ impl BranchModel {
                     return true;
                 }
                 if is_started {
-                    return !search.require_if_easy(goal);
+                    return !search.require(goal);
                 }
                 // If the first goal fails, no configuration reaches it.
                 is_started = search.require(&[constraints, goal].concat());

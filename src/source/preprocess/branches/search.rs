@@ -16,9 +16,6 @@ use crate::limits;
 
 /// The maximum number of input assignments that the search tries for one gate.
 const MAX_DECISIONS: usize = 256;
-/// The same maximum for gates that may also wait for another configuration. Nearly all that need more are in conflict
-/// with the earlier gates.
-const MAX_OPTIONAL_DECISIONS: usize = 32;
 /// The cost of a node whose value cannot be changed.
 const IMPOSSIBLE: u32 = u32::MAX;
 
@@ -90,18 +87,9 @@ impl<'c> CircuitSearch<'c> {
     /// Sets further inputs so that these gates and all gates required earlier are true. Returns false, and changes
     /// nothing, if no such inputs are found.
     pub(super) fn require(&mut self, gates: &[Gate]) -> bool {
-        self.require_within(gates, MAX_DECISIONS)
-    }
-
-    /// Like `require`, but gives up sooner.
-    pub(super) fn require_if_easy(&mut self, gates: &[Gate]) -> bool {
-        self.require_within(gates, MAX_OPTIONAL_DECISIONS)
-    }
-
-    fn require_within(&mut self, gates: &[Gate], max_decisions: usize) -> bool {
         let (required_count, implied_count) = (self.required.len(), self.implications.count());
         self.required.extend(gates);
-        let is_satisfied = self.assume(gates) && self.satisfy(max_decisions);
+        let is_satisfied = self.assume(gates) && self.satisfy();
         if !is_satisfied {
             self.required.truncate(required_count);
             self.implications.retract_to(implied_count);
@@ -118,7 +106,7 @@ impl<'c> CircuitSearch<'c> {
     }
 
     /// Sets further inputs so that all required gates are true. Returns false, and sets none, if that fails.
-    fn satisfy(&mut self, max_decisions: usize) -> bool {
+    fn satisfy(&mut self) -> bool {
         // The inputs that this call has decided. Each is tried as `SET` first and as `CLEARED` second.
         let mut decided_inputs: Vec<usize> = Vec::new();
         let mut decision_count = 0;
@@ -132,7 +120,7 @@ impl<'c> CircuitSearch<'c> {
                 self.release(&cleared_inputs);
                 return self.assume(&Vec::from_iter(set_inputs.into_iter().map(Gate::from_node)));
             };
-            if self.cost(hardest_gate) != IMPOSSIBLE && !limits::exceeds!(decision_count, max_decisions) {
+            if self.cost(hardest_gate) != IMPOSSIBLE && !limits::exceeds!(decision_count, MAX_DECISIONS) {
                 let input = self.cheapest_input(hardest_gate);
                 self.assign(input, SET);
                 decided_inputs.push(input);
