@@ -26,7 +26,7 @@ pub(super) fn file_relevance(
     });
     let mut changed_words = FileWords::reallocated_arrays(&changed_texts[0], &changed_texts[1]);
     for (texts, scanner) in changed_texts.iter().zip(&scanners) {
-        driver.map(texts, |own| scanner.words(own.root())).iter().for_each(|own| changed_words.add(own));
+        driver.map(texts, |own| scanner.words(own)).iter().for_each(|own| changed_words.add(own));
     }
     (names.into_iter().zip(relevance_of_files(&changed_words, &words, reach)).collect(), changed_words)
 }
@@ -42,8 +42,7 @@ fn unchanged_files(
     let old_files: FxHashMap<&String, &SourceFile> = old.files.iter().map(|file| (&file.name, file)).collect();
     let includes = old.changed_includes(new);
     let scan = |file: &SourceFile| {
-        let (old_texts, new_texts) = (old.read(old_files.get(&file.name)?)?, new.read(file)?);
-        let (old_text, new_text) = (old_texts.root(), new_texts.root());
+        let (old_text, new_text) = (&old.read(old_files.get(&file.name)?)?, &new.read(file)?);
         let is_identical = old_text.bytes == new_text.bytes;
         if !is_identical && old_text.plain().statements().ne(new_text.plain().statements()) {
             return None;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_project::workspace::{ModuleSearch, SourceOptions};
-use camfort_source::{SourceText, SourceTexts, is_name_byte};
+use camfort_source::{SourceText, is_name_byte};
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use crate::snapshot::unqualified_name;
@@ -34,9 +34,9 @@ impl<'o> WordScanner<'o> {
     fn included_words(&self, path: PathBuf) -> Arc<FileWords> {
         let mut included = self.included.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(included.entry(path).or_insert_with_key(|path| {
-            let texts = SourceTexts::new(path, self.options.files.read(path).unwrap_or_default());
+            let text = SourceText::new(path, self.options.files.read(path).unwrap_or_default());
             // All includers have the same version of a COMMON block, so it does not connect them.
-            let statements = texts.root().plain().statements();
+            let statements = text.plain().statements();
             let (blocks, others): (Vec<_>, Vec<_>) = statements.partition(|text| text.starts_with(b"common"));
             let mut words = FileWords::new(others);
             words.all.extend(FileWords::new(blocks).all);
@@ -102,7 +102,7 @@ impl FileWords {
 
     /// Returns, as defined words, the names of the arrays that two versions of the changed files may allocate in
     /// different ways. Their users need not mention anything else that these files define.
-    pub(crate) fn reallocated_arrays(old_files: &[SourceTexts], new_files: &[SourceTexts]) -> Self {
+    pub(crate) fn reallocated_arrays(old_files: &[SourceText], new_files: &[SourceText]) -> Self {
         let mut defined = FxHashSet::default();
         for (keyword, has_subscripts) in [("allocate(", true), ("call ", false)] {
             let (old, new) = (statements_after(keyword, old_files), statements_after(keyword, new_files));
@@ -134,8 +134,8 @@ fn significant_words(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
 }
 
 /// Returns the plain text after a keyword, for each statement of some files that has it.
-fn statements_after<'t>(keyword: &str, files: &'t [SourceTexts]) -> FxHashSet<&'t [u8]> {
-    let statements = files.iter().flat_map(|texts| texts.root().plain().statements());
+fn statements_after<'t>(keyword: &str, files: &'t [SourceText]) -> FxHashSet<&'t [u8]> {
+    let statements = files.iter().flat_map(|text| text.plain().statements());
     let start =
         |text: &[u8]| Some(text.windows(keyword.len()).position(|part| part == keyword.as_bytes())? + keyword.len());
     statements.filter_map(|statement| Some(&statement[start(statement)?..])).collect()

@@ -120,7 +120,7 @@ impl ResultComparer<'_> {
         let has_name = |words: FileWords| names.iter().any(|name| words.contains(name));
         let is_affected = |file: &SourceFile| {
             edited.contains(file.name.as_str())
-                || !names.is_empty() && new.read(file).is_some_and(|texts| has_name(scanner.words(texts.root())))
+                || !names.is_empty() && new.read(file).is_some_and(|text| has_name(scanner.words(&text)))
         };
         new.files
             .iter()

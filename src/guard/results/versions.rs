@@ -28,7 +28,7 @@ pub(super) fn edited_files<'v>(driver: &Driver, versions: &'v Versions) -> [Vec<
     let (includes, scanner) = (old.changed_includes(new), WordScanner::new(&new.options));
     let has_same_includes = |file: &&SourceFile| {
         let mentions_none = |words: FileWords| !includes.iter().any(|name| words.contains(name));
-        includes.is_empty() || new.read(file).is_some_and(|texts| mentions_none(scanner.words(texts.root())))
+        includes.is_empty() || new.read(file).is_some_and(|text| mentions_none(scanner.words(&text)))
     };
     let identical_files = Vec::from_iter(versions.identical_files());
     let verdicts = identical_files.iter().zip(driver.map(&identical_files, has_same_includes));

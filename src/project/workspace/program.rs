@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::bail;
 use camfort_diagnostics::paths;
-use camfort_source::SourceTexts;
+use camfort_source::SourceText;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
@@ -52,8 +52,8 @@ impl Program {
     }
 
     /// Returns the text of one of the program's files, or `None` if it cannot be read.
-    pub fn read(&self, file: &SourceFile) -> Option<SourceTexts> {
-        Some(SourceTexts::new(&file.path, self.options.files.read(&file.path).ok()?))
+    pub fn read(&self, file: &SourceFile) -> Option<SourceText> {
+        Some(SourceText::new(&file.path, self.options.files.read(&file.path).ok()?))
     }
 
     /// Returns a word from the name of each non-Fortran file that differs between this program and `other`. A source
