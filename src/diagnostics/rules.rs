@@ -42,7 +42,8 @@ skipped, and the code around it is still analysed. If your compiler accepts the 
 specification (the reason is `unparsed-statement-in-flow`).
 
 **Options.** `lint` and `shapes` only count these statements, unless you select this rule. The finding is a note if
-the statement probably fails to parse only because of its context, for example in a file that another file includes.",
+the statement probably fails to parse only because of its context, for example in a file that another file includes.
+`guard` reports a statement that the old version did not have as an error.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -189,7 +190,9 @@ pub static UNBALANCED_CONSTRUCT: Rule = Rule {
 The analysis continues with the most likely nesting.
 
 **Why it matters.** Nearby loops may be analysed as longer or shorter than intended, which can cause false or missed
-findings.",
+findings.
+
+**Options.** `guard` reports a fault that the old version did not have as an error.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)

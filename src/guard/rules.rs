@@ -343,7 +343,6 @@ configuration: `[guard] assume = [\"nzm == nz - 1\"]`.",
 pub static EFFECTS_DIFFER: Rule = Rule {
     code: "G013",
     name: "effects-differ",
-    level: Level::Warning,
     explanation: "\
 **What it does.** Reports a changed procedure that assigns other elements than before, passes other values to a
 procedure that is not inlined, or reads, writes or stops differently.
@@ -351,7 +350,7 @@ procedure that is not inlined, or reads, writes or stops differently.
 **Why it matters.** A lost row is a slip, but a halo cell that is now zeroed or a new message may be harmless. The runs
 cannot tell these apart.
 
-**Options.** Needs `--same-results`. On a branch that must keep results, use `--error-on-warning`.",
+**Options.** Needs `--same-results`. Accept a harmless difference with an `allow` comment.",
     bad_example: Example::Versions {
         before: OLD_LOOP,
         after: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  b(1,1) = 0\n"),
@@ -376,16 +375,15 @@ point. It marks the first expression whose bits differ.
 pub static RESULTS_NOT_COMPARED: Rule = Rule {
     code: "G015",
     name: "results-not-compared",
-    level: Level::Note,
     explanation: "\
 **What it does.** Reports a changed procedure in which the runs found no difference, but were not a full test. It gives
-the reason: a feature that the interpreter lacks, a changed statement that never influenced an output, or an exhausted
-budget.
+the reason: a feature that the interpreter lacks, a change in which a slip would not have shown, a difference under
+unusual conditions, a removed synchronisation, or an exhausted budget.
 
 **Why it matters.** Such a procedure needs another test, or a careful reading.
 
-**Options.** Needs `--same-results`. This note is shown by default. To accept only procedures that were compared, make
-it an error in the configuration.",
+**Options.** Needs `--same-results`. Once you have tested the procedure in another way, accept the finding with an
+`allow` comment. To accept all such procedures, use `--ignore G015`.",
     bad_example: Example::Versions {
         before: OLD_LOOP,
         after: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  sync all\n"),

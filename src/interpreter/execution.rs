@@ -2,10 +2,11 @@
 
 use std::rc::Rc;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use crate::inputs::{Constraint, InputId};
+use crate::probe::{Evaluation, ExpressionId};
 use crate::program::{Site, UnitKey};
 use crate::trace::{Trace, Traces};
 use crate::value::{Data, Fingerprint, Value};
@@ -56,6 +57,15 @@ pub struct Violation {
     pub is_tolerable: bool,
     /// The condition on the inputs that would avoid the fault.
     pub(crate) remedy: Constraint,
+}
+
+/// An action whose effect depends on the compiler or on the caller.
+#[derive(Clone, Debug)]
+pub struct Hazard {
+    /// The statement.
+    pub site: Site,
+    /// The action, as a clause.
+    pub message: String,
 }
 
 /// A scalar or an array element, by name.
@@ -113,8 +123,8 @@ pub struct Call {
     pub arguments: Vec<Output>,
     /// The hash of the changed module and COMMON variables, if the callee may read more than `arguments`.
     pub context: Option<u64>,
-    /// Whether the call matters even if its results are unused.
-    pub has_side_effects: bool,
+    /// The effects of the call apart from its results.
+    pub side_effects: SideEffects,
     /// The index of the other version's call with the same arguments, apart from rounding.
     pub counterpart: Option<usize>,
     /// The origin of the call and its arguments.
@@ -123,6 +133,17 @@ pub struct Call {
     pub(crate) salt: Fingerprint,
     /// The hash that names the integer and logical results. It is the same in runs that differ only in their reals.
     pub(crate) label: u64,
+}
+
+/// The reasons why a call matters even if its results are unused.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SideEffects {
+    /// There is none, so the call may be repeated or omitted.
+    None,
+    /// The call changes at most some variables that are known, and that later calls get as arguments.
+    Known,
+    /// The call transfers data or may change a hidden state, so its order among such calls matters.
+    Ordered,
 }
 
 impl Call {
@@ -141,6 +162,13 @@ pub struct Decision {
     pub trace: Trace,
     /// An integer input, and the value at which the last comparison in that condition changes its outcome.
     pub boundary: Option<(InputId, i64)>,
+}
+
+impl Decision {
+    /// Returns whether the condition ever depended on more than constants.
+    pub fn is_variable(&self) -> bool {
+        self.trace != Trace::NONE
+    }
 }
 
 /// Everything that one run of a procedure did.
@@ -162,6 +190,16 @@ pub struct Execution {
     pub executed: FxHashMap<Site, u32>,
     /// The decisions of IF, CASE, WHERE and DO statements.
     pub decisions: FxHashMap<Site, Decision>,
+    /// The evaluations of the watched operands.
+    pub operands: FxHashMap<ExpressionId, Evaluation>,
+    /// For each watched statement, a hash of the exact values that it assigned and of its decisions, in their order.
+    pub digests: FxHashMap<Site, u64>,
+    /// A hash for each comparison of reals, made of the exact difference between its operands.
+    pub comparisons: FxHashSet<u64>,
+    /// The first thing that the run did which is harmless here, but need not be in a compiled program.
+    pub hazard: Option<Hazard>,
+    /// The hash of the outcomes of all forced comparisons.
+    pub forced_outcomes: u64,
     /// The latest statement that made a decision.
     pub last_decision: Option<Site>,
     /// The [`Element::unshared`] hashes of all variables that the run used.
@@ -188,7 +226,7 @@ pub struct Execution {
 pub enum Agreement {
     /// The bits and the exact values are equal, or the old value is not usable and so allows any new one.
     Same,
-    /// The exact values are equal, but the bits are not.
+    /// The exact values are equal and both values are finite, but the bits are not equal.
     Rounding,
     /// The bits are equal, but the exact values are not: rounding hides a change of the formula.
     Hidden,
@@ -202,6 +240,7 @@ impl Agreement {
         let (before, after) = (old.fingerprint(), new.fingerprint());
         match (before.exact == after.exact, before.bits == after.bits) {
             _ if !old.is_usable() => Agreement::Same,
+            _ if !new.is_usable() => Agreement::Different,
             (true, true) => Agreement::Same,
             (true, false) => Agreement::Rounding,
             (false, true) => Agreement::Hidden,

@@ -11,8 +11,9 @@
 //! 2. [`hash`] and [`value`]: a real is a pair of its floating-point value and its exact value.
 //! 3. [`trace`]: the graph of the operations and statements that led to each value.
 //! 4. [`inputs`]: invents the inputs of a procedure, and learns from each run which sizes are valid.
-//! 5. [`execution`]: the result of a run.
-//! 6. `machine`: executes statements.
+//! 5. [`probe`]: watches operands, and makes deliberate slips in them.
+//! 6. [`execution`]: the result of a run.
+//! 7. `machine`: executes statements.
 //!
 //! # Design
 //!
@@ -30,6 +31,7 @@ pub mod execution;
 pub mod hash;
 pub mod inputs;
 mod machine;
+pub mod probe;
 pub mod program;
 pub mod trace;
 pub mod value;

@@ -2,6 +2,7 @@
 
 use camfort_source::Span;
 
+use crate::probe::ExpressionId;
 use crate::program::Site;
 use crate::value::Fingerprint;
 
@@ -21,10 +22,15 @@ pub enum Step {
     Join,
     /// An input, as an index into [`Execution::inputs`](crate::Execution::inputs).
     Input(u32),
-    /// An operation on reals, with its expression and its result.
-    Operation(Span, Fingerprint),
-    /// The assignment of a real or complex value to one element.
-    RealStore(Site, Fingerprint),
+    /// An operation on reals, with its expression and its result. The flags say for each operand whether every change
+    /// of its exact value would change that of the result.
+    Operation(Span, Fingerprint, [bool; 2]),
+    /// The assignment of a real or complex value to one element, and whether the element had another value before.
+    RealStore(Site, Fingerprint, bool),
+    /// A value that a mask selected. The second operand is the mask.
+    Selection,
+    /// An evaluation of a watched real operand, with its [case](crate::probe::OperandRole::cases).
+    Operand(ExpressionId, bool),
     /// Any other execution of a statement: an assignment, a condition, a loop, an allocation or a call.
     Statement(Site),
     /// A call that is not inlined, of a procedure that the other version does not call in this way.
@@ -35,8 +41,17 @@ impl Step {
     /// Returns the statement that this step executes, if it is one.
     pub fn site(&self) -> Option<Site> {
         match *self {
-            Step::RealStore(site, _) | Step::Statement(site) | Step::UnmatchedCall(site) => Some(site),
-            Step::Join | Step::Input(_) | Step::Operation(..) => None,
+            Step::RealStore(site, ..) | Step::Statement(site) | Step::UnmatchedCall(site) => Some(site),
+            Step::Join | Step::Input(_) | Step::Operation(..) | Step::Selection | Step::Operand(..) => None,
+        }
+    }
+
+    /// Returns for each operand whether the value of this step certainly changes with it.
+    fn sensitivity(&self) -> [bool; 2] {
+        match *self {
+            Step::Operation(_, _, operands) => operands,
+            Step::RealStore(..) | Step::Selection | Step::Operand(..) => [true, false],
+            Step::Join | Step::Input(_) | Step::Statement(_) | Step::UnmatchedCall(_) => [false; 2],
         }
     }
 }
@@ -70,6 +85,21 @@ impl Traces {
         }
     }
 
+    /// Returns the origin of a value that a mask selected.
+    pub(crate) fn select(&mut self, value: Trace, mask: Trace) -> Trace {
+        if mask == Trace::NONE { value } else { self.add(Step::Selection, [value, mask]) }
+    }
+
+    /// Returns the origin of a value that depends on reals, but keeps its value when these change a little.
+    pub(crate) fn discretise(&mut self, operands: [Trace; 2]) -> Trace {
+        if operands.iter().all(|&own| self.is_constant(own)) { Trace::NONE } else { self.add(Step::Join, operands) }
+    }
+
+    /// Returns whether a value is a constant, which may be a watched operand.
+    pub(crate) fn is_constant(&self, trace: Trace) -> bool {
+        trace == Trace::NONE || matches!(self.nodes[trace.0 as usize], (Step::Operand(..), [Trace::NONE, _]))
+    }
+
     /// Returns the meaning of a node.
     pub fn step(&self, trace: Trace) -> &Step {
         &self.nodes[trace.0 as usize].0
@@ -87,12 +117,25 @@ impl Traces {
 
     /// Returns a backward slice that does not continue through the steps that `is_end` accepts.
     pub fn slice_until(&self, roots: impl IntoIterator<Item = Trace>, is_end: &dyn Fn(&Step) -> bool) -> Vec<Trace> {
+        self.sweep(roots, &|step| (!is_end(step)).then_some([true; 2]))
+    }
+
+    /// Returns the part of the backward slice of some reals in which any other value would have changed one of them.
+    /// It omits the operands of comparisons, and values that were multiplied by zero or truncated.
+    pub fn sensitive_slice(&self, roots: impl IntoIterator<Item = Trace>) -> Vec<Trace> {
+        self.sweep(roots, &|step| Some(step.sensitivity()))
+    }
+
+    /// Collects nodes backwards. `edges` returns the operands of a step to follow, or `None` to omit the step.
+    fn sweep(&self, roots: impl IntoIterator<Item = Trace>, edges: &dyn Fn(&Step) -> Option<[bool; 2]>) -> Vec<Trace> {
         let mut is_needed = vec![false; self.nodes.len()];
         roots.into_iter().for_each(|root| is_needed[root.0 as usize] = true);
         let mut slice = Vec::new();
         for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1).rev() {
-            if is_needed[index] && !is_end(step) {
-                operands.iter().for_each(|operand| is_needed[operand.0 as usize] = true);
+            if is_needed[index]
+                && let Some(edges) = edges(step)
+            {
+                operands.iter().zip(edges).for_each(|(operand, edge)| is_needed[operand.0 as usize] |= edge);
                 slice.push(Trace(index as u32));
             }
         }

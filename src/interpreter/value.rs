@@ -37,6 +37,13 @@ pub enum Type {
     Unknown,
 }
 
+impl Type {
+    /// Returns whether the type is real or complex.
+    pub fn is_floating(self) -> bool {
+        matches!(self, Type::Real(_) | Type::Complex(_))
+    }
+}
+
 /// An integer, with its dependence on the integer inputs.
 #[derive(Clone, Copy, Debug)]
 pub struct Integer {
@@ -168,6 +175,16 @@ impl Data {
         }
     }
 
+    /// Returns whether the value is a number that equals zero.
+    pub(crate) fn is_zero(&self) -> bool {
+        match self {
+            Data::Integer(integer, _) => integer.value == 0,
+            Data::Real(number, _) => number.float == 0.0,
+            Data::Complex(parts, _) => parts.iter().all(|part| part.float == 0.0),
+            Data::Undefined(_) | Data::Logical(_) | Data::Text(_) | Data::Record(..) | Data::Token(_) => false,
+        }
+    }
+
     /// Returns whether a program can rely on the value: it is defined, and neither infinite nor NaN.
     pub fn is_usable(&self) -> bool {
         match self {
@@ -259,6 +276,13 @@ impl Operand {
         match self {
             Operand::Scalar(value) => std::slice::from_ref(value),
             Operand::Array(array) => &array.elements,
+        }
+    }
+
+    pub(crate) fn elements_mut(&mut self) -> &mut [Value] {
+        match self {
+            Operand::Scalar(value) => std::slice::from_mut(value),
+            Operand::Array(array) => &mut array.elements,
         }
     }
 

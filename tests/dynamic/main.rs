@@ -23,6 +23,7 @@ mod marked;
 mod records;
 mod requires_oracle;
 mod requires_running;
+mod results_mutants;
 mod results_oracle;
 mod round_trip;
 mod shapes_oracle;
@@ -114,6 +115,7 @@ fn main() -> ExitCode {
         trial!(layout_oracle::a_new_layout_gives_the_old_results_or_a_finding, Needs::Gfortran),
         trial!(requires_oracle::what_is_required_decides_whether_programs_fail, Needs::Gfortran),
         trial!(requires_running::a_program_that_runs_is_not_said_to_fail, Needs::Gfortran),
+        trial!(results_mutants::no_mutant_that_changes_the_output_is_the_same, Needs::Gfortran),
         trial!(results_oracle::verdicts_agree_with_the_compiled_programs, Needs::Gfortran),
         trial!(round_trip::corpus_and_fixtures_round_trip, Needs::Nothing),
         trial!(round_trip::grammar_round_trips, Needs::Nothing),

@@ -1,5 +1,8 @@
 //! `guard --same-results`: its verdicts on pairs of versions, its witnesses, and its options.
 
+use std::path::PathBuf;
+
+use rayon::prelude::*;
 use serde_json::Value;
 
 use crate::common::{Folder, Ran, git, root};
@@ -21,7 +24,7 @@ fn document(folder: &Folder) -> Value {
 fn verdict(document: &Value) -> &str {
     let verdicts = Vec::from_iter(document["results"].as_array().unwrap().iter().map(|result| &result["verdict"]));
     let mut worst_first = ["differs", "not-compared", "same-up-to-rounding", "same"].into_iter();
-    worst_first.find(|verdict| verdicts.iter().any(|own| own == verdict)).unwrap_or("none")
+    worst_first.find(|verdict| verdicts.iter().any(|own| own == verdict)).unwrap_or("unchanged")
 }
 
 /// Returns a subroutine with some usual arguments.
@@ -29,31 +32,121 @@ fn kernel(body: &str) -> String {
     format!("subroutine step(n, m, c, a, b)\ninteger :: n, m, i, k\nreal(8) :: c, a(n), b(n)\n{body}\nend subroutine\n")
 }
 
-/// The first line of each new version gives the verdict. A line that ends in `! guilty` must be blamed.
+/// The first line of each new version gives the allowed verdicts, separated by `or`. A line that ends in `! guilty`
+/// must be blamed. Only the verdict `same` passes the gate.
 #[test]
 fn each_pair_has_its_verdict() {
-    let mut failures = Vec::new();
     let cases = Vec::from_iter(
         std::fs::read_dir(root().join("tests/fixtures/results")).unwrap().map(|entry| entry.unwrap().path()),
     );
-    for case in &cases {
+    let failure = |case: &PathBuf| {
         let [old, new] = ["old.f90", "new.f90"].map(|name| std::fs::read_to_string(case.join(name)).unwrap());
-        let expected = new.lines().next().unwrap().trim_start_matches("!expect ").replace(' ', "-");
-        let document = document(&versions(&old, &new));
+        let mut allowed = new.lines().next().unwrap().trim_start_matches("!expect ").split(" or ");
+        let result = guard(&versions(&old, &new), &["--same-results", "--format", "json"]);
+        let document: Value = serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes));
         let blames = |line: usize| {
-            document["findings"]
-                .as_array()
-                .unwrap()
-                .iter()
-                .any(|own| own["difference"].is_object() && own["span"]["start"]["line"] == line + 1)
+            let mut findings = document["findings"].as_array().unwrap().iter();
+            findings.any(|own| own["difference"].is_object() && own["span"]["start"]["line"] == line + 1)
         };
-        if verdict(&document) != expected
-            || new.lines().position(|line| line.ends_with("! guilty")).is_some_and(|line| !blames(line))
-        {
-            failures.push(format!("{}: {document}", case.display()));
-        }
-    }
+        let is_right = allowed.any(|own| own.replace(' ', "-") == verdict(&document))
+            && result.status == i32::from(!matches!(verdict(&document), "same" | "unchanged"))
+            && new.lines().position(|line| line.ends_with("! guilty")).is_none_or(blames);
+        (!is_right).then(|| format!("{}: status {}, {document}", case.display(), result.status))
+    };
+    let failures: Vec<String> = cases.par_iter().filter_map(failure).collect();
     assert!(failures.is_empty() && cases.len() > 20, "{failures:#?}");
+}
+
+#[test]
+fn every_verdict_but_same_fails_in_every_format_until_it_is_accepted() {
+    let old = kernel("b = a + b");
+    for (code, body) in [
+        ("G012", "b = a - b"),
+        ("G013", "b(2:) = a(2:) + b(2:)"),
+        ("G014", "b = (3*a + 3*b)/3"),
+        ("G015", "b = min(a + b, 1d30)"),
+    ] {
+        let folder = versions(&old, &kernel(body));
+        let result = guard(&folder, &["--same-results"]);
+        assert!(result.status == 1 && result.output.contains(&format!("error[{code}]")), "{}", result.output);
+        let hint = format!("write `! camfort: allow({code})` above its line, or pass `--ignore {code}`\n");
+        assert!(result.notes.ends_with(&hint), "{}", result.notes);
+        for (format, error) in [("junit", "<failure"), ("sarif", r#""level": "error""#), ("github", "::error")] {
+            let result = guard(&folder, &["--same-results", "--format", format]);
+            let has_error = result.output.replace(": ", ":").contains(&error.replace(": ", ":"));
+            assert!(result.status == 1 && has_error, "{code} {format}: {}", result.output);
+        }
+        assert_eq!(guard(&folder, &["--same-results", "--ignore", code]).status, 0);
+        let allowed = versions(&old, &kernel(&format!("! camfort: allow({code})\n{body}")));
+        assert_eq!(guard(&allowed, &["--same-results"]).status, 0, "{code}");
+        std::fs::write(folder.path("new/camfort.toml"), format!("[rules]\n{code} = \"warning\"\n")).unwrap();
+        let result = guard(&folder, &["--same-results"]);
+        assert!(result.status == 0 && !result.notes.contains("to accept"), "{}", result.notes);
+    }
+}
+
+#[test]
+fn a_value_that_is_no_longer_finite_is_not_rounding() {
+    let folder = versions(&kernel("b = 0\nwhere (a /= 0) b = c/a"), &kernel("b = c/a"));
+    let result = guard(&folder, &["--same-results=algebraic"]);
+    assert!(result.status == 1 && result.output.contains("G012"), "{}", result.output);
+}
+
+#[test]
+fn only_a_new_syntax_error_fails() {
+    let (right, wrong) = ("b = (a + c)*b", "b = (a + c*b");
+    for options in [&[][..], &["--same-results"]] {
+        let result = guard(&versions(&kernel(right), &kernel(wrong)), options);
+        assert!(result.status == 1 && result.output.contains("error[F001]"), "{}", result.output);
+        assert!(result.output.contains("a.F90:4:"), "{}", result.output);
+    }
+    let unclosed = guard(&versions(&kernel(right), &kernel("do i = 1, n\nb(i) = c")), &[]);
+    assert!(unclosed.status == 1 && unclosed.output.contains("error[F006]"), "{}", unclosed.output);
+    let in_branch = |body: &str| kernel(&format!("#ifdef FAST\n{body}\n#endif"));
+    assert_eq!(guard(&versions(&in_branch(right), &in_branch(wrong)), &[]).status, 1);
+    assert_eq!(guard(&versions(&kernel(wrong), &kernel(&format!("c = 0\n{wrong}"))), &[]).status, 0);
+}
+
+#[test]
+fn the_base_is_named_if_nothing_changed() {
+    let unchanged = guard(&versions(&kernel("b = a"), &kernel("b = a ! a copy")), &[]);
+    assert!(unchanged.notes.contains("no statement differs from the base '../old'"), "{}", unchanged.notes);
+    let changed = guard(&versions(&kernel("b = a"), &kernel("b = c")), &[]);
+    assert!(!changed.notes.contains("the base"), "{}", changed.notes);
+}
+
+#[test]
+fn only_a_new_race_in_a_changed_procedure_fails() {
+    let with = |directive: &str, value: &str| {
+        kernel(&format!("real(8) :: t\n{directive}\ndo i = 1, n\nt = {value}\nb(i) = t*t\nend do"))
+    };
+    let (right, wrong) = ("!$omp parallel do private(t)", "!$omp parallel do");
+    let folder = versions(&with("", "c*a(i)"), &with(wrong, "c*a(i)"));
+    let result = guard(&folder, &["--same-results"]);
+    assert!(
+        result.status == 1 && result.output.contains("error[P0") && result.output.contains("'t'"),
+        "{}",
+        result.output
+    );
+    assert_eq!(verdict(&document(&folder)), "not-compared");
+    assert_eq!(guard(&folder, &["--same-results", "--ignore", "P"]).status, 0);
+    assert_eq!(guard(&versions(&with("", "c*a(i)"), &with(right, "c*a(i)")), &["--same-results"]).status, 0);
+    assert_eq!(guard(&versions(&with(wrong, "c*a(i)"), &with(wrong, "a(i)*c")), &["--same-results"]).status, 0);
+}
+
+#[test]
+fn a_caller_is_not_the_same_unless_its_changed_callees_are() {
+    let program = |product: &str, value: &str| {
+        let caller = kernel(&format!("b = {product}\nif (m*m == 1522756) call rare(b(1))"));
+        format!("{caller}subroutine rare(x)\nreal(8) :: x\nx = {value}\nend subroutine\n")
+    };
+    let caller = |product: &str, value: &str| {
+        let document = document(&versions(&program("c*a", "2*x"), &program(product, value)));
+        document["results"][0]["verdict"].as_str().unwrap().to_owned()
+    };
+    for product in ["c*a", "a*c"] {
+        assert_eq!([caller(product, "x*2"), caller(product, "3*x")], ["same", "not-compared"]);
+    }
 }
 
 #[test]
@@ -63,7 +156,7 @@ fn a_witness_has_the_line_the_inputs_and_the_values_in_every_format() {
     let result = guard(&folder, &["--same-results"]);
     assert_eq!(result.status, 1);
     assert!(result.output.contains("^^^^^^ the old version never computes this value"), "{}", result.output);
-    assert!(result.notes.ends_with("1 procedure changed: 1 differs\n"), "{}", result.notes);
+    assert!(result.notes.contains("1 procedure changed: 1 differs\n"), "{}", result.notes);
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit", "html"] {
         let output = guard(&folder, &["--same-results", "--format", format]).output;
         assert!(output.contains("G012") && (format == "concise" || output.contains("b(3) was")), "{format}: {output}");

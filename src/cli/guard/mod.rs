@@ -1,14 +1,16 @@
 //! `camfort-rs guard`: compares a program with an older version.
 
+mod directives;
 mod edits;
 mod report;
 
+use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use camfort_diagnostics::Contents;
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
+use camfort_diagnostics::{Contents, Finding};
 use camfort_guard::base;
 use camfort_guard::results::{self, ProcedureResult, ResultComparer, ResultProgress, Verdict};
 use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
@@ -38,7 +40,8 @@ Examples:
   camfort-rs guard --base main --diff --fix-code
                                             show the new subscripts of the stale uses as a diff
 
-Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.";
+Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.
+With --same-results, a changed procedure that differs or is not compared is an error.";
 
 /// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round.
 const MAX_REPAIR_ROUNDS: usize = 4;
@@ -66,7 +69,7 @@ pub(super) struct GuardArguments {
     /// Compare the files that are staged in git, and not those in the work tree
     #[arg(long, conflicts_with = "fix")]
     pub staged: bool,
-    /// Run both versions of each changed procedure on invented inputs, and compare their results
+    /// Run both versions of each changed procedure on invented inputs, and fail unless their results are the same
     #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]
     same_results: Option<Sameness>,
     /// Apply fixes; by default, only update specification comments to the new layouts
@@ -185,7 +188,7 @@ impl GuardRun<'_> {
             edits.update_comments(&self.driver, &recordings.project, &mut outcome.comments, &is_editable);
             edits.write(&output_settings, terminal)?;
         }
-        let closing_lines = self.closing_lines(&outcome.comparison, recordings.unaffected_files, results.as_deref());
+        let closing_lines = self.closing_lines(&outcome, &recordings, results.as_deref());
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results.as_deref(), &output_settings, source, terminal)?;
         if !output_options.quiet {
@@ -237,14 +240,29 @@ impl GuardRun<'_> {
         outcome: &mut GuardOutcome,
     ) -> anyhow::Result<Vec<ProcedureResult>> {
         let versions = &self.scope.named;
+        let projects = LazyCell::new(|| {
+            let others = versions.other_files(Path::new(&self.arguments.base), &self.named_paths, &self.exclusions);
+            results::index_versions(&self.driver, versions, &others)
+        });
         let comparer = ResultComparer {
             driver: &self.driver,
             versions,
-            other_files: &versions.other_files(Path::new(&self.arguments.base), &self.named_paths, &self.exclusions),
+            projects: &|| &projects,
             comparison: &outcome.comparison,
             assumptions: &self.settings.assumptions()?,
         };
-        let results = run_procedures(&comparer, self.arguments.output_options.quiet)?;
+        let mut results = run_procedures(&comparer, self.arguments.output_options.quiet)?;
+        if !results.is_empty() {
+            let levels = &self.settings.stencils.levels;
+            outcome.results = directives::new_findings(&self.driver, &projects, levels, &results);
+        }
+        let mut faults = [&outcome.syntax_errors[..], &outcome.results].concat();
+        self.settings.stencils.levels.apply(&mut faults);
+        for result in &mut results {
+            if let Some(Finding { rule, location, .. }) = faults.iter().find(|own| directives::concerns(own, result)) {
+                result.withdraw_clearance(format!("{} is reported at line {}", rule.code, location.start.line));
+            }
+        }
         let accepted = if let Sameness::Algebraic = sameness { Verdict::SameUpToRounding } else { Verdict::Same };
         outcome.add_results(&results, accepted, &mut recordings.new.suppressions);
         self.scope.narrow(outcome, &recordings.new.snapshot);
@@ -273,10 +291,11 @@ impl GuardRun<'_> {
     /// Returns the lines that say what was compared.
     fn closing_lines(
         &self,
-        comparison: &ProgramComparison,
-        unchanged_count: usize,
+        outcome: &GuardOutcome,
+        recordings: &RecordedVersions,
         results: Option<&[ProcedureResult]>,
     ) -> String {
+        let (comparison, unchanged_count) = (&outcome.comparison, recordings.unaffected_files);
         let mut lines = vec![camfort_guard::closing_text(comparison)];
         lines.extend(self.scope.closing_line(comparison).map(str::to_owned));
         match unchanged_count {
@@ -287,9 +306,16 @@ impl GuardRun<'_> {
         lines.extend_from_slice(&comparison.footprints.renamings);
         if let Some(results) = results {
             lines.push(results::closing_text(results));
+            lines.extend(report::acceptance_hint(&outcome.results, &self.settings.stencils.levels));
         } else if !comparison.footprints.changes.is_empty() {
             let units = counted(comparison.footprints.changes.len(), "changed unit");
             lines.push(format!("reads, ranges and stencil formulas compared in {units}; pointwise formulas are not"));
+        }
+        if !recordings.has_changed_file && results.is_none_or(<[_]>::is_empty) {
+            lines.push(format!(
+                "no statement differs from the base '{}'; name another with --base, such as `--base main`",
+                self.arguments.base
+            ));
         }
         lines.join("\n")
     }

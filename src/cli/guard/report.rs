@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::io;
 use std::path::PathBuf;
 
-use camfort_diagnostics::{Document, Finding, FindingCounts, Output, Report, Severity};
+use camfort_diagnostics::{Document, Finding, FindingCounts, Levels, Output, Report, Severity};
 use camfort_guard::results::{self, ProcedureResult};
 use camfort_guard::{ArrayFindings, GuardOutcome};
 use camfort_project::workspace::SourceOptions;
@@ -25,6 +25,7 @@ pub(super) fn print_findings(
     let mut printer = FindingPrinter { source, texts: HashMap::new(), counts: FindingCounts::default() };
     let mut document = Document::new(output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
+    output_settings.print(&printer.report(output, outcome.syntax_errors, &mut document)?, terminal)?;
     // Each array's change and the changed reads and ranges are notes, but are shown unless only errors are wanted.
     let lowest_severity = if output.lowest_severity == Severity::Error { Severity::Error } else { Severity::Note };
     let with_notes = Output { lowest_severity, ..output.clone() };
@@ -46,6 +47,14 @@ pub(super) fn print_findings(
     output_settings.print(&text, terminal)?;
     document.print_tail(|text| output_settings.print(text, terminal))?;
     Ok(printer.counts)
+}
+
+/// Returns the line that says how to accept the first of the findings about results that fails the run, if one does.
+pub(super) fn acceptance_hint(findings: &[Finding], levels: &Levels) -> Option<String> {
+    let mut findings = findings.to_vec();
+    levels.apply(&mut findings);
+    let code = findings.iter().find(|finding| finding.severity == Severity::Error)?.rule.code;
+    Some(format!("to accept a finding, write `! camfort: allow({code})` above its line, or pass `--ignore {code}`"))
 }
 
 /// A printer of findings, with the source texts that they quote.

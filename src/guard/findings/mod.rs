@@ -7,7 +7,7 @@ pub(crate) mod by_array;
 mod schema_tests;
 
 use camfort_diagnostics::fingerprint::without_layout;
-use camfort_diagnostics::{Finding, Location, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Location, Severity, Suppressions, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Program;
@@ -33,6 +33,8 @@ pub struct GuardOutcome {
     pub footprints: Vec<Finding>,
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
+    /// The syntax errors that only the new version has.
+    pub syntax_errors: Vec<Finding>,
     /// The findings from running both versions.
     pub results: Vec<Finding>,
     /// The findings about unused `allow` comments for the G rules.
@@ -58,6 +60,8 @@ pub fn compare_versions(
     let use_findings = groups.iter_mut().flat_map(|group| &mut group.uses);
     repair::suggest_replacements(driver, &recordings.project, &comparison.arrays, speller, use_findings);
     let suppressions = &mut recordings.new.suppressions;
+    let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
+    syntax_errors.retain(|finding| !suppressions.suppress(finding, None));
     comment_findings.retain(|finding| !suppressions.suppress(finding, None));
     let groups = groups.into_iter().map(|group| group.without_suppressed(suppressions)).collect();
     let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
@@ -80,9 +84,26 @@ pub fn compare_versions(
         groups,
         footprints: footprint_findings,
         comments: comment_findings,
+        syntax_errors,
         results: Vec::new(),
         unused_suppressions,
     }
+}
+
+/// Returns the findings in `new` that have no counterpart in `old`, as errors: the comparison is incomplete, and the
+/// program probably does not compile.
+fn new_syntax_errors(old: &[(String, Finding)], new: &[(String, Finding)]) -> Vec<Finding> {
+    let key = |(line, finding): &(String, Finding)| (finding.rule, without_layout(line.as_bytes()));
+    let (mut known, mut errors) = (Vec::from_iter(old.iter().map(key)), Vec::new());
+    for error in new {
+        match known.iter().position(|own| *own == key(error)) {
+            Some(position) => _ = known.swap_remove(position),
+            None => errors.push(Finding { severity: Severity::Error, ..error.1.clone() }),
+        }
+    }
+    sort_findings(&mut errors);
+    errors.dedup_by(|one, other| one.location == other.location);
+    errors
 }
 
 impl GuardOutcome {

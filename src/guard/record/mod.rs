@@ -19,10 +19,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::counts::Additive;
-use camfort_diagnostics::{Finding, Registry, Rule, Suppressions, paths};
+use camfort_diagnostics::rules::SYNTAX;
+use camfort_diagnostics::{Finding, Registry, Rule, Severity, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
-use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
+use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup, analyse_branches};
 use camfort_source::Configuration;
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
@@ -114,6 +115,8 @@ pub struct RecordedProgram {
     pub suppressions: Suppressions,
     /// The suspect stencils in the changed files, each with the text of its statement.
     pub slips: Vec<(String, Finding)>,
+    /// The syntax errors in the changed files, each with the text of its line.
+    pub syntax_errors: Vec<(String, Finding)>,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
     /// How much of the program was analysed.
@@ -140,6 +143,8 @@ pub struct RecordedVersions {
     pub new: RecordedProgram,
     /// The files of the new version.
     pub project: Project,
+    /// Whether the statements of any file changed, or a file was added or removed.
+    pub has_changed_file: bool,
     /// The number of files that the change does not affect.
     pub unaffected_files: usize,
 }
@@ -169,7 +174,7 @@ impl ProgramRecorder<'_> {
         &mut self,
         program: &Program,
         new_version: Option<&RecordedProgram>,
-        relevance: &dyn Fn(&SourceFile) -> Relevance,
+        relevance: &(dyn Fn(&SourceFile) -> Relevance + Sync),
         adapt: &(impl Fn(&SourceFile, &FileView<'_>, &dyn SummaryLibrary, &mut [UnitSnapshot]) + Sync),
     ) -> (RecordedProgram, Project) {
         let files_from = |least: Relevance| program.files.iter().filter(move |file| relevance(file) >= least);
@@ -195,12 +200,9 @@ impl ProgramRecorder<'_> {
             let views = if is_changed { configuration_views(view) } else { Vec::new() };
             let configurations =
                 Vec::from_iter(view.configurations()[1..].iter().map(|own| own.configuration().clone()));
-            (
-                recorded_file,
-                Coverage::new(view),
-                Vec::from_iter(views.iter().flat_map(slips::file_slips)),
-                configurations,
-            )
+            let slips = Vec::from_iter(views.iter().flat_map(slips::file_slips));
+            let syntax_errors = if relevance(file) == Relevance::Changed { syntax_errors(view) } else { Vec::new() };
+            (recorded_file, Coverage::new(view), [slips, syntax_errors], configurations)
         };
         self.driver.for_each_file(
             &project,
@@ -210,9 +212,11 @@ impl ProgramRecorder<'_> {
             |file, result| {
                 (self.progress)(1);
                 match result {
-                    Ok((RecordedFile { units, source, spellings, suppressions }, coverage, slips, configurations)) => {
+                    Ok((recorded_file, coverage, [slips, syntax_errors], configurations)) => {
+                        let RecordedFile { units, source, spellings, suppressions } = recorded_file;
                         recording.configurations.insert(file.name.clone(), configurations);
                         recording.slips.extend(slips);
+                        recording.syntax_errors.extend(syntax_errors);
                         recording.coverage.add(&coverage);
                         all_spellings.extend(spellings);
                         recording.snapshot.units.extend(units);
@@ -258,8 +262,29 @@ impl ProgramRecorder<'_> {
         let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(failure.map(|error| error.to_string()));
         let unaffected_count = new_program.files.iter().filter(|file| relevance(file) < Relevance::SharesNames).count();
-        RecordedVersions { old: recorded_before, new: recorded_now, project, unaffected_files: unaffected_count }
+        let has_changed_file =
+            old_program.files.iter().chain(&new_program.files).any(|file| relevance(file) == Relevance::Changed);
+        RecordedVersions {
+            old: recorded_before,
+            new: recorded_now,
+            project,
+            has_changed_file,
+            unaffected_files: unaffected_count,
+        }
     }
+}
+
+/// Returns the statements that cannot be parsed and the unbalanced constructs in all configurations of a file, each
+/// with the text of its line. Those that are probably not mistakes are omitted.
+fn syntax_errors(view: &FileView<'_>) -> Vec<(String, Finding)> {
+    let is_error = |finding: &Finding| finding.severity > Severity::Note && SYNTAX.contains(&finding.rule);
+    let errors = |view: &FileView<'_>| Vec::from_iter(view.front_end_findings().into_iter().filter(is_error));
+    let with_line = |finding: Finding| {
+        let text = view.all_texts().find_by_path(&finding.location.path);
+        let line = text.map_or(&[][..], |text| text.line(finding.location.start.line));
+        (String::from_utf8_lossy(line).into_owned(), finding)
+    };
+    analyse_branches(view, &errors, |findings| findings).0.into_iter().map(with_line).collect()
 }
 
 /// The key that identifies a unit across versions: its name, kind and file.

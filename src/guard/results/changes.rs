@@ -1,48 +1,73 @@
 //! Finds the procedures and statements that changed.
-//!
-//! A statement also counts as changed if a name in it has another type, shape or constant value than before.
 
-use std::hash::{Hash, Hasher};
+use std::cell::LazyCell;
+use std::ops::Range;
+use std::sync::Arc;
 
 use camfort_diagnostics::Location;
-use camfort_interpreter::program::{Declaration, Entity, File, ProgramUnit};
+use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::workspace::program::SourceFile;
-use camfort_semantics::names::{BaseType, ExpressionContext, SymbolKind};
-use camfort_syntax::print::{Style, expression_text, statement_text};
-use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::directives::Directives;
+use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
-use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
-use similar::{Algorithm, DiffTag, capture_diff_slices};
+use rustc_hash::{FxHashMap, FxHashSet};
+use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices};
 
+use super::directives::{ParallelCode, removed_safeguard};
+use super::liveness::Liveness;
+use super::meaning::Meanings;
+use super::operands::{ChangedOperand, OperandCounts, changed_operands};
 use super::versions::{NEW, OLD, ProgramPair, Surroundings, is_procedure, units, with_internal_procedures};
 
-/// The depth to which the constants and statement functions in a declaration are followed.
-const MAX_DECLARATION_DEPTH: usize = 4;
+/// The maximum number of statements that are tested because one moved statement has crossed them.
+const MAX_CROSSED: usize = 4;
+
+/// A statement that was edited, moved, added or removed.
+#[derive(Clone, Debug)]
+pub(super) struct ChangedStatement {
+    pub(super) id: StatementId,
+    /// The statement at the same place in the other version, if the two differ only in their values and conditions.
+    pub(super) counterpart: Option<StatementId>,
+    pub(super) operands: Vec<ChangedOperand>,
+    /// The statements that have changed their order with this one, and that jump or share a variable with it.
+    pub(super) crossed: Vec<StatementId>,
+}
+
+impl ChangedStatement {
+    /// Describes some statements of a unit, given the operands of its changed statements and of the other version's.
+    fn all(meanings: &Meanings<'_>, ids: &[StatementId], counts: [&OperandCounts; 2]) -> Vec<ChangedStatement> {
+        let describe = |&id: &StatementId| {
+            let operands = changed_operands(meanings, id, counts);
+            ChangedStatement { id, counterpart: None, operands, crossed: Vec::new() }
+        };
+        ids.iter().map(describe).collect()
+    }
+}
 
 /// The differences between two versions of one unit, without its internal procedures.
 #[derive(Debug)]
 pub(super) struct UnitChanges {
-    /// The changed, removed and added statements of each version.
-    pub(super) statements: [Vec<StatementId>; 2],
+    /// The changed statements of each version, in order.
+    pub(super) statements: [Vec<ChangedStatement>; 2],
     /// Whether the arguments differ in more than their names, kinds and bounds.
     pub(super) has_new_arguments: bool,
 }
 
 impl UnitChanges {
     pub(super) fn new(units: [ProgramUnit<'_>; 2], surroundings: &Surroundings) -> Self {
-        let [(old_ids, old_hashes), (new_ids, new_hashes)] =
-            [OLD, NEW].map(|side| statement_hashes(units[side], side, surroundings));
-        let mut statements = [Vec::new(), Vec::new()];
-        for operation in capture_diff_slices(Algorithm::Myers, &old_hashes, &new_hashes) {
-            if operation.tag() != DiffTag::Equal {
-                statements[OLD].extend(
-                    old_ids[operation.old_range()].iter().filter_map(|&id| responsible_statement(units[OLD], id)),
-                );
-                statements[NEW].extend(
-                    new_ids[operation.new_range()].iter().filter_map(|&id| responsible_statement(units[NEW], id)),
-                );
-            }
-        }
+        let meanings = [OLD, NEW].map(|side| Meanings::new(units[side], side, surroundings));
+        let diff = StatementDiff::new(&meanings);
+        let ids = [OLD, NEW].map(|side| {
+            let changed = diff.changed_positions(side).map(|(position, _)| diff.ids[side][position]);
+            let mut ids = Vec::from_iter(changed.filter_map(|id| responsible_statement(units[side], id)));
+            ids.sort_unstable();
+            ids.dedup();
+            ids
+        });
+        let counts = [OLD, NEW].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
+        let statements = [OLD, NEW]
+            .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[1 - side]]));
         let [old, new] = units.map(|unit| Vec::from_iter(unit.dummies().into_iter().chain([unit.result()])));
         let is_reordered = |(position, dummy): (usize, &Option<Entity<'_>>)| {
             let namesake =
@@ -60,6 +85,126 @@ impl UnitChanges {
     pub(super) fn is_empty(&self) -> bool {
         !self.has_new_arguments && self.statements.iter().all(Vec::is_empty)
     }
+}
+
+/// The alignment of the statements of two versions of a unit.
+struct StatementDiff {
+    /// The statements that make up the control flow of each version, and the hashes of their meanings.
+    ids: [Vec<StatementId>; 2],
+    hashes: [Vec<u64>; 2],
+    /// The ranges of positions in each version that replace each other.
+    hunks: Vec<[Range<usize>; 2]>,
+}
+
+impl StatementDiff {
+    fn new(meanings: &[Meanings<'_>; 2]) -> Self {
+        let ids = meanings.each_ref().map(|meanings| control_statements(meanings.unit));
+        let hashes = [OLD, NEW].map(|side| Vec::from_iter(ids[side].iter().map(|&id| meanings[side].statement(id))));
+        let operations = capture_diff_slices(Algorithm::Myers, &hashes[OLD], &hashes[NEW]);
+        let changes = operations.iter().filter(|operation| operation.tag() != DiffTag::Equal);
+        let hunks = changes.map(|change: &DiffOp| [change.old_range(), change.new_range()]).collect();
+        StatementDiff { ids, hashes, hunks }
+    }
+
+    fn changed_positions(&self, side: usize) -> impl Iterator<Item = (usize, &[Range<usize>; 2])> {
+        self.hunks.iter().flat_map(move |hunk| hunk[side].clone().map(move |position| (position, hunk)))
+    }
+
+    /// Describes the statements `ids` of one version, which are responsible for its changed positions.
+    fn changed_statements(
+        &self,
+        meanings: &[Meanings<'_>; 2],
+        side: usize,
+        ids: &[StatementId],
+        counts: [&OperandCounts; 2],
+    ) -> Vec<ChangedStatement> {
+        let (unit, mut statements) = (meanings[side].unit, ChangedStatement::all(&meanings[side], ids, counts));
+        let mut displaced = Vec::new();
+        for (position, hunk) in self.changed_positions(side) {
+            let id = self.ids[side][position];
+            let Some(index) = responsible_statement(unit, id).and_then(|own| ids.binary_search(&own).ok()) else {
+                continue;
+            };
+            if ids[index] == id {
+                statements[index].counterpart = self.counterpart(meanings, side, position, hunk);
+                statements[index].crossed = self.crossed(unit, side, position);
+            } else {
+                displaced.push(index);
+            }
+        }
+        // A statement is not in its old place if its END or a label before it has moved.
+        displaced.into_iter().for_each(|index| statements[index].counterpart = None);
+        statements
+    }
+
+    /// Returns the hunks of the other version's changed statements that equal the one at a position.
+    fn copies(&self, side: usize, position: usize) -> impl Iterator<Item = &[Range<usize>; 2]> {
+        let is_equal = move |other: usize| self.hashes[1 - side][other] == self.hashes[side][position];
+        self.changed_positions(1 - side).filter_map(move |(other, hunk)| is_equal(other).then_some(hunk))
+    }
+
+    /// See [`ChangedStatement::counterpart`].
+    fn counterpart(
+        &self,
+        meanings: &[Meanings<'_>; 2],
+        side: usize,
+        position: usize,
+        hunk: &[Range<usize>; 2],
+    ) -> Option<StatementId> {
+        let ids = |side: usize| &self.ids[side][hunk[side].clone()];
+        let frames = |side: usize| ids(side).iter().map(move |&id| meanings[side].frame(id));
+        frames(OLD).eq(frames(NEW)).then(|| ids(1 - side)[position - hunk[side].start])
+    }
+
+    /// See [`ChangedStatement::crossed`].
+    fn crossed(&self, unit: ProgramUnit<'_>, side: usize, position: usize) -> Vec<StatementId> {
+        let (file, id) = (unit.file, self.ids[side][position]);
+        let Some(place) =
+            self.copies(side, position).map(|hunk| hunk[side].start).min_by_key(|own| own.abs_diff(position))
+        else {
+            return Vec::new();
+        };
+        let is_simple = |id: StatementId| {
+            file.is_executable(id)
+                && !matches!(file.tree.statements[id].kind, construct_part!() | StatementKind::Do { .. })
+        };
+        let mut between = Vec::from_iter((position.min(place)..position.max(place)).filter(|&own| own != position));
+        between.sort_by_key(|own| own.abs_diff(position));
+        let others = between.into_iter().map(|own| self.ids[side][own]).filter(|&other| is_simple(other));
+        others
+            .filter(|&other| {
+                is_simple(id) && !are_alternatives(&file.tree, [id, other]) && conflicts(file, [id, other])
+            })
+            .take(MAX_CROSSED)
+            .collect()
+    }
+}
+
+/// Returns whether two statements are in different branches of one construct.
+fn are_alternatives(tree: &Tree, [first, second]: [StatementId; 2]) -> bool {
+    let mut shared = tree.constructs_around(first).filter(|own| (own.headers[0]..=own.last).contains(&second));
+    shared.any(|construct| construct.branch_header(first) != construct.branch_header(second))
+}
+
+/// Returns whether the order of two statements may matter: one jumps, or may change a variable that the other uses.
+fn conflicts(file: &File, ids: [StatementId; 2]) -> bool {
+    let [first, second] = ids.map(|id| {
+        let mut accesses = Vec::new();
+        walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+            let names = Vec::from_iter(reference.parts.iter().map(|part| part.name.name));
+            accesses.push((names, access.requires_variable() || access == Access::Argument));
+        });
+        accesses
+    });
+    let overlap = |one: &[Name], other: &[Name]| one.iter().zip(other).all(|(one, other)| one == other);
+    ids.iter().any(|&id| is_jump(file, id))
+        || first.iter().any(|one| second.iter().any(|other| (one.1 || other.1) && overlap(&one.0, &other.0)))
+}
+
+/// Returns whether control may continue elsewhere than at the next statement.
+pub(super) fn is_jump(file: &File, id: StatementId) -> bool {
+    let kind = file.tree.statements[id].kind.executed_statement();
+    matches!(kind, jump!() | StatementKind::Return(_) | StatementKind::Stop { .. })
 }
 
 /// Returns the type without its kind, and the rank.
@@ -87,204 +232,20 @@ fn responsible_statement(unit: ProgramUnit<'_>, id: StatementId) -> Option<State
     }
 }
 
-/// Returns the statements that make up the control flow of a unit, and a hash of the meaning of each.
-fn statement_hashes(unit: ProgramUnit<'_>, side: usize, surroundings: &Surroundings) -> (Vec<StatementId>, Vec<u64>) {
+/// Returns the statements that make up the control flow of a unit.
+fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
     let (file, tree) = (unit.file, &unit.file.tree);
-    let formats = Vec::from_iter(unit.statements().iter().filter_map(|&id| match tree.statements[id].kind {
-        StatementKind::Format(text) => Some((tree.statements[id].label, file.text(text))),
-        _ => None,
-    }));
     let is_relevant = |&id: &StatementId| {
         let ends_construct = tree
             .constructs_around(id)
             .next()
             .is_some_and(|construct| construct.last == id && file.is_executable(construct.headers[0]));
         let statement = &tree.statements[id];
-        file.is_executable(id)
+        file.is_executable(id) && file.lock_routine(id).is_none()
             || ends_construct
             || statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_))
     };
-    let is_operator = |construct: &&Construct| matches!(&tree.statements[construct.headers[0]].kind, StatementKind::Interface { generic: Some(generic), .. } if !matches!(generic, GenericSpec::Name(_)));
-    let definitions = tree
-        .constructs
-        .iter()
-        .filter(is_operator)
-        .flat_map(|construct| construct.headers[0].index()..construct.last.index());
-    let operators = Vec::from_iter(definitions.map(|index| file.source_text(StatementId::new(index))));
-    let mut declarations = FxHashMap::default();
-    let hash = |id: StatementId| {
-        let (statement, mut hasher) = (&tree.statements[id], FxHasher::default());
-        (statement.label, statement.construct_name.map(|name| file.text(name.name))).hash(&mut hasher);
-        if let StatementKind::Unparsed(_) = statement.kind {
-            file.source_text(id).hash(&mut hasher);
-        } else if !matches!(statement.kind, StatementKind::End { .. }) {
-            statement_text(&statement.kind, &tree.names, Style::Fortran).hash(&mut hasher);
-        }
-        if let StatementKind::InputOutput(_) = statement.kind.executed_statement() {
-            formats.hash(&mut hasher);
-        }
-        let context = ExpressionContext { tree, resolved: &file.names, statement: id };
-        walk_expressions(&tree.names, &statement.kind, &mut |expression| {
-            if let ExpressionKind::Literal(literal) = &expression.kind {
-                let kind = file.text(literal.text).split_once('_').map_or("", |(_, kind)| kind);
-                (
-                    context.literal_type(literal).map(|type_| type_.kind.bytes()),
-                    surroundings.redeclared_names.contains(kind).then_some(side),
-                )
-                    .hash(&mut hasher);
-            }
-        });
-        walk_references(&tree.names, &statement.kind, &mut |reference, _| {
-            let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
-            let entity = Entity { file, id: symbol };
-            if entity.symbol().type_.is_some_and(|type_| type_.derived().is_some()) {
-                let binding = file.names.binding_of(tree, id, reference).map(|binding| binding.procedure);
-                (&operators, binding, context.declared_type(reference).and_then(|type_| type_.bytes()))
-                    .hash(&mut hasher);
-            }
-            declarations.entry(symbol).or_insert_with(|| entity_hash(entity, 0)).hash(&mut hasher);
-            let is_shared = entity.symbol().use_associated || entity.symbol().in_common;
-            let mut shared_names =
-                reference.parts.iter().skip((!is_shared).into()).map(|part| file.text(part.name.name));
-            if shared_names.any(|name| surroundings.redeclared_names.contains(name)) {
-                side.hash(&mut hasher);
-            }
-        });
-        (id, hasher.finish())
-    };
-    unit.statements().iter().copied().filter(is_relevant).map(hash).unzip()
-}
-
-/// Hashes the properties of an entity that can affect a result.
-fn entity_hash(entity: Entity<'_>, depth: usize) -> u64 {
-    let (file, symbol, mut hasher) = (entity.file, entity.symbol(), FxHasher::default());
-    let is_value =
-        matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::StatementFunction { .. });
-    let type_ = symbol.type_.filter(|_| is_value).map(|type_| match type_.base {
-        BaseType::Derived(id) | BaseType::Class(id) => {
-            format!("{:?}", file.names.derived_type(id).map(|table| &table.name))
-        }
-        _ => format!("{:?} {:?} {:?}", type_.intrinsic().map(|own| own.category), type_.bytes(), type_.length),
-    });
-    (type_, symbol.shape.as_ref().map(|shape| (shape.rank, &shape.bounds)), &symbol.elements).hash(&mut hasher);
-    symbol.real_values.iter().flat_map(|values| values.iter()).for_each(|value| value.to_bits().hash(&mut hasher));
-    if is_value {
-        (symbol.is_pointer, symbol.is_allocatable, symbol.is_value, symbol.is_equivalenced).hash(&mut hasher);
-        (symbol.is_saved && !symbol.use_associated, symbol.use_associated, symbol.in_common).hash(&mut hasher);
-        let is_reset = symbol.is_allocatable || symbol.type_.is_some_and(|type_| type_.derived().is_some());
-        (is_reset && symbol.intent == Some(Intent::Out)).hash(&mut hasher);
-    }
-    file.names.origin(&file.tree, entity.id).map(|origin| (origin.module, origin.name)).hash(&mut hasher);
-    let mut statements = file.declaring_statements(symbol.scope, symbol.name).to_vec();
-    match &symbol.kind {
-        SymbolKind::Parameter(value) => value.hash(&mut hasher),
-        SymbolKind::Generic { specifics, .. } => specifics.hash(&mut hasher),
-        SymbolKind::Intrinsic => "intrinsic".hash(&mut hasher),
-        SymbolKind::DerivedType => {
-            let table = symbol.type_.and_then(|type_| file.names.derived_type(type_.derived()?));
-            table.iter().flat_map(|table| &table.components).for_each(|component| component.name.hash(&mut hasher));
-        }
-        SymbolKind::Variable if symbol.is_equivalenced => {
-            let own = entity.owner().map_or(&[][..], ProgramUnit::statements).iter().copied();
-            statements.extend(own.filter(|&id| matches!(file.tree.statements[id].kind, StatementKind::Equivalence(_))));
-        }
-        SymbolKind::StatementFunction { statement } => statements.push(*statement),
-        _ => {}
-    }
-    for id in statements {
-        let kind = &file.tree.statements[id].kind;
-        // A COMMON block in a header changes for all its users alike.
-        let is_own_block = matches!(kind, StatementKind::Common(_))
-            && file.tree.source.texts.is_in_root(file.tree.statements[id].span);
-        if is_own_block
-            || matches!(
-                kind,
-                StatementKind::Data(_)
-                    | StatementKind::Namelist(_)
-                    | StatementKind::Equivalence(_)
-                    | StatementKind::Assignment { .. }
-            )
-        {
-            statement_text(kind, &file.tree.names, Style::Fortran).hash(&mut hasher);
-        }
-        if let StatementKind::Assignment { value, .. } = kind {
-            hash_expression(file, id, value, depth, &mut hasher);
-        }
-    }
-    hash_declaration(file, &entity.declaration(), depth, &mut hasher);
-    hasher.finish()
-}
-
-fn hash_declaration(file: &File, declaration: &Declaration<'_>, depth: usize, hasher: &mut FxHasher) {
-    let Some(statement) = declaration.statement else { return };
-    if let Some(TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(kind)), .. }) =
-        declaration.type_spec.map(|own| &own.kind)
-        && file.names.integer_constant(&file.tree, statement, kind).is_none()
-    {
-        hash_expression(file, statement, kind, depth, hasher);
-    }
-    let bounds = declaration.shape.iter().flat_map(|shape| &shape.dimensions).flat_map(|dimension| match dimension {
-        DimensionSpec::Explicit(lower, upper) => [lower.as_ref(), Some(upper)],
-        DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => [lower.as_ref(), None],
-    });
-    for expression in bounds.chain(declaration.values.iter().map(Some)) {
-        expression.is_some().hash(hasher);
-        expression.into_iter().for_each(|expression| hash_expression(file, statement, expression, depth, hasher));
-    }
-}
-
-fn hash_expression(file: &File, statement: StatementId, expression: &Expression, depth: usize, hasher: &mut FxHasher) {
-    expression_text(expression, &file.tree.names, Style::Fortran).hash(hasher);
-    walk_subexpressions(expression, &mut |operand| {
-        if let ExpressionKind::Reference(reference) = &operand.kind
-            && let Some(id) = file.names.symbol_at(statement, reference.parts[0].name.name)
-            && matches!(file.names.symbol(id).kind, SymbolKind::Parameter(_) | SymbolKind::StatementFunction { .. })
-            && depth < MAX_DECLARATION_DEPTH
-        {
-            entity_hash(Entity { file, id }, depth + 1).hash(hasher);
-        }
-    });
-}
-
-/// Returns a hash of the declaration of each variable, constant and component in the modules of a file, by its
-/// qualified name.
-pub(super) fn module_declarations(file: &File) -> Vec<(String, u64)> {
-    let mut hashes = Vec::new();
-    for module in units(file).filter(|&unit| !is_procedure(unit)) {
-        for &id in module.statements() {
-            let StatementKind::TypeDeclaration(declaration) = &file.tree.statements[id].kind else { continue };
-            let type_header = file
-                .tree
-                .constructs_around(id)
-                .next()
-                .map(|construct| &file.tree.statements[construct.headers[0]].kind);
-            for entity in &declaration.entities {
-                let name = file.text(entity.name.name);
-                if let Some(StatementKind::DerivedType { name: type_name, .. }) = type_header {
-                    let alone =
-                        TypeDeclaration { entities: vec![entity.clone()], ..TypeDeclaration::clone(declaration) };
-                    let mut text = statement_text(
-                        &StatementKind::TypeDeclaration(Box::new(alone)),
-                        &file.tree.names,
-                        Style::Fortran,
-                    );
-                    if let TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(kind)), .. } =
-                        &declaration.type_spec.kind
-                    {
-                        text += &format!("{:?}", file.names.integer_constant(&file.tree, id, kind));
-                    }
-                    hashes.push((
-                        format!("{}%{name}", file.text(type_name.name)),
-                        camfort_interpreter::hash::hash_text(text),
-                    ));
-                } else {
-                    hashes
-                        .extend(module.declared(name).map(|entity| (entity.qualified_name(), entity_hash(entity, 0))));
-                }
-            }
-        }
-    }
-    hashes
+    unit.statements().iter().copied().filter(is_relevant).collect()
 }
 
 /// Returns the names that a procedure and its internal procedures call, or may call.
@@ -320,15 +281,17 @@ pub(super) struct Variant<'p> {
 
 impl Variant<'_> {
     /// Returns the statements of a unit of `side` that differ from the other version. All do if that lacks the unit.
-    pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Vec<StatementId> {
-        match self.changes(side, unit) {
-            Some(changes) => changes.statements[side].clone(),
-            None => unit.statements().iter().copied().filter(|&id| unit.file.is_executable(id)).collect(),
+    pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Vec<ChangedStatement> {
+        if let Some(changes) = self.changes(side, unit) {
+            return changes.statements[side].clone();
         }
+        let (meanings, mut ids) = (Meanings::new(unit, side, self.pair.surroundings), control_statements(unit));
+        ids.retain(|&id| unit.file.is_executable(id));
+        ChangedStatement::all(&meanings, &ids, [&OperandCounts::new(&meanings, &ids), &OperandCounts::default()])
     }
 
     /// Returns the changes of a unit of `side`, or `None` if the other version lacks the unit.
-    pub(super) fn changes(&self, side: usize, unit: ProgramUnit<'_>) -> Option<std::sync::Arc<UnitChanges>> {
+    pub(super) fn changes(&self, side: usize, unit: ProgramUnit<'_>) -> Option<Arc<UnitChanges>> {
         let other = self.counterpart(side, unit)?;
         Some(self.pair.changes(if side == OLD { [unit, other] } else { [other, unit] }))
     }
@@ -344,9 +307,27 @@ impl Variant<'_> {
         }
     }
 
+    /// Returns whether a statement only allocates or deallocates variables that the other version lacks or does not
+    /// allocate. All their uses have changed then, and the runs that test those take the bounds from this statement.
+    pub(super) fn allocates_own_variables(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId) -> bool {
+        let (StatementKind::Allocate { objects, .. } | StatementKind::Deallocate { objects, .. }) =
+            unit.file.tree.statements[id].kind.executed_statement()
+        else {
+            return false;
+        };
+        let is_own = |object: &Reference| {
+            let symbol = unit.file.names.symbol_at(id, object.parts[0].name.name)?;
+            let variable = self.pair.programs[side].home(Entity { file: unit.file, id: symbol });
+            let other = self.counterpart(side, variable.owner()?)?.declared(variable.name()).map(Entity::symbol);
+            Some(object.parts.len() == 1 && other.is_none_or(|other| !other.is_allocatable && !other.is_pointer))
+        };
+        objects.iter().all(|object| is_own(object) == Some(true))
+    }
+
     /// Returns the changed statements of the procedure and its internal procedures in one version.
     pub(super) fn own_changes(&self, side: usize) -> impl Iterator<Item = StatementId> {
-        with_internal_procedures(self.units[side]).flat_map(move |unit| self.changed_statements(side, unit))
+        let units = with_internal_procedures(self.units[side]);
+        units.flat_map(move |unit| self.changed_statements(side, unit)).map(|statement| statement.id)
     }
 }
 
@@ -357,14 +338,15 @@ pub(super) struct ChangedProcedure<'p> {
     pub(super) variants: Vec<Variant<'p>>,
     pub(super) has_new_arguments: bool,
     /// A change that no run can test, as a clause.
-    pub(super) untestable_change: Option<&'static str>,
-    has_changed_statements: bool,
-    /// The edited procedures of the same file that this one calls directly, unless it is edited itself.
+    pub(super) untestable_change: Option<String>,
+    pub(super) has_changed_statements: bool,
+    pub(super) has_changed_directives: bool,
+    /// The edited procedures of the same file that this one calls directly, unless its own statements changed.
     pub(super) edited_callees: Vec<ProgramUnit<'p>>,
 }
 
 impl ChangedProcedure<'_> {
-    pub(super) fn is_edited(&self) -> bool {
+    fn is_edited(&self) -> bool {
         self.has_changed_statements || self.has_new_arguments || self.untestable_change.is_some()
     }
 
@@ -398,6 +380,10 @@ pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPa
             }
         }
     }
+    let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
+    let mut parallel_code = |unit: ProgramUnit<'_>| {
+        ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
+    };
     let describe = |mut variants: Vec<Variant<'p>>| {
         let initial_values =
             |unit: ProgramUnit<'p>| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id)));
@@ -408,6 +394,14 @@ pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPa
             _ => (uncompiled_lines(&variants, OLD) != uncompiled_lines(&variants, NEW))
                 .then_some("lines changed that no preprocessor configuration compiles"),
         };
+        let (mut untestable_change, mut has_changed_directives) = (untestable_change.map(str::to_owned), false);
+        for &Variant { pair, units } in &variants {
+            untestable_change = untestable_change.or_else(|| unassigned_result(units));
+            let code = units.map(&mut parallel_code);
+            has_changed_directives |= code[OLD].differs_from(&code[NEW]);
+            let whole_change = || [OLD, NEW].map(|side| ParallelCode::in_files(pair.edited_files(side)));
+            untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
+        }
         let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
         let is_changed =
             |variant: &Variant<'p>| variant.own_changes(OLD).chain(variant.own_changes(NEW)).next().is_some();
@@ -422,21 +416,32 @@ pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPa
             has_new_arguments,
             untestable_change,
             has_changed_statements,
+            has_changed_directives,
             edited_callees: Vec::new(),
         }
     };
     let mut procedures = Vec::from_iter(all_variants.into_iter().map(describe));
     let edited_units =
         Vec::from_iter(procedures.iter().filter(|own| own.is_edited()).map(|own| own.variants[0].units[NEW]));
-    for caller in procedures.iter_mut().filter(|own| !own.is_edited()) {
+    for caller in procedures.iter_mut().filter(|own| !own.has_changed_statements) {
         let unit = caller.variants[0].units[NEW];
         let names = called_names(unit);
         let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
         let callees = edited_units.iter().filter(|_| unit.file.tree.subprogram(unit.id).is_some()).filter(is_called);
         caller.edited_callees = callees.copied().collect();
     }
-    procedures.retain(|procedure| procedure.is_edited() || !procedure.edited_callees.is_empty());
+    procedures.retain(|own| own.is_edited() || own.has_changed_directives || !own.edited_callees.is_empty());
     procedures
+}
+
+/// Returns a clause about a scalar argument that has become INTENT(OUT), although a path does not assign it.
+fn unassigned_result([old, new]: [ProgramUnit<'_>; 2]) -> Option<String> {
+    let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
+    let pairs = old.dummies().into_iter().zip(new.dummies()).filter_map(|(old, new)| old.zip(new));
+    let mut results = pairs.filter_map(|(old, new)| (is_out(new) && !is_out(old)).then_some(new));
+    let liveness = LazyCell::new(|| Liveness::new(new));
+    let result = results.find(|own| own.symbol().shape.is_none() && liveness.may_stay_unassigned(own.id))?;
+    Some(format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()))
 }
 
 /// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.

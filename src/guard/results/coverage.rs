@@ -1,13 +1,11 @@
 //! Tracks which changed statements the runs have tested, and finds the decisions that keep the others from counting.
-//!
-//! A statement counts once its value has reached an output that was compared, and its condition has gone both ways. A
-//! statement that only ran does not count, because a slip in it could not have shown.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_interpreter::Execution;
 use camfort_interpreter::execution::Decision;
 use camfort_interpreter::inputs::{InputId, Inputs, Scenario};
+use camfort_interpreter::probe::Probes;
 use camfort_interpreter::program::{File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
 use camfort_semantics::names::SymbolId;
@@ -15,114 +13,86 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::versions::with_internal_procedures;
+use super::changes::{Variant, is_jump};
+use super::goal::{Check, Gap, Goal, Lead, Target};
+use super::liveness::Liveness;
+use super::slips::Influences;
+use super::versions::{NEW, with_internal_procedures};
 
 /// The number of nodes before a condition that are searched for inputs that can change it.
 const CONDITION_SEARCH: usize = 200;
-
-/// The reasons why a changed statement does not count yet.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Gap {
-    NeverRan,
-    /// The condition never had this value.
-    NeverWas(bool),
-    NoInfluence,
-}
-
-/// A run that came close to a goal, and the inputs on which the decision in its way depends.
-#[derive(Clone, Debug)]
-pub(super) struct Lead {
-    pub(super) obstacle: StatementId,
-    pub(super) scenario: Scenario,
-    pub(super) inputs: Vec<InputId>,
-    pub(super) boundary: Option<(InputId, i64)>,
-}
-
-#[derive(Debug, Default)]
-pub(super) struct Goal {
-    has_run: bool,
-    outcomes: [bool; 2],
-    /// Whether the statement's condition ever depended on more than constants.
-    pub(super) is_variable: bool,
-    /// Whether constants kept every run so far from reaching the statement. `None` until a run came near it.
-    is_unreachable: Option<bool>,
-
-    /// Whether its value reached an output that was undefined or infinite, and so could not be compared.
-    is_spoiled: bool,
-    /// The statements that may read its values, and have not run in a run in which it ran.
-    untested_readers: Vec<StatementId>,
-    /// Whether the other version has the same statement elsewhere.
-    pub(super) is_moved: bool,
-    pub(super) lead: Option<Lead>,
-    /// The first run in which the statement reached an output.
-    pub(super) first_success: Option<Scenario>,
-    /// The inputs that have decided the statement's condition, and the value of one at which the outcome changes.
-    pub(super) switches: Vec<InputId>,
-    pub(super) boundary: Option<(InputId, i64)>,
-    /// The number of runs that were steered to the goal since it last came closer.
-    pub(super) attempts: u32,
-}
 
 /// The state of the changed statements of one version.
 #[derive(Default)]
 pub(super) struct Coverage {
     pub(super) goals: BTreeMap<Site, Goal>,
+    /// The statements and operands of the goals.
+    pub(super) probes: Probes,
+    /// The magnitudes of the constant steps of the changed loops.
+    pub(super) strides: BTreeSet<i64>,
 }
 
 impl Coverage {
-    pub(super) fn add(&mut self, unit: ProgramUnit<'_>, id: StatementId, is_moved: bool) {
-        let has_no_value = match &unit.file.tree.statements[id].kind {
-            StatementKind::Case { ranges, .. } => ranges.is_empty(),
-            kind => matches!(kind, StatementKind::Else(_) | StatementKind::ElseWhere(None, _) | StatementKind::Block),
-        };
-        let untested_readers = || if has_no_value { Vec::new() } else { readers(unit, id) };
-        self.goals.entry(unit.file.site(id)).or_insert_with(|| Goal {
-            untested_readers: untested_readers(),
-            is_moved,
-            ..Goal::default()
-        });
+    /// Adds a goal for each changed statement of a unit of `side` that can affect a result.
+    pub(super) fn add_unit(&mut self, variant: &Variant<'_>, side: usize, unit: ProgramUnit<'_>) {
+        let (file, statements) = (unit.file, variant.changed_statements(side, unit));
+        if statements.is_empty() {
+            return;
+        }
+        let (liveness, other_unit) = (Liveness::new(unit), variant.counterpart(side, unit));
+        let other = variant.units[1 - side];
+        let other_texts = FxHashSet::from_iter(
+            with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
+        );
+        for statement in &statements {
+            let id = statement.id;
+            self.probes.statements.insert(file.site(id));
+            let is_added = side == NEW && statement.counterpart.is_none() && statement.crossed.is_empty();
+            if liveness.is_dead(id)
+                || is_added && liveness.is_initialisation(id)
+                || variant.allocates_own_variables(side, unit, id)
+            {
+                continue;
+            }
+            self.probes.operands.extend(statement.operands.iter().map(|operand| (operand.id, operand.probe)));
+            let steps = file.tree.statements[id].kind.loop_controls().into_iter().filter_map(|control| control.3);
+            let steps = steps.filter_map(|step| file.names.integer_constant(&file.tree, id, step));
+            self.strides.extend(steps.map(i64::saturating_abs));
+            let goal = self.goals.entry(file.site(id)).or_default();
+            goal.counterpart = other_unit.zip(statement.counterpart).map(|(unit, id)| unit.file.site(id));
+            (goal.is_moved, goal.untested_readers) = (other_texts.contains(file.source_text(id)), readers(unit, id));
+            goal.add_checks(file, statement);
+            for &crossed in statement.crossed.iter().filter(|&&crossed| !liveness.is_dead(crossed)) {
+                // The order shows only if both statements act, which a jump prevents.
+                let companion = Some(id).filter(|_| !is_jump(file, id) && !is_jump(file, crossed));
+                let goal = self.goals.entry(file.site(crossed)).or_insert_with(Goal::moved);
+                goal.checks.push(Check::new(Target::Statement(companion)));
+            }
+        }
     }
 
     /// Returns the statements that do not count yet.
     pub(super) fn gaps(&self, program: &Program<'_>) -> Vec<(Site, Gap)> {
-        self.goals
-            .iter()
-            .filter_map(|(&site, goal)| Some((site, goal.gap(program.file(site.file)?, site.statement)?)))
-            .collect()
+        let gap = |site: Site, goal: &Goal| goal.gap(&program.file(site.file)?.tree.statements[site.statement].kind);
+        self.goals.iter().filter_map(|(&site, goal)| Some((site, gap(site, goal)?))).collect()
     }
 
-    /// Records a valid run. `roots` are the origins of the outputs that were compared, and of those that could not be.
-    pub(super) fn count(
-        &mut self,
-        execution: &Execution,
-        inputs: &Inputs,
-        scenario: &Scenario,
-        [compared, spoiled]: [Vec<Trace>; 2],
-    ) {
-        let sites = |roots: Vec<Trace>| {
-            FxHashSet::from_iter(
-                execution.traces.slice(roots).into_iter().filter_map(|trace| execution.traces.step(trace).site()),
-            )
-        };
-        let (contributing, spoiled) = (sites(compared), sites(spoiled));
-        for (site, goal) in self.goals.iter_mut().filter(|(site, _)| execution.executed.contains_key(site)) {
-            let decision = execution.decisions.get(site).copied();
-            goal.has_run = true;
-            if let Some(decision) = decision.filter(|_| !goal.is_moved) {
+    /// Records which statements a valid run executed, and the inputs that decided their conditions.
+    pub(super) fn observe(&mut self, run: &Execution, inputs: &Inputs, scenario: &Scenario, influences: &Influences) {
+        for (&site, goal) in self.goals.iter_mut().filter(|(site, _)| run.executed.contains_key(site)) {
+            goal.observe(run, site);
+            let clauses = goal.checks.iter().filter_map(|check| clause_decision(check, run));
+            let decisions = Vec::from_iter(run.decisions.get(&site).copied().into_iter().chain(clauses));
+            for decision in decisions.into_iter().filter(|decision| decision.is_variable() && !goal.is_moved) {
+                goal.has_condition = true;
                 goal.boundary = goal.boundary.or(decision.boundary.filter(|&(input, _)| inputs.is_switch(input)));
-                let mut switches = deciding_inputs(execution, inputs, decision.trace);
+                let mut switches = deciding_inputs(run, inputs, decision.trace);
                 switches.retain(|&input| inputs.is_switch(input) && !goal.switches.contains(&input));
                 goal.switches.extend(switches.into_iter().take(2));
             }
-            if contributing.contains(site) {
+            if influences.statements.contains(&site) {
                 goal.first_success.get_or_insert_with(|| scenario.clone());
             }
-            goal.is_variable |= decision.is_some_and(|decision| decision.trace != Trace::NONE);
-            goal.outcomes = [0, 1]
-                .map(|outcome| goal.outcomes[outcome] || decision.is_some_and(|decision| decision.outcomes[outcome]));
-
-            goal.is_spoiled |= spoiled.contains(site);
-            goal.untested_readers.retain(|&statement| !has_acted(execution, Site { statement, ..*site }));
         }
     }
 
@@ -143,16 +113,17 @@ impl Coverage {
                 Gap::NeverRan => {
                     execution.last_decision.filter(|last| last.file == site.file).map(|last| last.statement)
                 }
-                Gap::NeverWas(_) => Some(site.statement),
-                Gap::NoInfluence => goal
-                    .untested_readers
-                    .first()
-                    .and_then(|&reader| obstacle(file, reader, execution))
-                    .or(Some(site.statement)),
+                Gap::NoInfluence(_) => {
+                    let hindrance = goal.idle_companion(execution, site).or(goal.untested_readers.first().copied());
+                    hindrance.and_then(|id| obstacle_to_action(file, id, execution)).or(Some(site.statement))
+                }
+                Gap::NeverWas(..) | Gap::Tie(_) | Gap::DynamicType | Gap::OtherValues => Some(site.statement),
             };
             let Some(obstacle) = obstacle else { continue };
+            let clause = goal.open_check().and_then(|check| clause_decision(check, execution));
+            let decision = clause.filter(|_| obstacle == site.statement);
             let Decision { trace, boundary, .. } =
-                execution.decisions.get(&file.site(obstacle)).copied().unwrap_or_default();
+                decision.or_else(|| execution.decisions.get(&file.site(obstacle)).copied()).unwrap_or_default();
             goal.is_unreachable = Some(
                 goal.is_unreachable != Some(false) && !has_run && trace == Trace::NONE && execution.halt.is_none(),
             );
@@ -178,28 +149,15 @@ impl Coverage {
     }
 }
 
-impl Goal {
-    fn gap(&self, file: &File, id: StatementId) -> Option<Gap> {
-        let kind = &file.tree.statements[id].kind;
-        let is_loop =
-            matches!(kind, StatementKind::Do { .. } | StatementKind::Forall { .. } | StatementKind::ForallConstruct(_));
-        if !self.has_run {
-            return (self.is_unreachable != Some(true)).then_some(Gap::NeverRan);
-        }
-        match self.outcomes {
-            [true, false] if self.is_variable => Some(Gap::NeverWas(true)),
-            [true, false] => None,
-            [false, true] if self.is_variable && !is_loop && !self.is_moved => Some(Gap::NeverWas(false)),
-            // A value that nothing used, although all its possible readers ran, is dead.
-            _ if self.first_success.is_some() || self.untested_readers.is_empty() && !self.is_spoiled => None,
-            _ => Some(Gap::NoInfluence),
-        }
-    }
+/// Returns the outcomes in a run of the clause that a check concerns, unless they are constant.
+fn clause_decision(check: &Check, run: &Execution) -> Option<Decision> {
+    let Target::Operand(operand, _) = check.target else { return None };
+    Some(run.operands.get(&operand.id)?.cases).filter(Decision::is_variable)
 }
 
-/// Returns whether a statement ran, and its action too if it has a condition.
-fn has_acted(execution: &Execution, site: Site) -> bool {
-    execution.executed.contains_key(&site) && execution.decisions.get(&site).is_none_or(|decision| decision.outcomes[1])
+/// Returns the decision that kept a run from reaching a statement, or from executing its action.
+fn obstacle_to_action(file: &File, id: StatementId, execution: &Execution) -> Option<StatementId> {
+    if execution.decisions.contains_key(&file.site(id)) { Some(id) } else { obstacle(file, id, execution) }
 }
 
 /// Returns the inputs on which a condition depends, the nearest first. Sizes are included only if there is nothing
@@ -281,7 +239,7 @@ fn readers(unit: ProgramUnit<'_>, id: StatementId) -> Vec<StatementId> {
         }
         for (&own, [_, written]) in further {
             readers.insert(own);
-            // A value that is copied to another temporary is as dead as that.
+            // A value that is copied to another temporary matters only if that does.
             variables.extend(written.iter().filter(|&&symbol| {
                 let symbol = file.names.symbol(symbol);
                 !symbol.is_dummy

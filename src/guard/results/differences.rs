@@ -1,8 +1,9 @@
 //! Compares the two runs of one scenario.
 
-use camfort_interpreter::execution::{Agreement, Call, Output, OutputPair};
+use camfort_interpreter::execution::{Agreement, Call, Output, OutputPair, SideEffects};
+use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::{Step, Trace};
-use camfort_interpreter::{Execution, HaltKind};
+use camfort_interpreter::{Execution, Halt, HaltKind};
 use rustc_hash::FxHashSet;
 
 use super::versions::{NEW, OLD};
@@ -25,21 +26,51 @@ pub(super) enum Difference<'e> {
     Order(&'e Call),
 }
 
+/// The origins of one run's outputs that were compared.
+#[derive(Default)]
+pub(super) struct Roots {
+    /// Those of reals, in which every change of the exact value shows.
+    pub(super) reals: Vec<Trace>,
+    /// Those of other values, and of calls.
+    pub(super) others: Vec<Trace>,
+}
+
 /// The result of comparing two runs.
 #[derive(Default)]
 pub(super) struct RunComparison<'e> {
     pub(super) differences: Vec<Difference<'e>>,
     /// Why the runs do not show that the versions agree, although no difference could be blamed on the code.
     pub(super) doubt: Option<String>,
-    /// For each side, the origins of the outputs that were compared, and of those that could not be.
-    pub(super) roots: [[Vec<Trace>; 2]; 2],
+    /// For each side, the origins of the outputs that were compared.
+    pub(super) roots: [Roots; 2],
     /// See [`compare_runs`].
     has_new_words: [bool; 2],
 }
 
+/// Returns the first fault of a run, with its statement and its origin.
+pub(super) fn fault(run: &Execution) -> Option<(Site, &str, Trace)> {
+    match (run.violations.first(), &run.halt) {
+        (Some(violation), _) => Some((violation.site, &violation.message, violation.trace)),
+        (None, Some(Halt { kind: HaltKind::Fault(message), site, trace, .. })) => Some((*site, message, *trace)),
+        _ => None,
+    }
+}
+
+/// Returns whether two runs make other calls, assign other scalars, or give them other exact values.
+pub(super) fn have_other_scalars(runs: [&Execution; 2]) -> bool {
+    let differs = |pair: &OutputPair<'_>| {
+        let element = pair.old.or(pair.new).map(|output| &output.element);
+        element.is_some_and(|own| own.subscripts.is_empty() && !own.is_property && own.unshared.is_none())
+            && (pair.old.is_none() || pair.new.is_none() || pair.agreement() > Agreement::Rounding)
+    };
+    let mut comparison = RunComparison::default();
+    comparison.compare_calls(runs);
+    comparison.has_exact_difference() || OutputPair::all(&runs[OLD].outputs, &runs[NEW].outputs).iter().any(differs)
+}
+
 /// Compares two runs. `has_new_words` says for each side whether its changed statements have a name or a number that
 /// those of the other side lack. It may be the value of a constant there whose declaration is missing.
-pub(super) fn compare_runs(runs: &[Execution; 2], has_new_words: [bool; 2]) -> RunComparison<'_> {
+pub(super) fn compare_runs(runs: [&Execution; 2], has_new_words: [bool; 2]) -> RunComparison<'_> {
     let mut comparison = RunComparison { has_new_words, ..RunComparison::default() };
     comparison.compare_calls(runs);
     for (name, length, hash) in &runs[NEW].tables {
@@ -56,7 +87,12 @@ pub(super) fn compare_runs(runs: &[Execution; 2], has_new_words: [bool; 2]) -> R
 }
 
 impl<'e> RunComparison<'e> {
-    fn compare_outputs(&mut self, runs: &'e [Execution; 2]) {
+    /// Returns whether the runs may differ by more than rounding.
+    pub(super) fn has_exact_difference(&self) -> bool {
+        self.doubt.is_some() || self.differences.iter().any(|own| !matches!(own, Difference::Rounding(..)))
+    }
+
+    fn compare_outputs(&mut self, runs: [&'e Execution; 2]) {
         let is_foreign = |side: usize, output: &Output| {
             output.element.unshared.is_some_and(|key| !runs[1 - side].unshared.contains(&key))
         };
@@ -104,9 +140,12 @@ impl<'e> RunComparison<'e> {
     }
 
     fn add_roots(&mut self, pair: OutputPair<'e>) {
-        let is_spoiled = pair.old.is_some_and(|old| !old.value.data.is_usable());
-        for (side, output) in [(OLD, pair.old), (NEW, pair.new)] {
-            self.roots[side][usize::from(is_spoiled)].extend(output.map(|output| output.value.trace));
+        // If the old value is undefined or infinite, every new one is accepted.
+        if pair.old.is_none_or(|old| old.value.data.is_usable()) {
+            for (roots, output) in self.roots.iter_mut().zip([pair.old, pair.new]) {
+                let Some(Output { value, .. }) = output else { continue };
+                if value.data.type_().is_floating() { &mut roots.reals } else { &mut roots.others }.push(value.trace);
+            }
         }
     }
 
@@ -115,7 +154,7 @@ impl<'e> RunComparison<'e> {
         &mut self,
         difference: Difference<'e>,
         outputs: [Option<&Output>; 2],
-        runs: &[Execution; 2],
+        runs: [&Execution; 2],
     ) {
         for (side, output) in [OLD, NEW].into_iter().filter_map(|side| Some((side, outputs[side]?))) {
             let run = &runs[side];
@@ -168,20 +207,20 @@ impl<'e> RunComparison<'e> {
         self.differences.push(difference);
     }
 
-    fn compare_calls(&mut self, runs: &'e [Execution; 2]) {
-        let [old_calls, new_calls] = runs
-            .each_ref()
-            .map(|run| Vec::from_iter(run.calls.iter().enumerate().filter(|(_, call)| call.has_side_effects)));
+    fn compare_calls(&mut self, runs: [&'e Execution; 2]) {
+        let [old_calls, new_calls] = runs.map(|run| {
+            Vec::from_iter(run.calls.iter().enumerate().filter(|(_, call)| call.side_effects != SideEffects::None))
+        });
         let paired: FxHashSet<usize> = new_calls.iter().filter_map(|(_, call)| call.counterpart).collect();
         let mut unpaired =
             Vec::from_iter(old_calls.iter().filter(|(index, _)| !paired.contains(index)).map(|&(_, call)| call));
-        let (mut differences, mut latest_transfer) = (Vec::new(), None);
+        let (mut differences, mut latest_transfer, mut latest_call) = (Vec::new(), None, None);
         for (_, call) in new_calls {
             let Some(index) = call.counterpart else {
                 let namesake =
                     unpaired.iter().position(|old| old.name == call.name).map(|position| unpaired.remove(position));
-                self.roots[OLD][0].extend(namesake.map(|old| old.trace));
-                self.roots[NEW][0].push(call.trace);
+                self.roots[OLD].others.extend(namesake.map(|old| old.trace));
+                self.roots[NEW].others.push(call.trace);
                 differences.push(Difference::Call(NEW, call, namesake));
                 continue;
             };
@@ -194,10 +233,18 @@ impl<'e> RunComparison<'e> {
                     differences.push(Difference::Rounding(old, new));
                 }
             }
-            self.roots[OLD][0].push(old.trace);
-            self.roots[NEW][0].push(call.trace);
+            self.roots[OLD].others.push(old.trace);
+            self.roots[NEW].others.push(call.trace);
             if call.is_input_output() && latest_transfer.replace(index) > Some(index) {
                 differences.push(Difference::Order(call));
+            }
+            if call.side_effects == SideEffects::Ordered
+                && let Some(previous) = latest_call.replace(index).filter(|&previous| previous > index)
+            {
+                self.doubt = Some(format!(
+                    "'{}' now runs after '{}', and both may have side effects",
+                    call.name, runs[OLD].calls[previous].name
+                ));
             }
             if old.context != call.context {
                 self.doubt = Some(format!(

@@ -10,6 +10,7 @@ use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::changes::{Variant, called_names};
+use super::versions::{NEW, OLD};
 
 /// The maximum number of executable statements in an unchanged callee that is inlined.
 const MAX_SHORT_STATEMENTS: usize = 40;
@@ -17,7 +18,8 @@ const MAX_SHORT_STATEMENTS: usize = 40;
 /// The reasons to inline a callee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Inlining {
-    /// The callee is internal, new or deleted, or has new arguments, so only its callers can test it.
+    /// The callee is internal, new or deleted, has new arguments, or changed outside the named paths, so only its
+    /// callers can test it.
     Dependent,
     /// The callee changed, and has a verdict of its own.
     Changed,
@@ -69,7 +71,9 @@ impl<'p> OtherVersion<'p> {
         if changes.has_new_arguments || callee.host_procedure().is_some() {
             Inlining::Dependent
         } else if !changes.is_empty() {
-            Inlining::Changed
+            let path = &callee.file.tree.source.texts.root().path;
+            let is_named = self.variant.pair.surroundings.named_paths[self.side].contains(path);
+            if is_named { Inlining::Changed } else { Inlining::Dependent }
         } else if self.opaque.contains(&callee.path()) {
             Inlining::Never
         } else if self.own_callees.contains(callee.name()) && !is_message
@@ -142,6 +146,10 @@ impl Environment for OtherVersion<'_> {
             .borrow_mut()
             .entry(format!("{}%{}", component.owner.name(), component.name))
             .or_insert_with(look_up)
+    }
+
+    fn old_dummy(&self, position: usize) -> Option<Entity<'_>> {
+        self.variant.units[OLD].dummies().get(position).copied().flatten().filter(|_| self.side == NEW)
     }
 
     fn layout(&self, array: &str) -> Option<Layout> {

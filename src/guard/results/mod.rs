@@ -1,19 +1,30 @@
 //! `--same-results`: runs the old and the new version of each changed procedure on the same invented inputs.
 //!
 //! This is a test with a witness, and not a proof. A procedure counts as the same only if all outputs agree in every
-//! run, and every changed statement had an influence on an output that was compared.
+//! run, and a slip in each of its changes would have shown.
 //!
 //! Entry point: [`ResultComparer::compare`]; result: one [`ProcedureResult`] for each changed procedure.
 //!
-//! `versions` pairs the units and configurations, and `changes` finds the changed statements. `search` chooses the
-//! runs, with `environment` deciding which callees they execute and `coverage` which statements still need one.
-//! `differences` compares two runs, and `witness` explains a difference.
+//! 1. `versions` pairs the units and configurations. `changes` finds the changed statements by their `meaning`, with
+//!    their changed `operands`, and `directives` finds the changes that no run can test.
+//! 2. `search` chooses the scenarios, and `runner` runs them, with `environment` deciding which callees are executed.
+//! 3. `differences` compares two runs, and `witness` explains a difference.
+//! 4. `coverage` has a `goal` for each changed statement that `liveness` does not show to be dead, and `slips` finds
+//!    out whether a run has tested it.
+//! 5. `verdict` sums up.
 
 mod changes;
 mod coverage;
 mod differences;
+mod directives;
 mod environment;
+mod goal;
+mod liveness;
+mod meaning;
+mod operands;
+mod runner;
 mod search;
+mod slips;
 mod verdict;
 mod versions;
 mod witness;
@@ -45,14 +56,22 @@ pub enum ResultProgress {
     Finished,
 }
 
+/// Returns the old and the new project. `other_files` are the files of each that only supply modules and callees.
+pub fn index_versions(driver: &Driver, versions: &Versions, other_files: &[Vec<PathBuf>; 2]) -> [Project; 2] {
+    [(&versions.old, OLD), (&versions.new, NEW)].map(|(program, side)| {
+        let (paths, others) = (program.paths(), || other_files[side].clone());
+        driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
+    })
+}
+
 /// Compares the results of two versions of a program.
 pub struct ResultComparer<'c> {
     /// The driver that runs procedures in parallel.
     pub driver: &'c Driver,
     /// The files whose changed procedures are compared.
     pub versions: &'c Versions,
-    /// The other files of the old and the new program, which supply modules and callees.
-    pub other_files: &'c [Vec<PathBuf>; 2],
+    /// The old and the new project, as [`index_versions`] returns them. They are indexed only if a file was edited.
+    pub projects: &'c dyn Fn() -> &'c [Project; 2],
     /// The changes of layouts, through which the elements of arrays are matched.
     pub comparison: &'c ProgramComparison,
     /// The relations between inputs that the user has stated.
@@ -70,14 +89,14 @@ impl ResultComparer<'_> {
         if edited_files[NEW].is_empty() {
             return Ok(Vec::new());
         }
-        let projects = [OLD, NEW].map(|side| self.project(side));
+        let projects = (self.projects)();
         let primary = projects.each_ref().map(Program::new);
         let surroundings =
             self.driver.install(|| Surroundings::new(self.versions, &primary, &edited_files, self.comparison));
         let files = self.affected_files(&edited_files[NEW], &surroundings);
 
         let configurations =
-            self.driver.map(&files, |file| versions::configurations(&projects, surroundings.paths_of(file)));
+            self.driver.map(&files, |file| versions::configurations(projects, surroundings.paths_of(file)));
         let mut pairs: Vec<ProgramPair<'_>> = Vec::new();
         let mut further_programs = Vec::new();
         for wanted in configurations.iter().flatten() {
@@ -100,12 +119,6 @@ impl ResultComparer<'_> {
             .flatten()
             .collect();
         self.run_all(&procedures, progress)
-    }
-
-    fn project(&self, side: usize) -> Project {
-        let program = [&self.versions.old, &self.versions.new][side];
-        let (paths, others) = (program.paths(), || self.other_files[side].clone());
-        self.driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
     }
 
     /// Returns the edited files, and those that mention a module entity or a component whose declaration changed.
@@ -138,7 +151,8 @@ impl ResultComparer<'_> {
     ) -> anyhow::Result<Vec<ProcedureResult>> {
         let mut results: BTreeMap<usize, ProcedureResult> = BTreeMap::new();
         let indices = || (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
-        let (edited, callers): (Vec<usize>, Vec<usize>) = indices().partition(|&index| procedures[index].is_edited());
+        let (edited, callers): (Vec<usize>, Vec<usize>) =
+            indices().partition(|&index| procedures[index].has_changed_statements);
         self.run_some(procedures, &edited, &mut results, progress)?;
         let mut doubtful_callers = Vec::new();
         for index in callers {
@@ -147,14 +161,12 @@ impl ResultComparer<'_> {
                 let position = procedures.iter().position(|procedure| is_callee(procedure.unit()))?;
                 Some(results.get(&position)?.verdict)
             };
-            match procedures[index].edited_callees.iter().map(verdict).collect::<Option<Vec<_>>>() {
-                Some(verdicts)
-                    if !verdicts.contains(&Verdict::Differs) && !verdicts.contains(&Verdict::SameUpToRounding) =>
-                {
-                    let verdict = verdicts.into_iter().max().unwrap_or(Verdict::Same);
-                    results.insert(index, ProcedureResult::from_callees(&procedures[index], verdict));
-                }
-                _ => doubtful_callers.push(index),
+            let verdicts = Vec::from_iter(procedures[index].edited_callees.iter().map(verdict));
+            let may_differ = |verdict: &Option<Verdict>| !matches!(verdict, Some(Verdict::Same | Verdict::NotCompared));
+            if verdicts.iter().any(may_differ) {
+                doubtful_callers.push(index);
+            } else {
+                results.insert(index, ProcedureResult::without_runs(&procedures[index]));
             }
         }
         self.run_some(procedures, &doubtful_callers, &mut results, progress)?;
@@ -166,6 +178,7 @@ impl ResultComparer<'_> {
         results.extend(through_callers);
         let mut results = Vec::from_iter(results.into_values());
         verdict::acquit_cleared_procedures(&mut results);
+        verdict::inherit_from_callees(procedures, &mut results);
         Ok(results)
     }
 

@@ -2,44 +2,48 @@
 //!
 //! A few runs have random switches. Further ones are steered: each repeats the run that came closest to a changed
 //! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds
-//! of reals, with forced comparisons, and with each axis long.
+//! of reals, with forced comparisons, with each axis long, and under unusual conditions.
+
+use std::collections::BTreeSet;
 
 use camfort_diagnostics::Finding;
-use camfort_interpreter::hash::mix;
-use camfort_interpreter::inputs::{Assumption, Comparisons, Inputs, Reals, Scenario};
-use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
-use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};
+use camfort_interpreter::execution::Hazard;
+use camfort_interpreter::inputs::{Assumption, Comparisons, Inputs, Reals, Scenario, Stress};
+use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_interpreter::{Execution, Halt, HaltKind};
 use rustc_hash::FxHashSet;
 
-use super::changes::{Variant, location};
-use super::coverage::{Coverage, Gap, deciding_inputs};
-use super::differences::{Difference, compare_runs};
-use super::environment::{Inlining, OtherVersion};
-use super::versions::{NEW, OLD, with_internal_procedures};
+use super::changes::Variant;
+use super::differences::{Difference, RunComparison, compare_runs, fault, have_other_scalars};
+use super::environment::Inlining;
+use super::goal::{Gap, Goal};
+use super::runner::{Obstacle, Runner};
+use super::slips::{Influences, SlipTest};
+use super::versions::{NEW, OLD};
 use super::witness::Witness;
 use crate::rules;
 
 const RANDOM_RUNS: u64 = MODES.len() as u64;
 const MAX_STEERED_RUNS: usize = 120;
 /// The number of steered runs after which a statement is given up, unless they came closer to it.
-const MAX_ATTEMPTS: u32 = 18;
-/// The number of times that a scenario is repeated while its sizes are being learnt.
-const MAX_REPAIRS: usize = 16;
+const MAX_ATTEMPTS: u32 = 24;
 /// The number of runs that are repeated with other reals, and the number of axes that get a long run.
 const REPEATED_RUNS: usize = 3;
 const MAX_LONG_RUNS: usize = 12;
+/// The number of axes that get a run in which they are empty.
+const MAX_EMPTY_RUNS: usize = 3;
 /// The greatest length that two axes have at once.
 const MAX_PAIRED_LENGTH: i64 = 70;
 const MAX_BOUNDARIES: usize = 6;
 /// The number of steps after which only the runs that every verdict needs are still made.
 const MAX_STEPS: u64 = 60_000_000;
-/// The number of runs that may end in something that is not modelled, or in a budget, before the search ends.
-const MAX_FAILURES: usize = 3;
 const MAX_FINDINGS: usize = 5;
 const MAX_DIFFERING_RUNS: usize = 12;
+/// The number of runs that are not repeated with slips, because the sweeps of the next few settle most operands.
+const RUNS_WITHOUT_SLIPS: usize = 2;
 
 /// The kinds of reals and of comparisons, in the order in which runs use them. The last also reverses loops.
-const MODES: [(Reals, Comparisons); 10] = [
+const MODES: [(Reals, Comparisons); 12] = [
     (Reals::Positive, Comparisons::True),
     (Reals::Signed, Comparisons::True),
     (Reals::Ties, Comparisons::True),
@@ -49,8 +53,12 @@ const MODES: [(Reals, Comparisons); 10] = [
     (Reals::NearConstants, Comparisons::True),
     (Reals::Signed, Comparisons::ForcedByDifference),
     (Reals::Masks, Comparisons::True),
+    (Reals::SmallLimits, Comparisons::True),
+    (Reals::Outliers, Comparisons::True),
     (Reals::Positive, Comparisons::True),
 ];
+/// The position in [`MODES`] of positive reals with forced comparisons.
+const FORCED_MODE: usize = 3;
 
 /// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -63,42 +71,16 @@ pub(super) enum Evidence {
     True,
 }
 
-/// A reason why a procedure is not compared.
-#[derive(Clone, Debug)]
-pub(super) struct Obstacle {
-    pub(super) reason: String,
-    /// The version and the statement that it concerns.
-    pub(super) place: Option<(usize, Site)>,
-}
-
 pub(super) struct Search<'p> {
-    variant: Variant<'p>,
-    assumptions: &'p [Assumption],
-    inputs: Inputs,
-    environments: [OtherVersion<'p>; 2],
-    pub(super) coverage: [Coverage; 2],
-    /// The callees whose changed statements have been added to the coverage.
-    pub(super) tested_callees: [FxHashSet<UnitKey>; 2],
+    pub(super) runner: Runner<'p>,
     /// The valid scenarios, each with the number of changed statements that it executed.
     scenarios: Vec<(usize, Scenario)>,
     /// See [`compare_runs`].
     has_new_words: [bool; 2],
-    is_called_twice: bool,
-    seed: u64,
-    steps: u64,
-    failures: usize,
     differing_runs: usize,
     pub(super) findings: Vec<(Evidence, Finding)>,
     /// The first fault of the new version that a relation between two sizes avoids.
     pub(super) precondition: Option<Finding>,
-    /// The first reason that forbids the verdict "same".
-    pub(super) obstacle: Option<Obstacle>,
-    /// The latest reason why a scenario had no valid run.
-    pub(super) rejection: Option<Obstacle>,
-    /// The latest assumption that excluded a run, and whether any run satisfied them all.
-    pub(super) failed_assumption: Option<usize>,
-    pub(super) has_passed_assumptions: bool,
-    pub(super) run_count: usize,
 }
 
 impl<'p> Search<'p> {
@@ -107,46 +89,34 @@ impl<'p> Search<'p> {
             let texts = variant.own_changes(side).map(|id| variant.units[side].file.source_text(id));
             FxHashSet::from_iter(texts.flat_map(camfort_source::words))
         });
-        let mut search = Search {
-            variant,
-            assumptions,
-            inputs: Inputs::default(),
-            environments: [OLD, NEW].map(|side| OtherVersion::new(variant, side)),
-            coverage: Default::default(),
-            tested_callees: Default::default(),
+        Search {
+            runner: Runner::new(variant, assumptions),
             scenarios: Vec::new(),
             has_new_words: [OLD, NEW].map(|side| !words[side].is_subset(&words[1 - side])),
-            is_called_twice: false,
-            seed: 0,
-            steps: 0,
-            failures: 0,
             differing_runs: 0,
             findings: Vec::new(),
             precondition: None,
-            obstacle: None,
-            rejection: None,
-            failed_assumption: None,
-            has_passed_assumptions: false,
-            run_count: 0,
-        };
-        for side in [OLD, NEW] {
-            with_internal_procedures(variant.units[side]).for_each(|unit| search.add_goals(side, unit));
-        }
-        search
-    }
-
-    fn add_goals(&mut self, side: usize, unit: ProgramUnit<'p>) {
-        let other = self.variant.units[1 - side];
-        let other_texts = FxHashSet::from_iter(
-            with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
-        );
-        for id in self.variant.changed_statements(side, unit) {
-            self.coverage[side].add(unit, id, other_texts.contains(unit.file.source_text(id)));
         }
     }
 
+    /// Returns the changed statements of one version that do not count.
     pub(super) fn gaps(&self, side: usize) -> Vec<(Site, Gap)> {
-        self.coverage[side].gaps(&self.variant.pair.programs[side])
+        let mut gaps = self.runner.coverage[side].gaps(self.runner.program(side));
+        if let Some(site) = self.only_deviation(side) {
+            gaps.retain(|&(other, _)| other != site);
+            gaps.insert(0, (site, Gap::OtherValues));
+        }
+        gaps
+    }
+
+    /// Returns the statement that has computed other values than before, if all else is the same in both versions.
+    fn only_deviation(&self, side: usize) -> Option<Site> {
+        let coverage = &self.runner.coverage;
+        let mut others = coverage[side].goals.iter().filter(|(_, goal)| !goal.is_in_step());
+        let (&site, goal) = others.next()?;
+        let is_alone =
+            others.next().is_none() && coverage[1 - side].goals.values().all(|own| own.counterpart.is_some());
+        (is_alone && goal.has_deviated).then_some(site)
     }
 
     pub(super) fn run(&mut self) {
@@ -157,9 +127,7 @@ impl<'p> Search<'p> {
             }
         }
         for index in 0..MAX_STEERED_RUNS {
-            let Some(scenario) = self.steered().filter(|_| !self.is_exhausted()) else { break };
-            // Positive reals are the least likely to make the old version fail.
-            let scenario = self.in_mode(&scenario, if index % 2 == 0 { 0 } else { index / 2 });
+            let Some(scenario) = self.steered(index).filter(|_| !self.is_exhausted()) else { break };
             self.test(scenario);
         }
         let mut best = self.scenarios.clone();
@@ -176,6 +144,7 @@ impl<'p> Search<'p> {
         self.test_ties();
         if let Some((_, scenario)) = best.first() {
             self.test_long_axes(scenario);
+            self.test_stresses(scenario);
         }
     }
 
@@ -183,6 +152,7 @@ impl<'p> Search<'p> {
     /// at which a comparison changes its outcome, and its two neighbours.
     fn test_boundaries(&mut self) {
         let goals = self
+            .runner
             .coverage
             .iter()
             .rev()
@@ -196,8 +166,8 @@ impl<'p> Search<'p> {
             for offset in [-1, 0, 1, -1, 1] {
                 let mut scenario = self.in_mode(&success, 0);
                 for &input in &switches {
-                    if self.random().is_multiple_of(2) {
-                        self.change(&mut scenario, input);
+                    if self.runner.random().is_multiple_of(2) {
+                        self.runner.change(&mut scenario, input);
                     }
                 }
                 scenario.pinned.extend(boundary.map(|(input, value)| (input, value.saturating_add(offset))));
@@ -210,12 +180,10 @@ impl<'p> Search<'p> {
 
     /// Repeats a run in which a changed condition on numbers mattered, with inputs that may make its operands equal.
     fn test_ties(&mut self) {
-        let goals = self.coverage[NEW]
-            .goals
-            .values()
-            .filter(|goal| goal.is_variable && !goal.is_moved && goal.switches.is_empty());
+        let goals =
+            self.runner.coverage[NEW].goals.values().filter(|goal| goal.has_condition && goal.switches.is_empty());
         for success in Vec::from_iter(goals.filter_map(|goal| goal.first_success.clone()).take(REPEATED_RUNS)) {
-            for reals in [Reals::Ties, Reals::NearConstants].repeat(3) {
+            for reals in [Reals::Ties, Reals::NearConstants, Reals::NearConstants].repeat(3) {
                 if !self.is_exhausted() {
                     let scenario = Scenario { reals, ..self.in_mode(&success, 0) };
                     self.test(scenario);
@@ -224,16 +192,24 @@ impl<'p> Search<'p> {
         }
     }
 
-    /// Gives each axis one long run. If the code may have tiles, pairs of the first axes get one too.
+    /// Gives each axis one long run, and runs with each kind of remainder if a changed loop has a stride. If the code
+    /// may have tiles, pairs of the first axes get a long run too.
     fn test_long_axes(&mut self, scenario: &Scenario) {
-        let axes = self.inputs.long_axes();
+        let axes = self.runner.inputs.long_axes();
         let mut runs = Vec::from_iter(axes.iter().take(MAX_LONG_RUNS).map(|&axis| vec![axis]));
+        let strides = self.runner.coverage[OLD].strides.union(&self.runner.coverage[NEW].strides);
+        for length in BTreeSet::from_iter(strides.copied().flat_map(Inputs::lengths_around)) {
+            runs.extend(axes.iter().take(MAX_LONG_RUNS).map(|&(axis, _)| vec![(axis, length)]));
+        }
         let pairs = [(0, 1), (0, 2), (1, 2)]
             .into_iter()
             .filter_map(|(first, second)| Some(vec![*axes.get(first)?, *axes.get(second)?]));
         runs.extend(
-            pairs.filter(|pair| self.inputs.has_tiles() && pair[0].1 <= MAX_PAIRED_LENGTH && !self.is_exhausted()),
+            pairs.filter(|pair| {
+                self.runner.inputs.has_tiles() && pair[0].1 <= MAX_PAIRED_LENGTH && !self.is_exhausted()
+            }),
         );
+        self.runner.coverage.iter_mut().flat_map(|coverage| coverage.goals.values_mut()).for_each(Goal::retry_bounds);
         for long_axes in runs {
             let mut scenario = self.in_mode(scenario, 0);
             scenario.pinned.extend(long_axes);
@@ -241,9 +217,43 @@ impl<'p> Search<'p> {
         }
     }
 
+    /// Repeats a run under conditions that the program may never meet. A difference then proves nothing either way.
+    fn test_stresses(&mut self, scenario: &Scenario) {
+        let changed_by_calls = self.runner.has_opaque_calls.then_some(Stress::ChangedByCalls);
+        for stress in self.runner.inputs.stresses(MAX_EMPTY_RUNS).into_iter().chain(changed_by_calls) {
+            if self.is_settled() {
+                return;
+            }
+            let mut scenario = Scenario { stress: Some(stress), ..self.in_mode(scenario, 0) };
+            let Some(runs) = self.runner.optional_runs(&mut scenario) else { continue };
+            let comparison = compare_runs(runs.each_ref(), self.has_new_words);
+            let fails = fault(&runs[NEW]).is_some();
+            let (differs, condition) = match stress {
+                // Code that peels off the first level assumes that there is one, as the programs that run it do.
+                Stress::EmptyLoop(_) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
+                Stress::LargeValues => {
+                    (fails || comparison.has_exact_difference(), "integers are very large or strings are long")
+                }
+                Stress::ChangedByCalls => (
+                    fails || comparison.has_exact_difference(),
+                    "a callee that was not executed changes all that it may",
+                ),
+                Stress::Unallocated => (fails, "an assignment must allocate its target"),
+            };
+            if differs {
+                self.runner.obstacle = Some(Obstacle::new(format!("the versions differ if {condition}")));
+            }
+        }
+    }
+
+    /// Returns whether the verdict can no longer be "same".
+    fn is_settled(&self) -> bool {
+        self.runner.obstacle.is_some() || self.findings.iter().any(|(_, own)| own.rule != &rules::ROUNDING_DIFFERS)
+    }
+
     fn is_exhausted(&self) -> bool {
         let differences = self.findings.iter().filter(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
-        self.steps > MAX_STEPS || differences.count() >= MAX_FINDINGS || self.is_refuted()
+        self.runner.steps > MAX_STEPS || differences.count() >= MAX_FINDINGS || self.is_refuted()
     }
 
     /// Returns whether enough runs have shown other results. Further runs are unlikely to find another cause.
@@ -251,14 +261,9 @@ impl<'p> Search<'p> {
         self.differing_runs >= MAX_DIFFERING_RUNS
     }
 
-    fn random(&mut self) -> u64 {
-        self.seed += 1;
-        mix(self.seed, 0)
-    }
-
     /// Returns a scenario with the same sizes and switches, and new reals.
     fn in_mode(&mut self, scenario: &Scenario, mode: usize) -> Scenario {
-        let ((reals, comparisons), real_seed) = (MODES[mode % MODES.len()], self.random());
+        let ((reals, comparisons), real_seed) = (MODES[mode % MODES.len()], self.runner.random());
         Scenario {
             real_seed,
             reals,
@@ -269,267 +274,156 @@ impl<'p> Search<'p> {
         }
     }
 
-    /// Returns a scenario for the open goal that has had the fewest attempts.
-    fn steered(&mut self) -> Option<Scenario> {
-        let open =
-            [OLD, NEW].into_iter().flat_map(|side| self.gaps(side).into_iter().map(move |(site, _)| (side, site)));
-        let (side, site) = open.min_by_key(|(side, site)| self.coverage[*side].goals[site].attempts)?;
-        let (random, goal) = (self.random(), &self.coverage[side].goals[&site]);
+    /// Returns the steered scenario with this index, for the open goal that has had the fewest attempts.
+    fn steered(&mut self, index: usize) -> Option<Scenario> {
+        let open = [OLD, NEW].into_iter().flat_map(|side| {
+            self.runner.coverage[side].gaps(self.runner.program(side)).into_iter().map(move |(site, _)| (side, site))
+        });
+        let (side, site) = open.min_by_key(|(side, site)| self.runner.coverage[*side].goals[site].attempts)?;
+        let (random, goal) = (self.runner.random(), &self.runner.coverage[side].goals[&site]);
         if goal.attempts >= MAX_ATTEMPTS {
             return None;
         }
         let (lead, attempts) = (goal.lead.clone(), goal.attempts);
+        // Positive reals are the least likely to make the old version fail.
+        let promising = goal.promising_mode.and_then(|mode| MODES.iter().position(|&own| own == mode));
+        let mode = [promising.unwrap_or(0), FORCED_MODE, index / 3][index % 3];
         // The goals with the same obstacle share their attempts.
-        let goals = self.coverage[side].goals.values_mut();
+        let goals = self.runner.coverage[side].goals.values_mut();
         goals
             .filter(|goal| goal.lead.as_ref().map(|own| own.obstacle) == lead.as_ref().map(|own| own.obstacle))
             .for_each(|goal| goal.attempts += 1);
         let Some(mut lead) = lead.filter(|_| attempts % 4 != 3) else {
-            return Some(Scenario { seed: random, ..Scenario::default() });
+            return Some(self.in_mode(&Scenario { seed: random, ..Scenario::default() }, mode));
         };
         let choice = if attempts == 0 { 0 } else { random as usize };
         if let Some((input, value)) = lead.boundary.filter(|_| attempts < 3) {
             lead.scenario.pinned.insert(input, value.saturating_add([0, 1, -1][attempts as usize]));
         } else if let Some(&input) = lead.inputs.get(choice % lead.inputs.len().max(1)) {
-            self.change(&mut lead.scenario, input);
+            self.runner.change(&mut lead.scenario, input);
         }
-        Some(lead.scenario)
-    }
-
-    fn change(&mut self, scenario: &mut Scenario, input: camfort_interpreter::inputs::InputId) {
-        let mut values = self.inputs.alternatives(input);
-        values.retain(|value| scenario.pinned.get(&input) != Some(value));
-        let choice = self.random() as usize % values.len().max(1);
-        scenario.pinned.extend(values.get(choice).map(|&value| (input, value)));
-    }
-
-    fn execute(&mut self, side: usize, earlier: Option<&Execution>) -> Execution {
-        let trial = Trial {
-            environment: &self.environments[side],
-            inputs: &mut self.inputs,
-            assumptions: self.assumptions,
-            earlier_calls: earlier.map(|run| &run.calls[..]),
-        };
-        let run = run_procedure(&self.variant.pair.programs[side], self.variant.units[side], trial);
-        self.steps += run.steps;
-        tracing::debug!(
-            "{} version of {}: {} steps, {:?}, {:?}",
-            ["old", "new"][side],
-            self.variant.units[side].name(),
-            run.steps,
-            run.halt.as_ref().map(|halt| (halt.kind.to_string(), self.line(side, halt.site))),
-            run.violations.first().map(|violation| (&violation.message, self.line(side, violation.site))),
-        );
-        let decisions =
-            Vec::from_iter(self.environments[side].decisions.borrow().iter().map(|(&key, &inlining)| (key, inlining)));
-        for ((file, id), _) in decisions.into_iter().filter(|&(_, inlining)| inlining == Inlining::Dependent) {
-            if let Some(file) = self.variant.pair.programs[side].file(file)
-                && self.tested_callees[side].insert((file.id, id))
-            {
-                self.add_goals(side, ProgramUnit { file, id });
-            }
-        }
-        run
-    }
-
-    fn line(&self, side: usize, site: Site) -> Option<u32> {
-        Some(location(self.variant.pair.programs[side].file(site.file)?, site.statement).start.line)
-    }
-
-    /// Stops inlining the unchanged callee in which a run failed. Returns whether there was one.
-    fn make_opaque(&mut self, side: usize, halt: &Halt) -> bool {
-        let is_optional =
-            |key: &&UnitKey| self.environments[side].decisions.borrow().get(key) == Some(&Inlining::Optional);
-        let Some(&(file, id)) = halt.callees.iter().find(is_optional) else { return false };
-        let path = self.variant.pair.programs[side].file(file).map(|file| ProgramUnit { file, id }.path());
-        for environment in &mut self.environments {
-            environment.opaque.extend(path.clone());
-            environment.decisions.get_mut().clear();
-        }
-        true
-    }
-
-    /// Runs both versions, and repeats that until the inputs are valid for the old one.
-    fn valid_runs(&mut self, scenario: &mut Scenario) -> Option<[Execution; 2]> {
-        for _ in 0..MAX_REPAIRS {
-            scenario.is_called_twice = self.is_called_twice;
-            if !self.inputs.choose(scenario) {
-                tracing::debug!("no sizes satisfy the constraints of {}", self.variant.units[NEW].name());
-                return None;
-            }
-            let old = self.execute(OLD, None);
-            old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
-            if let Some(violation) = old.violations.first() {
-                self.rejection =
-                    Some(Obstacle { reason: violation.message.clone(), place: Some((OLD, violation.site)) });
-            }
-            if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
-                self.failed_assumption = Some(index);
-                let inputs = deciding_inputs(&old, &self.inputs, trace);
-                match inputs.get(self.random() as usize % inputs.len().max(1)) {
-                    _ if !old.violations.is_empty() => {}
-                    Some(&input) => self.change(scenario, input),
-                    None => (scenario.reals, scenario.real_seed) = (Reals::Positive, self.random()),
-                }
-                continue;
-            }
-            self.has_passed_assumptions = true;
-            let halt = old.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_)));
-            if self.inputs.is_outdated() || halt.is_some_and(|halt| self.make_opaque(OLD, halt)) {
-                continue;
-            }
-            // If no sizes avoid a subscript out of bounds, the element is undefined, and the rest can be compared.
-            let is_invalid = !old.violations.iter().all(|violation| violation.is_tolerable);
-            if halt.is_some() || is_invalid {
-                halt.filter(|_| old.violations.is_empty()).into_iter().for_each(|halt| self.record_halt(OLD, halt));
-                self.follow(OLD, &old, scenario);
-                return None;
-            }
-            let mut new = self.execute(NEW, Some(&old));
-            new.violations.retain(|violation| !violation.is_tolerable || old.violations.is_empty());
-            let invented =
-                Vec::from_iter(new.violations.iter().filter(|violation| self.inputs.is_invented_bound(violation)));
-            invented.iter().for_each(|violation| self.inputs.avoid(violation));
-            let halt = new.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
-            self.is_called_twice |= old.has_own_state || new.has_own_state;
-            let is_repeated = self.inputs.is_outdated() || self.is_called_twice != scenario.is_called_twice;
-            if is_repeated || halt.is_some_and(|halt| self.make_opaque(NEW, halt)) {
-                continue;
-            }
-            if let Some(halt) = halt.filter(|_| new.violations.is_empty()) {
-                self.record_halt(NEW, halt);
-                return None;
-            }
-            return Some([old, new]);
-        }
-        None
-    }
-
-    fn record_halt(&mut self, side: usize, halt: &Halt) {
-        let obstacle = Obstacle { reason: halt.kind.to_string(), place: Some((side, halt.site)) };
-        // An iteration need not converge for strange inputs, and then the old version has no results to compare with.
-        let diverges = side == OLD
-            && matches!(halt.kind, HaltKind::Budget(_))
-            && self.run_count > 0
-            && self.inputs.scenario().reals != Reals::Positive;
-        if diverges || matches!(halt.kind, HaltKind::Fault(_)) {
-            self.rejection = Some(obstacle);
-        } else {
-            self.failures += if matches!(halt.kind, HaltKind::Budget(_)) { 2 } else { 1 };
-            self.obstacle.get_or_insert(obstacle);
-        }
-    }
-
-    /// Returns a scenario that repeats the switches of a run, even if the roles of inputs change later.
-    fn with_switches_pinned(&self, scenario: &Scenario, runs: &[&Execution]) -> Scenario {
-        let ids = runs
-            .iter()
-            .flat_map(|run| &run.inputs)
-            .filter(|input| input.element.subscripts.is_empty())
-            .filter_map(|input| input.id);
-        let mut scenario = scenario.clone();
-        scenario.pinned.extend(ids.filter(|&id| self.inputs.is_switch(id)).map(|id| (id, self.inputs.value(id))));
-        scenario
-    }
-
-    fn follow(&mut self, side: usize, run: &Execution, scenario: &Scenario) {
-        let scenario = self.with_switches_pinned(scenario, &[run]);
-        self.coverage[side].follow(&self.variant.pair.programs[side], run, &self.inputs, &scenario);
+        Some(self.in_mode(&lead.scenario, mode))
     }
 
     fn test(&mut self, mut scenario: Scenario) {
-        if self.failures >= MAX_FAILURES || self.is_refuted() {
+        if self.runner.has_given_up() || self.is_refuted() {
             return;
         }
-        self.inputs.forget_scenario();
-        let Some(runs) = self.valid_runs(&mut scenario) else { return };
-        if runs[NEW].violations.first().is_some_and(|violation| self.inputs.is_between_sizes(violation)) {
-            // The program may always satisfy this relation. The other runs show whether that is all that changed.
-            self.precondition =
-                self.precondition.take().or_else(|| self.explain(&runs, &[]).pop().map(|(_, finding)| finding));
-            for violation in &runs[NEW].violations {
-                if self.inputs.is_between_sizes(violation) {
-                    self.inputs.avoid(violation);
-                }
-            }
-            return;
-        }
-        // A division by an invented zero spoils a value in both versions, but only a branch on it halts the run.
-        let has_zeros = !matches!(scenario.reals, Reals::Positive | Reals::Signed);
-        let has_halted = matches!(runs[NEW].halt, Some(Halt { kind: HaltKind::Fault(_), .. }));
-        if has_zeros && has_halted && runs[OLD].outputs.iter().any(|output| !output.value.data.is_usable()) {
-            return;
-        }
-        self.run_count += 1;
-        let comparison = compare_runs(&runs, self.has_new_words);
+        self.runner.inputs.forget_scenario();
+        let Some(runs) = self.runner.valid_runs(&mut scenario).filter(|runs| self.is_comparable(runs)) else { return };
+        self.runner.run_count += 1;
+        let comparison = compare_runs(runs.each_ref(), self.has_new_words);
         let mut findings = self.explain(&runs, &comparison.differences);
-        self.differing_runs += usize::from(
-            findings
-                .iter()
-                .any(|(evidence, finding)| *evidence >= Evidence::Unlocated && finding.rule == &rules::RESULTS_DIFFER),
-        );
-        let is_clean = findings.is_empty() && comparison.doubt.is_none();
-        let (mut doubt, pinned) = (comparison.doubt, self.with_switches_pinned(&scenario, &[&runs[OLD], &runs[NEW]]));
-        for (side, roots) in comparison.roots.into_iter().enumerate() {
-            self.coverage[side].count(&runs[side], &self.inputs, &pinned, roots);
-            self.follow(side, &runs[side], &scenario);
+        let is_clear_difference = |(evidence, finding): &(Evidence, Finding)| {
+            *evidence >= Evidence::Unlocated && finding.rule == &rules::RESULTS_DIFFER
+        };
+        self.differing_runs += usize::from(findings.iter().any(is_clear_difference));
+        let pinned = self.runner.with_switches_pinned(&scenario, &runs.each_ref());
+        self.count(&runs, &comparison, &scenario, &pinned);
+        let mut doubt = comparison.doubt;
+        if let (None, Some(Hazard { site, message })) = (&runs[OLD].hazard, &runs[NEW].hazard) {
+            self.runner.obstacle.get_or_insert_with(|| Obstacle { reason: message.clone(), place: Some((NEW, *site)) });
         }
-        let executed = [OLD, NEW]
-            .map(|side| self.coverage[side].goals.keys().filter(|site| runs[side].executed.contains_key(site)).count());
-        self.scenarios.push((executed[OLD] + executed[NEW], pinned.clone()));
         drop(runs);
         findings.retain(|(evidence, finding)| {
             !self.findings.iter().any(|(known, other)| known >= evidence && is_alike(finding, other))
         });
-        if scenario.comparisons != Comparisons::True
-            && !is_clean
-            && (!findings.is_empty() || self.obstacle.is_none())
-            && !self.is_confirmed(&pinned)
-        {
-            (findings, doubt) = (Vec::new(), None);
+        let has_new_difference = findings.iter().any(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
+        if scenario.comparisons != Comparisons::True && has_new_difference && !self.is_confirmed(&pinned) {
+            // Rounding does not depend on the way in which the statement was reached.
+            let reason = "the versions differ only when comparisons of reals are forced, which no inputs confirmed";
+            findings.retain(|(_, finding)| finding.rule == &rules::ROUNDING_DIFFERS);
+            doubt = doubt.or(Some(reason.to_owned()));
         }
         for (evidence, finding) in findings {
             self.findings.retain(|(_, other)| !is_alike(&finding, other));
             self.findings.push((evidence, finding));
         }
-        self.obstacle = self.obstacle.take().or(doubt.map(|reason| Obstacle { reason, place: None }));
+        self.runner.obstacle = self.runner.obstacle.take().or(doubt.map(Obstacle::new));
+    }
+
+    /// Returns whether a fault of the new version, if it has one, can be blamed on the change.
+    fn is_comparable(&mut self, runs: &[Execution; 2]) -> bool {
+        let violations = &runs[NEW].violations;
+        if violations.first().is_some_and(|violation| self.runner.inputs.is_between_sizes(violation)) {
+            // The program may always satisfy this relation. The other runs show whether that is all that changed.
+            self.precondition =
+                self.precondition.take().or_else(|| self.explain(runs, &[]).pop().map(|(_, finding)| finding));
+            for violation in violations {
+                if self.runner.inputs.is_between_sizes(violation) {
+                    self.runner.inputs.avoid(violation);
+                }
+            }
+            return false;
+        }
+        // A division by an invented zero spoils a value in both versions, but only a branch on it halts the run.
+        let has_zeros = !matches!(self.runner.inputs.scenario().reals, Reals::Positive | Reals::Signed);
+        let has_halted = matches!(runs[NEW].halt, Some(Halt { kind: HaltKind::Fault(_), .. }));
+        !(has_zeros && has_halted && runs[OLD].outputs.iter().any(|output| !output.value.data.is_usable()))
+    }
+
+    /// Adds the evidence of a scenario to the goals. `pinned` is the scenario with its switches fixed.
+    fn count(&mut self, runs: &[Execution; 2], comparison: &RunComparison<'_>, scenario: &Scenario, pinned: &Scenario) {
+        let agrees = !comparison.has_exact_difference() && fault(&runs[NEW]).is_none();
+        let may_repeat = !self.is_settled() && self.runner.run_count > RUNS_WITHOUT_SLIPS;
+        let influences = [OLD, NEW].map(|side| Influences::new(&runs[side], &comparison.roots[side]));
+        let is_own = |side: usize| !runs[side].comparisons.is_subset(&runs[1 - side].comparisons);
+        let (has_other_comparisons, mut executed_count) = (is_own(OLD) && is_own(NEW), 0);
+        for (side, influences) in influences.iter().enumerate() {
+            let runner = &mut self.runner;
+            runner.coverage[side].observe(&runs[side], &runner.inputs, pinned, influences);
+            let mut goals = std::mem::take(&mut runner.coverage[side].goals);
+            let mut test = SlipTest { runner, runs: runs.each_ref(), side, influences, may_repeat };
+            for (&site, goal) in &mut goals {
+                goal.has_other_comparisons |= has_other_comparisons;
+                let has_run = runs[side].executed.contains_key(&site);
+                if goal.compare_digests([&runs[side], &runs[1 - side]], site) && agrees && has_run {
+                    test.test(site, goal);
+                }
+                executed_count += usize::from(has_run);
+            }
+            self.runner.coverage[side].goals = goals;
+            self.runner.follow(side, &runs[side], scenario);
+        }
+        // This may change the inputs of the scenario, so it must follow the runs with slips.
+        self.runner.inputs.observe_limits(&runs[OLD], &influences[OLD].sensitive);
+        self.scenarios.push((executed_count, pinned.clone()));
     }
 
     /// Returns whether the versions also differ if comparisons are forced in the other way. Each way alone tells apart
     /// some formulas that are equal for all real numbers.
     fn is_confirmed(&mut self, scenario: &Scenario) -> bool {
         (0..4).any(|_| {
-            let mut scenario =
-                Scenario { comparisons: Comparisons::ForcedByOrder, real_seed: self.random(), ..scenario.clone() };
-            self.valid_runs(&mut scenario).is_some_and(|runs| {
-                let comparison = compare_runs(&runs, self.has_new_words);
-                !comparison.differences.is_empty() || comparison.doubt.is_some() || fault(&runs[NEW]).is_some()
+            let real_seed = self.runner.random();
+            let mut scenario = Scenario { comparisons: Comparisons::ForcedByOrder, real_seed, ..scenario.clone() };
+            self.runner.valid_runs(&mut scenario).is_some_and(|runs| {
+                compare_runs(runs.each_ref(), self.has_new_words).has_exact_difference() || fault(&runs[NEW]).is_some()
             })
         })
     }
 
     fn explain(&self, runs: &[Execution; 2], differences: &[Difference<'_>]) -> Vec<(Evidence, Finding)> {
         let is_edited = |site: Site| {
-            let own_goal = self.coverage[NEW].goals.get(&site).map(|goal| !goal.is_moved);
+            let own_goal = self.runner.coverage[NEW].goals.get(&site).map(|goal| !goal.is_moved);
             own_goal.unwrap_or_else(|| {
-                let file = self.variant.pair.programs[NEW].file(site.file);
+                let file = self.runner.variant.pair.programs[NEW].file(site.file);
                 let unit = file.and_then(|file| Some(ProgramUnit { file, id: file.tree.unit_of[site.statement]? }));
                 let is_changed = |unit: ProgramUnit<'_>| {
-                    self.environments[NEW].decisions.borrow().get(&unit.key()) == Some(&Inlining::Changed)
-                        && self.variant.changed_statements(NEW, unit).contains(&site.statement)
+                    self.runner.environments[NEW].decisions.borrow().get(&unit.key()) == Some(&Inlining::Changed)
+                        && self.runner.variant.changed_statements(NEW, unit).iter().any(|own| own.id == site.statement)
                 };
                 unit.is_some_and(is_changed)
             })
         };
-        let witness = Witness { variant: self.variant, runs, inputs: &self.inputs, is_edited: &is_edited };
+        let witness =
+            Witness { variant: self.runner.variant, runs, inputs: &self.runner.inputs, is_edited: &is_edited };
         let evidence = match (runs.iter().any(|run| run.is_forced), runs.iter().any(|run| run.has_rounded_decision)) {
             (_, true) => Evidence::RoundedDecision,
             (true, _) => Evidence::Forced,
             _ => Evidence::True,
         };
         // If many inputs are equal, a wrong value may also be one that the old version computes elsewhere.
-        let has_coincidences =
-            !matches!(self.inputs.scenario().reals, Reals::Positive | Reals::Signed | Reals::MixedMagnitudes);
+        let has_coincidences = self.runner.inputs.scenario().reals.has_coincidences();
         let weigh = |difference: &Difference<'_>| match difference {
             Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
                 evidence.min(Evidence::Unlocated)
@@ -541,15 +435,6 @@ impl<'p> Search<'p> {
             Some((site, message, trace)) => vec![(evidence, witness.explain_fault(site, message, trace))],
             None => differences.iter().map(|difference| (weigh(difference), witness.explain(difference))).collect(),
         }
-    }
-}
-
-/// Returns the first fault of a run, with its statement and its origin.
-fn fault(run: &Execution) -> Option<(Site, &str, camfort_interpreter::trace::Trace)> {
-    match (run.violations.first(), &run.halt) {
-        (Some(violation), _) => Some((violation.site, &violation.message, violation.trace)),
-        (None, Some(Halt { kind: HaltKind::Fault(message), site, trace, .. })) => Some((*site, message, *trace)),
-        _ => None,
     }
 }
 

@@ -4,16 +4,18 @@ use std::path::PathBuf;
 
 use anyhow::bail;
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, Severity, paths};
+use camfort_diagnostics::{Finding, Location, paths};
 use camfort_interpreter::inputs::Assumption;
-use camfort_interpreter::program::{ProgramUnit, Site};
-use camfort_source::LineColumn;
-use rustc_hash::FxHashSet;
+use camfort_interpreter::program::{Entity, ProgramUnit, Site, UnitKey};
+use camfort_source::{LineColumn, Span, contains_word};
+use camfort_syntax::StatementId;
+use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Serialize;
 
-use super::changes::{ChangedProcedure, Variant, location};
-use super::coverage::Gap;
-use super::search::{Evidence, Obstacle, Search, is_alike};
+use super::changes::{ChangedProcedure, Variant, called_names, location};
+use super::goal::Gap;
+use super::runner::{Obstacle, Runner};
+use super::search::{Evidence, Search, is_alike};
 use super::versions::{NEW, OLD};
 use super::witness::{heading, spelling};
 use crate::rules;
@@ -23,7 +25,7 @@ use crate::rules;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
-    /// All outputs had the same bits in every run, and every changed statement counted.
+    /// All outputs had the same bits in every run, and a slip in any change would have shown.
     Same,
     /// The same holds in exact arithmetic, but some bits differ.
     SameUpToRounding,
@@ -40,17 +42,24 @@ pub struct ProcedureResult {
     pub procedure: String,
     /// The whole procedure in the new version.
     pub location: Location,
+    /// The file of the old version.
+    pub old_path: PathBuf,
+    /// The file of the new version, which differs from that of `location` if it includes the procedure.
+    pub path: PathBuf,
     pub verdict: Verdict,
     /// Why the procedure was not compared, or was not run itself.
     pub reason: Option<String>,
     /// The number of valid runs of both versions.
     pub runs: usize,
     pub findings: Vec<Finding>,
+    /// Whether its OpenMP or OpenACC directives changed.
+    pub has_changed_directives: bool,
     /// The dummy arguments in lower case.
     pub dummies: Vec<String>,
     heading: Location,
-    /// The paths of the callees that only this procedure's runs have tested.
-    tested_callees: Vec<String>,
+    /// The paths of the callees that only this procedure's runs have tested, each with its changed statements that the
+    /// constant arguments of this procedure kept from running.
+    tested_callees: Vec<(String, Vec<Position>)>,
 }
 
 /// The JSON record of a [`ProcedureResult`].
@@ -71,30 +80,43 @@ pub struct ResultRecord<'r> {
 }
 
 impl ProcedureResult {
-    fn new(unit: ProgramUnit<'_>, verdict: Verdict, reason: Option<String>) -> Self {
+    fn new(procedure: &ChangedProcedure<'_>, verdict: Verdict, reason: Option<String>) -> Self {
+        let unit = procedure.unit();
+        let [old_path, path] = procedure.variants[0].units.map(|own| own.file.tree.source.texts.root().path.clone());
         let [first, last] =
             [unit.file.tree.units[unit.id].first, unit.file.tree.units[unit.id].last].map(|id| location(unit.file, id));
         ProcedureResult {
             procedure: unit.path(),
+            old_path,
+            path,
             location: Location { end: last.end.max(first.end), ..first },
             verdict,
             reason,
             runs: 0,
             findings: Vec::new(),
+            has_changed_directives: procedure.has_changed_directives,
             dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
             heading: heading(unit),
             tested_callees: Vec::new(),
         }
     }
 
-    /// Returns the result for a procedure that did not change itself, given the worst verdict on its callees.
-    pub(super) fn from_callees(procedure: &ChangedProcedure<'_>, verdict: Verdict) -> Self {
-        let reason = if verdict == Verdict::Same {
-            "only its callees changed, and they are the same"
+    /// Returns the result for a procedure whose statements did not change, if none of its changed callees differs.
+    pub(super) fn without_runs(procedure: &ChangedProcedure<'_>) -> Self {
+        if let Some(reason) = &procedure.untestable_change {
+            return ProcedureResult::untested(procedure, reason);
+        }
+        let reason = if procedure.has_changed_directives {
+            "only its directives changed"
         } else {
-            "a callee changed and was not compared"
+            "only its callees changed, and they are the same"
         };
-        ProcedureResult::new(procedure.unit(), verdict, Some(reason.to_owned()))
+        ProcedureResult::new(procedure, Verdict::Same, Some(reason.to_owned()))
+    }
+
+    fn untested(procedure: &ChangedProcedure<'_>, reason: &str) -> Self {
+        let findings = vec![not_compared(procedure.unit(), reason, heading(procedure.unit()))];
+        ProcedureResult { findings, ..ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason.to_owned())) }
     }
 
     /// Returns the result for a procedure whose arguments changed, given the results for all others.
@@ -102,33 +124,39 @@ impl ProcedureResult {
         procedure: &ChangedProcedure<'_>,
         others: impl Iterator<Item = &'r ProcedureResult>,
     ) -> Self {
-        let (unit, path) = (procedure.unit(), procedure.unit().path());
-        let callers = Vec::from_iter(others.filter(|other| other.tested_callees.contains(&path)));
-        let own = ProcedureResult::new(unit, Verdict::Same, None).location;
-        let is_blamed = |caller: &&&ProcedureResult| {
-            caller
-                .findings
-                .iter()
-                .any(|finding| own.encloses(&finding.location) && finding.rule != &rules::RESULTS_NOT_COMPARED)
+        let (own, path) = (ProcedureResult::new(procedure, Verdict::Same, None), procedure.unit().path());
+        let tests = others.flat_map(|caller| caller.tested_callees.iter().map(move |test| (caller, test)));
+        let tests =
+            Vec::from_iter(tests.filter(|(_, (callee, _))| *callee == path).map(|(caller, test)| (caller, &test.1)));
+        let is_blamed = |finding: &Finding| {
+            own.location.encloses(&finding.location) && finding.rule != &rules::RESULTS_NOT_COMPARED
         };
-        let is_cleared = |caller: &&&ProcedureResult| caller.verdict <= Verdict::SameUpToRounding;
-        if let Some(caller) = callers
-            .iter()
-            .find(is_blamed)
-            .or(callers.iter().find(is_cleared))
-            .filter(|_| procedure.untestable_change.is_none())
-        {
-            return ProcedureResult::new(
-                unit,
-                caller.verdict,
-                Some(format!("its arguments changed, so it was run through '{}'", caller.procedure)),
-            );
+        let blaming = tests.iter().find(|(caller, _)| caller.findings.iter().any(is_blamed));
+        let cleared = Vec::from_iter(tests.iter().filter(|(caller, _)| caller.verdict <= Verdict::SameUpToRounding));
+        // Other callers may be unchanged, and may reach the statements that these callers disable.
+        let is_tested = |statement: &Position| cleared.iter().any(|(_, disabled)| !disabled.contains(statement));
+        let clearing = cleared.first().copied().filter(|(_, disabled)| disabled.iter().all(is_tested));
+        match (&procedure.untestable_change, blaming.filter(|test| test.0.verdict == Verdict::Differs).or(clearing)) {
+            (Some(reason), _) => ProcedureResult::untested(procedure, reason),
+            (None, Some((caller, _))) => {
+                let reason = format!("its arguments changed, so it was run through '{}'", caller.procedure);
+                ProcedureResult {
+                    verdict: blaming.map_or(caller.verdict, |test| test.0.verdict),
+                    reason: Some(reason),
+                    ..own
+                }
+            }
+            (None, None) => {
+                let reason = "its arguments changed, and no caller among the compared procedures has tested it";
+                ProcedureResult::untested(procedure, reason)
+            }
         }
-        let reason = "its arguments changed, and no caller among the compared procedures has tested it";
-        let finding = not_compared(unit, reason, heading(unit));
-        ProcedureResult {
-            findings: vec![finding],
-            ..ProcedureResult::new(unit, Verdict::NotCompared, Some(reason.to_owned()))
+    }
+
+    /// Withdraws the verdict "same", because of a finding of another analysis. `reason` is a clause.
+    pub fn withdraw_clearance(&mut self, reason: String) {
+        if self.verdict < Verdict::NotCompared {
+            (self.verdict, self.reason) = (Verdict::NotCompared, Some(reason));
         }
     }
 
@@ -143,6 +171,38 @@ impl ProcedureResult {
             reason: reason.as_deref(),
             runs: *runs,
         }
+    }
+}
+
+/// Gives no procedure a better verdict than its changed callees have. Its own runs may never have reached their
+/// changes. The findings stay with the callees. `results` has an entry for each of the `procedures`.
+pub(super) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results: &mut [ProcedureResult]) {
+    let mut by_name: FxHashMap<&str, Vec<usize>> = FxHashMap::default();
+    for (index, procedure) in procedures.iter().enumerate() {
+        by_name.entry(procedure.unit().name()).or_default().push(index);
+    }
+    let mut calls = Vec::new();
+    for (caller, procedure) in procedures.iter().enumerate() {
+        let (unit, program) = (procedure.unit(), &procedure.variants[0].pair.programs[NEW]);
+        let mut names = Vec::from_iter(called_names(unit).into_iter().filter(|name| by_name.contains_key(name)));
+        names.sort_unstable();
+        for name in names {
+            let body = program.procedure(unit.file, unit.scope(), name).map(ProgramUnit::key);
+            let is_callee = |&callee: &usize| body.is_none_or(|body| body == procedures[callee].unit().key());
+            calls.extend(by_name[name].iter().copied().filter(is_callee).map(|callee| (caller, callee)));
+        }
+    }
+    let inherited = |results: &[ProcedureResult], callee: usize| results[callee].verdict.min(Verdict::NotCompared);
+    while let Some(&(caller, callee)) =
+        calls.iter().find(|&&(caller, callee)| results[caller].verdict < inherited(results, callee))
+    {
+        let state = match results[callee].verdict {
+            Verdict::Same | Verdict::SameUpToRounding => "rounds differently",
+            Verdict::NotCompared => "was not compared",
+            Verdict::Differs => "differs",
+        };
+        results[caller].reason = Some(format!("its callee '{}' {state}", results[callee].procedure));
+        results[caller].verdict = inherited(results, callee);
     }
 }
 
@@ -187,7 +247,7 @@ fn position(variant: &Variant<'_>, side: usize, site: Site) -> Option<Position> 
 ///
 /// If the assumptions excluded every run.
 pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]) -> anyhow::Result<ProcedureResult> {
-    let mut result = ProcedureResult::new(procedure.unit(), Verdict::Same, None);
+    let mut result = ProcedureResult::new(procedure, Verdict::Same, None);
     let (mut findings, mut obstacle) = (Vec::<(Evidence, Finding)>::new(), None);
     let (mut counted_positions, mut gaps) = (FxHashSet::<Position>::default(), Vec::new());
     for variant in &procedure.variants {
@@ -200,80 +260,123 @@ pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]
         }
         let mut search = Search::new(*variant, assumptions);
         for side in [OLD, NEW] {
-            search.coverage[side]
+            search.runner.coverage[side]
                 .goals
                 .retain(|&site, _| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)));
         }
         search.run();
         let has_other_differences = search.findings.iter().any(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
         if let Some(mut finding) = search.precondition.take() {
-            if !has_other_differences && search.run_count > 0 {
-                (finding.rule, finding.severity) = (&rules::EFFECTS_DIFFER, Severity::Warning);
+            if !has_other_differences && search.runner.run_count > 0 {
+                finding.rule = &rules::EFFECTS_DIFFER;
                 finding.add_remark("The results are the same for the sizes that avoid this fault");
             }
             search.findings.insert(0, (Evidence::True, finding));
         }
-        if let Some(index) = search.failed_assumption.filter(|_| !search.has_passed_assumptions) {
+        if let Some(index) = search.runner.failed_assumption.filter(|_| !search.runner.has_passed_assumptions) {
             bail!(
                 "no inputs of '{}' satisfy the assumption '{}' together with the others; they may contradict each other",
                 result.procedure,
                 assumptions[index].text()
             );
         }
-        result.runs += search.run_count;
-        result.tested_callees.extend(
-            search.tested_callees[NEW].iter().filter_map(|&(file, id)| {
-                Some(ProgramUnit { file: variant.pair.programs[NEW].file(file)?, id }.path())
-            }),
-        );
+        result.runs += search.runner.run_count;
+        result.tested_callees.extend(tested_callees(&search.runner));
         for side in [NEW, OLD] {
             let open = search.gaps(side);
-            let closed = search.coverage[side].goals.keys().filter(|site| open.iter().all(|(other, _)| other != *site));
-            counted_positions.extend(closed.filter_map(|&site| position(variant, side, site)));
+            let goals = search.runner.coverage[side].goals.iter();
+            // A constant that disables a statement may have another value in the next configuration.
+            let closed =
+                goals.filter(|(site, goal)| !goal.is_disabled() && open.iter().all(|(other, _)| other != *site));
+            counted_positions.extend(closed.filter_map(|(&site, _)| position(variant, side, site)));
             gaps.extend(open.into_iter().map(|(site, gap)| (*variant, side, site, gap)));
         }
-        let rejection = (search.run_count == 0).then(|| match search.rejection.take() {
+        let rejection = (search.runner.run_count == 0).then(|| match search.runner.rejection.take() {
             Some(Obstacle { reason, place }) => {
                 Obstacle { reason: format!("no valid inputs were found, because {reason}"), place }
             }
-            None => Obstacle { reason: "no valid inputs were found".to_owned(), place: None },
+            None => Obstacle::new("no valid inputs were found".to_owned()),
         });
-        obstacle = obstacle.or(search.obstacle.or(rejection).map(|obstacle| (*variant, obstacle)));
+        obstacle = obstacle.or(search.runner.obstacle.or(rejection).map(|obstacle| (*variant, obstacle)));
         search.findings.retain(|(_, finding)| !findings.iter().any(|(_, known)| is_alike(finding, known)));
         findings.append(&mut search.findings);
     }
     gaps.retain(|(variant, side, site, _)| {
         position(variant, *side, *site).is_some_and(|own| !counted_positions.contains(&own))
     });
-    let obstacle = obstacle
-        .or(gaps.first().map(|&(variant, side, site, gap)| (variant, gap_obstacle(side, site, gap, gaps.len()))));
-    let untestable = procedure.untestable_change.map(|reason| Obstacle { reason: reason.to_owned(), place: None });
+    let obstacle = obstacle.or(gaps
+        .first()
+        .map(|&(variant, side, site, gap)| (variant, gap_obstacle(&variant, (side, site), gap, gaps.len()))));
+    let untestable = procedure.untestable_change.clone().map(Obstacle::new);
     let obstacle = obstacle.or(untestable.map(|obstacle| (procedure.variants[0], obstacle)));
-    Ok(conclude(result, findings, obstacle))
+    Ok(conclude(result, findings, procedure.variants[0], obstacle))
 }
 
-fn gap_obstacle(side: usize, site: Site, gap: Gap, count: usize) -> Obstacle {
+/// Returns the [tested callees](ProcedureResult::tested_callees) of a finished search.
+fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
+    let describe = |&(file, id): &UnitKey| {
+        let callee = ProgramUnit { file: runner.program(NEW).file(file)?, id };
+        let old_callee = runner.variant.counterpart(NEW, callee)?;
+        // Only new kinds of call can reach the code that depends on an argument which is new or has become optional.
+        let is_new = |dummy: &Entity<'_>| {
+            dummy.symbol().is_optional && old_callee.declared(dummy.name()).is_none_or(|old| !old.symbol().is_optional)
+        };
+        let new_dummies = Vec::from_iter(callee.dummies().into_iter().flatten().filter(is_new));
+        let tests_new_dummy = |id: StatementId| {
+            new_dummies.iter().any(|dummy| contains_word(callee.file.source_text(id), dummy.name().as_bytes()))
+        };
+        let mut disabled = Vec::new();
+        for (side, unit) in [old_callee, callee].into_iter().enumerate() {
+            let is_own =
+                |site: Site| site.file == unit.file.id && unit.file.tree.unit_of[site.statement] == Some(unit.id);
+            for (&site, goal) in
+                runner.coverage[side].goals.iter().filter(|(site, goal)| is_own(**site) && goal.is_disabled())
+            {
+                let condition =
+                    goal.lead.as_ref().filter(|_| !goal.has_run).map_or(site.statement, |lead| lead.obstacle);
+                disabled.extend(
+                    position(&runner.variant, side, site).filter(|_| side == OLD || !tests_new_dummy(condition)),
+                );
+            }
+        }
+        Some((callee.path(), disabled))
+    };
+    runner.tested_callees[NEW].iter().filter_map(describe).collect()
+}
+
+fn gap_obstacle(variant: &Variant<'_>, (side, site): (usize, Site), gap: Gap, count: usize) -> Obstacle {
+    let file = variant.pair.programs[side].file(site.file).unwrap_or(variant.units[side].file);
+    let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
     let reason = match gap {
         Gap::NeverRan => "no run reached a changed statement".to_owned(),
-        Gap::NeverWas(outcome) => format!("a changed condition was never {outcome}"),
-        Gap::NoInfluence => "a changed statement had no influence on an output in any run".to_owned(),
+        Gap::NeverWas(None, outcome) => format!("the condition of a changed statement was never {outcome}"),
+        Gap::NeverWas(Some(clause), outcome) => format!("the changed condition {} was never {outcome}", quote(clause)),
+        Gap::NoInfluence(None) => "a changed statement had no influence on an output in any run".to_owned(),
+        Gap::NoInfluence(Some(operand)) => format!("a slip in {} would not have shown in any run", quote(operand)),
+        Gap::Tie(test) => format!("{} has changed for equal operands, and no run showed the effect", quote(test)),
+        Gap::DynamicType => "a changed type guard needs objects of extended types, which no run has".to_owned(),
+        Gap::OtherValues => "a statement computes other values than before, and no run showed their effect".to_owned(),
     };
     let others = if count > 1 {
-        format!(", and {} did not count either", counted(count - 1, "other statement"))
+        format!("; the runs also failed to test {}", counted(count - 1, "other statement"))
     } else {
         String::new()
     };
     Obstacle { reason: reason + &others, place: Some((side, site)) }
 }
 
-fn conclude(
+fn conclude<'p>(
     mut result: ProcedureResult,
     mut findings: Vec<(Evidence, Finding)>,
-    obstacle: Option<(Variant<'_>, Obstacle)>,
+    variant: Variant<'p>,
+    mut obstacle: Option<(Variant<'p>, Obstacle)>,
 ) -> ProcedureResult {
     let is_rounding = |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS;
     if findings.iter().any(|(_, finding)| is_rounding(finding)) {
+        let count = findings.len();
         findings.retain(|(evidence, finding)| *evidence > Evidence::RoundedDecision || is_rounding(finding));
+        let reason = "the exact values differ in a run in which rounding decided a comparison";
+        obstacle = obstacle.or((findings.len() < count).then(|| (variant, Obstacle::new(reason.to_owned()))));
     }
     // A slip shows in many runs, and those with weaker evidence say nothing new about it.
     let strongest = findings

@@ -11,7 +11,8 @@ use camfort_source::Configuration;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::changes::{self, UnitChanges};
+use super::changes::UnitChanges;
+use super::meaning::module_declarations;
 use crate::align::dimensions::LayoutChange;
 use crate::compare::ProgramComparison;
 use crate::record::words::{FileWords, WordScanner};
@@ -43,6 +44,8 @@ pub(super) struct Surroundings {
     old_paths: FxHashMap<String, PathBuf>,
     /// The edited files of each version, in which a moved procedure is looked for.
     edited_paths: [Vec<PathBuf>; 2],
+    /// The files of each version whose changed procedures get a verdict.
+    pub(super) named_paths: [FxHashSet<PathBuf>; 2],
     /// The module entities and components whose declarations or layouts changed.
     pub(super) redeclared_names: FxHashSet<String>,
     /// The changed layouts by the arrays' qualified names.
@@ -59,7 +62,7 @@ impl Surroundings {
         let edited_paths = edited.each_ref().map(|files| Vec::from_iter(files.iter().map(|file| file.path.clone())));
         let [old_declarations, new_declarations] = [OLD, NEW].map(|side| {
             let files = edited_paths[side].iter().filter_map(|path| programs[side].file_at(path));
-            FxHashMap::from_iter(files.flat_map(changes::module_declarations))
+            FxHashMap::from_iter(files.flat_map(module_declarations))
         });
         let is_redeclared = |&(name, hash): &(&String, &u64)| old_declarations.get(name).is_some_and(|old| old != hash);
         let mut names = Vec::from_iter(new_declarations.iter().filter(is_redeclared).map(|(name, _)| name.as_str()));
@@ -75,6 +78,7 @@ impl Surroundings {
         Surroundings {
             old_paths: versions.old.files.iter().map(|file| (file.name.clone(), file.path.clone())).collect(),
             redeclared_names: names.into_iter().map(|name| unqualified_name(name).to_owned()).collect(),
+            named_paths: [&versions.old, &versions.new].map(|program| program.paths().into_iter().collect()),
             edited_paths,
             layouts,
         }
@@ -129,6 +133,11 @@ impl<'p> ProgramPair<'p> {
         ProgramPair { programs, surroundings, changes: Mutex::default() }
     }
 
+    pub(super) fn edited_files(&self, side: usize) -> impl Iterator<Item = &'p File> + use<'p> {
+        let program = &self.programs[side];
+        self.surroundings.edited_paths[side].iter().filter_map(|path| program.file_at(path))
+    }
+
     /// Returns the other version of a unit of `side`. `near` is a file of the other version that decides between
     /// namesakes. A procedure that moved to another module is recognised by its name.
     pub(super) fn counterpart(
@@ -138,7 +147,7 @@ impl<'p> ProgramPair<'p> {
         near: Option<&'p File>,
     ) -> Option<ProgramUnit<'p>> {
         let (other, path) = (&self.programs[1 - side], unit.path());
-        let edited = || self.surroundings.edited_paths[1 - side].iter().filter_map(|path| other.file_at(path));
+        let edited = || self.edited_files(1 - side);
         let in_near_file = near.and_then(|file| units(file).find(|own| own.path() == path));
         in_near_file.or_else(|| other.unit_at(near.or_else(|| edited().next())?, &path)).or_else(|| {
             let is_namesake = |own: &ProgramUnit<'p>| {

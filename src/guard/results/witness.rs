@@ -156,7 +156,7 @@ impl Witness<'_> {
     fn old_values(&self) -> impl Iterator<Item = Fingerprint> {
         let old = &self.runs[OLD];
         let computed = old.traces.steps().filter_map(|step| match step {
-            Step::Operation(_, value) | Step::RealStore(_, value) => Some(*value),
+            Step::Operation(_, value, _) | Step::RealStore(_, value, _) => Some(*value),
             _ => None,
         });
         computed.chain(old.inputs.iter().map(|input| input.data.fingerprint()))
@@ -170,11 +170,11 @@ impl Witness<'_> {
             pairs.filter(|pair| pair.agreement() <= Agreement::Rounding).filter_map(|pair| Some(pair.new?.value.trace));
         let innocent = run.traces.slice(agreeing);
         let is_new = |&trace: &Trace| {
-            matches!(*run.traces.step(trace), Step::RealStore(site, value)
+            matches!(*run.traces.step(trace), Step::RealStore(site, value, _)
                 if !known.contains(&value.exact) && innocent.binary_search(&trace).is_err() && !self.is_new_constant(site))
         };
         // A partial sum may be new, although the old version computes the whole sum too.
-        let is_known = |step: &Step| matches!(step, Step::Operation(_, value) if known.contains(&value.exact));
+        let is_known = |step: &Step| matches!(step, Step::Operation(_, value, _) if known.contains(&value.exact));
         run.traces.slice_until([output], &is_known).into_iter().find(is_new)
     }
 
@@ -215,10 +215,10 @@ impl Witness<'_> {
         let (traces, known) = (&self.runs[NEW].traces, FxHashSet::from_iter(self.old_values()));
         let exact_values = FxHashSet::from_iter(known.iter().map(|value| value.exact));
         let slice = Vec::from_iter(traces.slice([new.value.trace]).into_iter().map(|trace| *traces.step(trace)));
-        let is_rounded = |step: &Step| matches!(step, Step::Operation(_, value) | Step::RealStore(_, value) if exact_values.contains(&value.exact) && !known.contains(value));
+        let is_rounded = |step: &Step| matches!(step, Step::Operation(_, value, _) | Step::RealStore(_, value, _) if exact_values.contains(&value.exact) && !known.contains(value));
         let rest = &slice[slice.iter().position(is_rounded).unwrap_or(slice.len().saturating_sub(1))..];
         let location = match (rest.first(), rest.iter().find_map(Step::site)) {
-            (Some(&Step::Operation(span, _)), Some(site)) => self.expression(site, span),
+            (Some(&Step::Operation(span, ..)), Some(site)) => self.expression(site, span),
             (_, Some(site)) => self.target(site),
             (_, None) => heading(self.variant.units[NEW]),
         };
@@ -358,7 +358,9 @@ impl Witness<'_> {
             finding.add_remark("This run executed the iterations of DO CONCURRENT backwards, as a compiler may");
         }
         if self.runs.iter().any(|run| run.has_own_state) {
-            finding.add_remark("The procedure was called twice, because only one version has a saved variable");
+            finding.add_remark(
+                "The procedure was called twice, with other arguments, because only one version has a saved variable",
+            );
         }
         let configuration = self.variant.pair.programs[NEW].configuration();
         if !configuration.is_primary() {

@@ -14,22 +14,24 @@ mod roles;
 mod scenario;
 mod solve;
 
-use std::rc::Rc;
-
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
 
 pub use self::assumption::{Assumption, AssumptionError};
 pub(crate) use self::forms::{Form, Forms, Terms};
 use self::roles::Role;
-pub use self::scenario::{Comparisons, Reals, Scenario};
+pub use self::scenario::{Comparisons, Reals, Scenario, Stress};
 pub(crate) use self::solve::Constraint;
-use crate::execution::Violation;
+use crate::execution::{Execution, Input, Violation};
 use crate::hash::mix;
+use crate::trace::{Step, Trace};
 use crate::value::Number;
 
 /// The maximum number of constants that are remembered for one variable, or for all reals.
 const MAX_CONSTANTS: usize = 24;
+
+/// The factors of the scalars that only feed comparisons, in runs with [`Reals::SmallLimits`].
+const SMALL_LIMITS: [f64; 3] = [1e-2, 1e-4, 1e-7];
 
 define_index_type! {
     /// Index of an input that is not a real.
@@ -51,7 +53,7 @@ pub(crate) enum InputKind {
     UpperBound(u8),
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct DiscreteInput {
     key: u64,
     /// The hash of the variable's name. All elements of an array have one role.
@@ -62,7 +64,7 @@ struct DiscreteInput {
 }
 
 /// The knowledge about the inputs of one procedure, which the runs of both its versions share.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Inputs {
     pub(crate) scenario: Scenario,
     table: IndexVec<InputId, DiscreteInput>,
@@ -73,6 +75,8 @@ pub struct Inputs {
     constraints: Vec<Constraint>,
     /// The real constants with which the code compares, and those of them that were known when the run began.
     thresholds: (Vec<Number>, usize),
+    /// For each real scalar, whether it has only fed comparisons so far.
+    limits: FxHashMap<u64, bool>,
     /// The largest constant that limits or divides a size, such as the size of a tile.
     tile_size: i64,
     is_outdated: bool,
@@ -114,7 +118,7 @@ impl Inputs {
         *is_general && terms.iter().any(|term| term.1 > 0) && terms.iter().any(|term| term.1 < 0)
     }
 
-    fn is_bound(&self, input: InputId) -> bool {
+    pub(crate) fn is_bound(&self, input: InputId) -> bool {
         matches!(self.table[input].kind, InputKind::LowerBound | InputKind::UpperBound(_))
     }
 
@@ -142,14 +146,44 @@ impl Inputs {
     }
 
     pub(crate) fn real(&self, variable: u64, element: u64, is_array: bool) -> Number {
-        self.scenario.real(variable, element, is_array, &self.thresholds.0[..self.thresholds.1])
+        let number = self.scenario.real(variable, element, is_array, &self.thresholds.0[..self.thresholds.1]);
+        if self.scenario.reals == Reals::SmallLimits && self.limits.get(&variable) == Some(&true) {
+            return Number::from_float(
+                number.float * SMALL_LIMITS[self.scenario.real_seed as usize / 2 % SMALL_LIMITS.len()],
+            );
+        }
+        number
     }
 
-    /// Returns the string that a character input has, if it is one of those with which it is compared.
-    pub(crate) fn text(&self, input: InputId) -> Option<Rc<[u8]>> {
-        let DiscreteInput { variable, value, .. } = self.table[input];
-        let role = self.roles.get(&variable)?;
-        role.strings[..role.settled_strings].get(usize::try_from(value).ok()?).cloned()
+    /// Learns which real scalars only feed comparisons. `sensitive` is the
+    /// [sensitive slice](crate::trace::Traces::sensitive_slice) of a run's outputs.
+    pub fn observe_limits(&mut self, run: &Execution, sensitive: &[Trace]) {
+        let is_real_scalar = |input: &&Input| input.id.is_none() && input.element.subscripts.is_empty();
+        for input in run.inputs.iter().filter(is_real_scalar) {
+            self.limits.entry(input.element.key).or_insert(true);
+        }
+        for &trace in sensitive {
+            if let Step::Input(index) = *run.traces.step(trace) {
+                self.limits.entry(run.inputs[index as usize].element.key).and_modify(|is_limit| *is_limit = false);
+            }
+        }
+    }
+
+    /// Returns the value of a character input: a string with which it is compared, or else some letters. These are in
+    /// either case, and follow a blank in some runs.
+    pub(crate) fn text(&self, input: InputId, length: usize) -> Vec<u8> {
+        let DiscreteInput { key, variable, value, .. } = self.table[input];
+        let known = self.roles.get(&variable).map_or(&[][..], |role| &role.strings[..role.settled_strings]);
+        let letter = |hash: u64| b"aA"[hash as usize / 26 % 2] + (hash % 26) as u8;
+        let text = usize::try_from(value).ok().and_then(|index| known.get(index));
+        let count = if self.scenario.stress == Some(Stress::LargeValues) { length as u64 } else { 4 };
+        let letters = || (0..count).map(|position| letter(mix(key, position))).collect();
+        let mut text: Vec<u8> = text.map_or_else(letters, |own| own.to_vec());
+        if self.scenario.reals == Reals::Signed && !mix(self.scenario.real_seed, key).is_multiple_of(3) {
+            text.insert(0, b' ');
+        }
+        text.resize(length, b' ');
+        text
     }
 
     pub(crate) fn observe_threshold(&mut self, constant: Number) {

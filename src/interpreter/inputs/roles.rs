@@ -2,16 +2,18 @@
 
 use std::rc::Rc;
 
-use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS, Reals};
+use super::{Constraint, InputId, InputKind, Inputs, MAX_CONSTANTS, Reals, Stress};
 use crate::hash::mix;
 
 /// The least upper bound in a long run. It exceeds the boundary layers that codes peel off.
 const MIN_LONG_AXIS: i64 = 11;
 /// The largest constant that is taken for the size of a tile.
 const MAX_TILE_SIZE: i64 = 1024;
+/// An integer that needs eight bytes. Its lower four bytes are an integer whose double overflows.
+const LARGE_INTEGER: i64 = (1 << 40) + (1 << 30);
 
 /// The evidence about one variable.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Role {
     /// The number of ranges that grow with the variable, less the number that shrink.
     widening: i32,
@@ -30,6 +32,10 @@ pub(super) struct Role {
     pub(super) settled_strings: usize,
     /// Whether the code asks for a status. Otherwise the variable is taken to be present or allocated.
     is_queried: bool,
+    /// Whether the status is that of an array which an assignment may allocate.
+    is_assigned_whole: bool,
+    /// Whether the variable reaches BTEST or another function of bits.
+    is_bit_field: bool,
     /// The class with which the present values were chosen.
     settled_class: Class,
 }
@@ -75,11 +81,14 @@ impl Inputs {
 
     /// Returns the value that an input has unless a constraint moves it.
     pub(super) fn usual_value(&self, id: InputId) -> i64 {
-        if let Some(&value) = self.scenario.pinned.get(&id) {
-            return value;
-        }
         let (input, seed) = (&self.table[id], self.scenario.seed);
         let role = self.roles.get(&input.variable);
+        match (self.scenario.stress, self.scenario.pinned.get(&id)) {
+            (Some(Stress::EmptyLoop(axis)), _) if axis == id => return 0,
+            (Some(Stress::Unallocated), _) if role.is_some_and(|role| role.is_assigned_whole) => return 0,
+            (_, Some(&value)) => return value,
+            (_, None) => {}
+        }
         let draw = |count: usize| (mix(seed, input.key) % count as u64) as i64;
         match (input.kind, self.class(id)) {
             (InputKind::Logical, _) => draw(2),
@@ -96,10 +105,15 @@ impl Inputs {
                 1 + (rank as i64 + (seed % 3) as i64) % 3 + rank as i64 / 3 * 3
             }
             (InputKind::Integer, Class::Other) => match role.map_or(&[][..], |role| &role.constants) {
+                [] if role.is_some_and(|role| role.is_bit_field) && self.scenario.reals != Reals::Sparse => {
+                    mix(self.scenario.real_seed, input.key) as i64
+                }
                 [] => self.plain_integer(input.key, role.map_or(&[], |role| &role.moduli)),
                 constants => {
-                    let choice = draw(4 * constants.len());
-                    constants[choice as usize / 4].saturating_add([0, 0, 1, -1][choice as usize % 4])
+                    // A counter is often tested for its first value, but takes many others.
+                    let offsets = [0, 0, 1, -1, 2 + draw(7)];
+                    let choice = draw(offsets.len() * constants.len()) as usize;
+                    constants[choice / offsets.len()].saturating_add(offsets[choice % offsets.len()])
                 }
             },
         }
@@ -110,6 +124,7 @@ impl Inputs {
         let hash = mix(self.scenario.real_seed, key);
         let (small, choice) = ((hash % 5) as i64 + 1, (hash >> 32) as usize);
         match (self.scenario.reals, moduli.get(choice % moduli.len().max(1))) {
+            _ if self.scenario.stress == Some(Stress::LargeValues) => LARGE_INTEGER + (hash >> 40) as i64,
             (Reals::Signed, _) => 1 - small,
             (Reals::Ties | Reals::Masks, Some((modulus, offset))) => {
                 modulus.saturating_mul(1 + small / 5).saturating_sub(*offset)
@@ -154,7 +169,7 @@ impl Inputs {
                 )
                 .collect(),
             (InputKind::Integer | InputKind::UpperBound(_), constants) => {
-                constants.iter().flat_map(|&value| [value, value.saturating_add(1), value.saturating_sub(1)]).collect()
+                constants.iter().flat_map(|&value| [0, 1, -1, 3].map(|offset| value.saturating_add(offset))).collect()
             }
         };
         values.retain(|&value| !self.is_size(id) || value <= MAX_TILE_SIZE);
@@ -184,6 +199,12 @@ impl Inputs {
         // The elements of a field of bounds, such as the bottom level of each column, come last.
         axes.sort_by_key(|&id| self.table[id].is_element);
         axes.into_iter().map(|id| (id, MIN_LONG_AXIS.max(self.tile_size + 3))).collect()
+    }
+
+    /// Returns the lengths of an axis at which the last step of a loop with this stride is nearly whole or nearly
+    /// empty, for the usual lower bounds. There are none for a stride of 1, or one too large to be run.
+    pub fn lengths_around(stride: i64) -> impl Iterator<Item = i64> {
+        (-1..=4).filter(move |_| (2..=MAX_TILE_SIZE).contains(&stride)).map(move |offset| stride + offset)
     }
 
     /// Returns whether the code has a constant that may be the size of a tile.
@@ -273,6 +294,29 @@ impl Inputs {
 
     pub(crate) fn observe_query(&mut self, status: InputId) {
         self.role(status).is_queried = true;
+    }
+
+    pub(crate) fn observe_whole_assignment(&mut self, status: InputId) {
+        self.role(status).is_assigned_whole = true;
+    }
+
+    /// Records that an integer with these terms is used as a set of bits.
+    pub(crate) fn observe_bit_field(&mut self, terms: &[(InputId, i64)]) {
+        if let &[(input, 1)] = terms {
+            self.role(input).is_bit_field = true;
+        }
+    }
+
+    /// Returns the unusual conditions that the inputs allow, with at most `max_axes` empty loops.
+    pub fn stresses(&self, max_axes: usize) -> Vec<Stress> {
+        let axes = self.long_axes().into_iter().take(max_axes).map(|(axis, _)| Stress::EmptyLoop(axis));
+        let is_plain = |id: InputId| match self.table[id].kind {
+            InputKind::Integer => self.class(id) == Class::Other && !self.is_switch(id),
+            kind => kind == InputKind::Text,
+        };
+        let large = self.table.indices().any(is_plain).then_some(Stress::LargeValues);
+        let unallocated = self.roles.values().any(|role| role.is_assigned_whole).then_some(Stress::Unallocated);
+        axes.chain(large).chain(unallocated).collect()
     }
 
     /// Returns whether moving an input to a value keeps it plausible for its role.

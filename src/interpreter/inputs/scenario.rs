@@ -22,8 +22,33 @@ pub enum Reals {
     Masks,
     /// Positive, over many orders of magnitude.
     MixedMagnitudes,
+    /// A few array elements are larger than all scalars and the rest are smaller, or the reverse, so that searches go
+    /// on.
+    Outliers,
     /// Often at or near a constant with which the code compares a real.
     NearConstants,
+    /// Positive, but tiny for the scalars that only feed comparisons, so that iterations go on.
+    SmallLimits,
+}
+
+impl Reals {
+    /// Returns whether different inputs are often equal, so that different formulas may have equal values.
+    pub fn has_coincidences(self) -> bool {
+        matches!(self, Reals::Ties | Reals::Sparse | Reals::Masks | Reals::NearConstants)
+    }
+}
+
+/// The unusual conditions that a program may or may not meet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Stress {
+    /// An upper bound of loops is 0.
+    EmptyLoop(InputId),
+    /// The integers that are neither sizes nor switches are so large that their sums overflow, and strings are long.
+    LargeValues,
+    /// A callee that is not executed changes everything that it may change, apart from sizes.
+    ChangedByCalls,
+    /// The allocatable arrays that are assigned as a whole, and have no known ALLOCATE statement, are not allocated.
+    Unallocated,
 }
 
 /// The ways to decide a comparison of reals. The forced ways reach rare branches, and notice a changed threshold that
@@ -51,17 +76,24 @@ pub struct Scenario {
     pub reals: Reals,
     /// The way in which reals are compared.
     pub comparisons: Comparisons,
+    /// The unusual condition of this run.
+    pub stress: Option<Stress>,
     /// The inputs whose values are chosen and not left to chance.
     pub pinned: FxHashMap<InputId, i64>,
     /// Whether saved variables have their initial values, and not invented ones.
     pub is_first_call: bool,
-    /// Whether the procedure is called a second time, which shows the state that the first call leaves.
+    /// Whether the procedure is called again with other arguments, which shows the state that the first call leaves.
     pub is_called_twice: bool,
     /// Whether the iterations of DO CONCURRENT loops run backwards, as the standard allows.
     pub reverses_concurrent_loops: bool,
 }
 
 impl Scenario {
+    /// Returns whether the scenario chooses the value of an input.
+    pub(crate) fn is_pinned(&self, input: InputId) -> bool {
+        self.pinned.contains_key(&input) || self.stress == Some(Stress::EmptyLoop(input))
+    }
+
     /// Invents a real. `variable` and `element` are hashes of the variable's name and of the element, and `constants`
     /// are the thresholds of the code.
     pub(crate) fn real(&self, variable: u64, element: u64, is_array: bool, constants: &[Number]) -> Number {
@@ -71,12 +103,16 @@ impl Scenario {
         Number::from_float(match self.reals {
             Reals::Signed => 4.0 * unit - 2.0,
             Reals::Ties if is_array => [-1.0, 0.0, 0.5, 1.0, 1.0, 2.0][choice % 6],
-            Reals::Ties => [0.5, 1.0, 2.0][choice % 3],
+            Reals::Ties => [0.5, 0.5, 1.0, 1.0, 2.0, -0.5][choice % 6],
             Reals::Sparse if is_array && choice.is_multiple_of(2) => 0.0,
             Reals::Masks if is_array && !choice.is_multiple_of(3) => 1.0,
             Reals::MixedMagnitudes => {
                 let exponent = (mix(self.real_seed, variable) % 9) as i32 - 5 + (choice % 7) as i32 - 3;
                 (0.5 + unit) * 10_f64.powi(exponent)
+            }
+            Reals::Outliers if is_array => {
+                let is_large = choice.is_multiple_of(16) != self.real_seed.is_multiple_of(3);
+                (0.5 + unit) * if is_large { 4.0 } else { 0.25 }
             }
             Reals::NearConstants if !constants.is_empty() && !choice.is_multiple_of(3) => {
                 let constant = constants[choice / 3 % constants.len()];
@@ -86,7 +122,7 @@ impl Scenario {
                     _ => constant.float * (0.25 + 2.0 * unit),
                 }
             }
-            Reals::Positive | Reals::Sparse | Reals::Masks | Reals::NearConstants => 0.5 + unit,
+            _ => 0.5 + unit,
         })
     }
 }

@@ -61,7 +61,7 @@ impl Inputs {
         let tied_bounds = self.bounds_tied_to_sizes();
         for id in self.table.indices() {
             // An array that a loop fills up to `n` most likely ends there, so its bound grows from nothing.
-            let grows = tied_bounds.contains(&id) && !self.scenario.pinned.contains_key(&id);
+            let grows = tied_bounds.contains(&id) && !self.scenario.is_pinned(id);
             self.table[id].value = if grows { 1 } else { self.usual_value(id) };
         }
         for pass in 0..ORDERS * PASSES_PER_ORDER {
@@ -69,8 +69,7 @@ impl Inputs {
             for index in 0..self.constraints.len() {
                 let constraint = &self.constraints[index];
                 let shortfall = constraint.least.saturating_sub(self.sum(&constraint.terms));
-                let is_overruled =
-                    || constraint.terms.iter().any(|(input, _)| self.scenario.pinned.contains_key(input));
+                let is_overruled = || constraint.terms.iter().any(|&(input, _)| self.scenario.is_pinned(input));
                 if shortfall <= 0 || !constraint.is_required && (!with_preferences || is_overruled()) {
                     continue;
                 }
@@ -97,7 +96,7 @@ impl Inputs {
             (distance <= MAX_MOVE || !self.is_size(input)).then_some((input, value))
         });
         moves.min_by_key(|&(input, value)| {
-            (!self.is_plausible(input, value), self.scenario.pinned.contains_key(&input), !self.is_bound(input))
+            (!self.is_plausible(input, value), self.scenario.is_pinned(input), !self.is_bound(input))
         })
     }
 

@@ -71,6 +71,11 @@ impl<'p> Machine<'p> {
         let present = slot.view.filter(|_| slot.allocation.holds);
         let mut bounds = bounds_from_one(value.shape());
         if let Some(view) = &present {
+            // Invented bounds mean that no ALLOCATE statement is known, so this assignment may be the allocation.
+            let mut bounds = view.dimensions.iter().flat_map(|dimension| self.forms.terms(dimension.upper.form));
+            if let Some(status) = slot.allocation.input.filter(|_| bounds.any(|term| self.inputs.is_bound(term.0))) {
+                self.inputs.observe_whole_assignment(status);
+            }
             let shape = self.shape(view);
             // An invented array is meant to conform, unless the statement changes its size on purpose.
             let mut conforms = |(&own, &other)| {
@@ -110,7 +115,7 @@ impl<'p> Machine<'p> {
                     Data::Logical(false) => continue,
                     _ => element.data = Data::Undefined(view.type_),
                 }
-                element.trace = self.join(element.trace, trace);
+                element.trace = self.execution.traces.select(element.trace, trace);
             }
             self.store(view, index, element)?;
         }
@@ -147,6 +152,7 @@ impl<'p> Machine<'p> {
     ) -> Result<StatementId> {
         let tree = &*self.file.tree;
         match kind {
+            _ if self.is_omitted() => Ok(*self.file.extent(id).end()),
             StatementKind::Assignment { target, value } => {
                 let (value, target) = (self.evaluate(value)?, self.refer(&target.parts)?);
                 let (value, view) = (self.detach(value)?, self.view_of(&target)?);
@@ -186,6 +192,7 @@ impl<'p> Machine<'p> {
     ) -> Result<StatementId> {
         let tree = &*self.file.tree;
         let (header, action) = match kind {
+            _ if self.is_omitted() => return Ok(*self.file.extent(id).end()),
             StatementKind::Forall { header, action } => (header, Some(&action.kind)),
             StatementKind::ForallConstruct(header) => (header, None),
             StatementKind::Assignment { target, value } => {

@@ -49,9 +49,13 @@ impl<'p> Machine<'p> {
             {
                 self.begin_statement(next)?;
             }
-            let is_own = tree.unit_of[next] == Some(unit.id);
-            let flow =
-                if is_own { self.execute(next, &tree.statements[next].kind, &mut open)? } else { Flow::After(next) };
+            let flow = if tree.unit_of[next] != Some(unit.id) {
+                Flow::After(next)
+            } else if self.statement == next && self.is_omitted() {
+                Flow::After(*file.extent(next).end())
+            } else {
+                self.execute(next, &tree.statements[next].kind, &mut open)?
+            };
             let decision = self.control;
             next = match flow {
                 Flow::After(last) => self.advance(last, &mut open)?,
@@ -124,6 +128,7 @@ impl<'p> Machine<'p> {
 
     pub(super) fn record_decision(&mut self, outcome: bool, condition: Trace) {
         if self.invents_inputs() {
+            self.add_to_digest(outcome.into());
             let site = self.site();
             let decision = self.execution.decisions.entry(site).or_default();
             decision.outcomes[usize::from(outcome)] = true;
@@ -151,6 +156,7 @@ impl<'p> Machine<'p> {
         match kind {
             Kind::Assignment { target, value } => self.assign(target, value)?,
             Kind::PointerAssignment { target, value } => self.assign_pointer(target, value)?,
+            Kind::Call { .. } if self.file.lock_routine(id).is_some() => {}
             Kind::Call { procedure } => self.call_subroutine(procedure)?,
             Kind::Allocate { type_spec, objects, options } => self.allocate(type_spec.as_deref(), objects, options)?,
             Kind::Deallocate { objects, options } => self.deallocate(objects, options)?,

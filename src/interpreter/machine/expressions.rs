@@ -12,6 +12,11 @@ use crate::value::{Data, Integer, Number, Operand, Type, Value};
 impl<'p> Machine<'p> {
     pub(super) fn evaluate(&mut self, expression: &'p Expression) -> Result<Operand> {
         self.spend(1)?;
+        let operand = self.compute(expression)?;
+        self.probe_value(expression, operand)
+    }
+
+    fn compute(&mut self, expression: &'p Expression) -> Result<Operand> {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(literal).map(Operand::from),
             ExpressionKind::Reference(reference) => match self.refer(&reference.parts)? {
@@ -88,6 +93,7 @@ impl<'p> Machine<'p> {
             let context =
                 ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
             if is_decided && self.invents_inputs() && !context.is_array(operand) {
+                self.check_skipped_operand(operand);
                 continue;
             }
             let right = match self.evaluate(operand) {

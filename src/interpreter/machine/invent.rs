@@ -4,9 +4,10 @@ use std::rc::Rc;
 
 use camfort_math::exact::Exact;
 use camfort_semantics::names::SymbolKind;
-use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
+use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES, wrap_to_kind};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::*;
+use rustc_hash::FxHashSet;
 
 use super::allocation::written_bounds;
 use super::calls::Callee;
@@ -16,13 +17,15 @@ use super::variables::DeclaredBounds;
 use super::{Arguments, Frame, Layout, Machine, Result};
 use crate::execution::{Element, HaltKind, Input};
 use crate::hash::{hash_text, mix};
-use crate::inputs::{Assumption, InputId, InputKind};
+use crate::inputs::{Assumption, InputId, InputKind, Stress};
 use crate::program::{Declaration, Entity, Located, ProgramUnit, global_variable_count};
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, Integer, Number, Operand, Type, Value};
 
 /// The length of an invented string whose declaration gives none.
 const STRING_LENGTH: u32 = 16;
+/// That length in a run with large values. It exceeds the usual buffers.
+const LONG_STRING_LENGTH: u32 = 1100;
 
 /// The number of components after which a chain of invented objects ends. A linked list would otherwise be endless.
 const MAX_CHAIN: usize = 10;
@@ -36,6 +39,8 @@ pub(super) struct Source {
     /// The hash of the name with the subscripts of the objects that contain it.
     pub(super) key: u64,
     pub(super) is_property: bool,
+    /// Whether the values are undefined until they are assigned.
+    pub(super) is_undefined: bool,
     pub(super) unshared: Option<u64>,
     pub(super) layout: Option<Rc<Layout>>,
     /// The hash and origin of the call that produced the values, if they are not inputs.
@@ -44,7 +49,16 @@ pub(super) struct Source {
 
 impl Source {
     pub(super) fn new(name: &str, key: u64) -> Source {
-        Source { name: name.into(), variable: key, key, is_property: false, unshared: None, layout: None, salt: None }
+        Source {
+            name: name.into(),
+            variable: key,
+            key,
+            is_property: false,
+            is_undefined: false,
+            unshared: None,
+            layout: None,
+            salt: None,
+        }
     }
 
     pub(super) fn component(&self, name: &str, is_shared: bool, layout: Option<Rc<Layout>>) -> Source {
@@ -122,7 +136,7 @@ impl<'p> Machine<'p> {
         self.nested(|machine| {
             machine.enter(Frame {
                 unit: Some(procedure.id),
-                arguments: Arguments::Invented,
+                arguments: Arguments::Invented(call),
                 ..Frame::without_unit(procedure.file)
             });
             machine.check_assumptions()?;
@@ -134,70 +148,14 @@ impl<'p> Machine<'p> {
                     source: Source::new(result.name(), hash_text("result")),
                     slot,
                     storage: None,
-                    is_argument: true,
+                    is_global: false,
                 });
             }
             machine.observe_roots(call)
         })
     }
 
-    pub(super) fn invent_argument(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
-        let symbol = entity.symbol();
-        // Arguments correspond by position, so that they can be renamed.
-        let position = self.entry.dummies().iter().position(|dummy| dummy.is_some_and(|dummy| dummy.id == entity.id));
-        let mut source = Source::new(
-            entity.name(),
-            mix(hash_text("argument"), position.map_or(hash_text(entity.name()), |position| position as u64)),
-        );
-
-        source.layout = self.layout_of(entity);
-        let has_assumed_shape = |shape: &ArraySpec| matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_)));
-        if let Some(shape) =
-            declaration.shape.filter(|shape| has_assumed_shape(shape) && !symbol.is_allocatable && !symbol.is_pointer)
-        {
-            // The caller's elements are the same whichever lower bounds the procedure gives them.
-            let order = |position: usize| {
-                source.layout.as_ref().and_then(|layout| layout.dimensions.get(position)).map_or(position, |own| own.0)
-            };
-            source.layout = Some(Rc::new(Layout {
-                dimensions: (0..shape.dimensions.len()).map(|position| (order(position), true)).collect(),
-            }));
-        }
-        let mut slot = self.entity_slot(entity, declaration)?;
-        slot = if matches!(symbol.kind, SymbolKind::Variable) {
-            let mut bounds = self.declared_bounds(declaration)?;
-            if let Some(last) = bounds.len().checked_sub(1).filter(|&last| symbol.is_placeholder_bound(last)) {
-                bounds[last].1 = None;
-            }
-            self.invent_with_bounds(slot, bounds, source.clone())?
-        } else {
-            self.procedure_pointer(Some(&source))
-        };
-        if symbol.is_optional {
-            slot.presence = self.invent_status(&source.property("present", None));
-        }
-        let (view, storage) = (slot.view.clone().filter(|_| slot.presence.holds), slot.storage);
-        let slot = self.add_slot(slot)?;
-        match (view, symbol.intent) {
-            (Some(_), Some(Intent::Out)) if storage == Storage::Allocatable => self.associate(slot, None, Trace::NONE),
-            (Some(view), Some(Intent::Out))
-                if let Type::Derived(key) = view.type_
-                    && storage == Storage::Fixed =>
-            {
-                self.reset_objects(&view, key)?
-            }
-            (Some(view), _) if declaration.shape.is_some_and(|shape| !has_assumed_shape(shape)) => {
-                self.observe_storage(&view, &source)
-            }
-            _ => {}
-        }
-        if !symbol.is_value {
-            self.roots.push(Root { source, slot, storage: None, is_argument: true });
-        }
-        Ok(slot)
-    }
-
-    fn layout_of(&self, entity: Entity<'p>) -> Option<Rc<Layout>> {
+    pub(super) fn layout_of(&self, entity: Entity<'p>) -> Option<Rc<Layout>> {
         self.environment?.layout(&entity.qualified_name()).map(Rc::new)
     }
 
@@ -263,7 +221,13 @@ impl<'p> Machine<'p> {
             slot = self.procedure_pointer(Some(&source));
         }
         let slot = self.add_slot(slot)?;
-        self.roots.push(Root { source, slot, storage: Some(storage), is_argument: false });
+        let is_global = entity.symbol().use_associated || entity.symbol().in_common;
+        if let Some(salt) =
+            self.unknown_change.filter(|change| is_global && source.salt.is_none_or(|own| own.1 < change.1))
+        {
+            self.change_slot(slot, salt, &source, &mut FxHashSet::default())?;
+        }
+        self.roots.push(Root { source, slot, storage: Some(storage), is_global });
         Ok(slot)
     }
 
@@ -341,7 +305,8 @@ impl<'p> Machine<'p> {
             bounds.push((lower, upper));
         }
         let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
-            Type::Character(STRING_LENGTH)
+            let is_long = self.inputs.scenario.stress == Some(Stress::LargeValues);
+            Type::Character(if is_long { LONG_STRING_LENGTH } else { STRING_LENGTH })
         } else {
             slot.declared_type
         };
@@ -377,7 +342,7 @@ impl<'p> Machine<'p> {
         Integer { value: self.inputs.value(id), form: self.forms.input(id) }
     }
 
-    fn invent_status(&mut self, source: &Source) -> Status {
+    pub(super) fn invent_status(&mut self, source: &Source) -> Status {
         let id = self.inputs.input(source.variable, source.key, InputKind::Status);
         let holds = self.inputs.value(id) > 0;
         Status { holds, input: Some(id), trace: self.record_input(source.scalar(), Data::Logical(holds), Some(id)) }
@@ -387,6 +352,9 @@ impl<'p> Machine<'p> {
         let Region { view, source, .. } = &self.memory.regions[region];
         let (element, type_, source) =
             (source.element(view, address - view.offset as usize), view.type_, source.clone());
+        if source.is_undefined && source.salt.is_none() && !matches!(type_, Type::Derived(_)) {
+            return Ok(Data::Undefined(type_).into());
+        }
         self.invent_value(&source, element, type_)
     }
 
@@ -427,17 +395,18 @@ impl<'p> Machine<'p> {
             Type::Logical => InputKind::Logical,
             Type::Character(_) => InputKind::Text,
         };
-        let id = self.inputs.input(source.variable, element.key, kind);
+        let mut id = self.inputs.input(source.variable, element.key, kind);
+        if let (Some(salt), Some(Stress::ChangedByCalls), false) =
+            (salt, self.inputs.scenario.stress, self.inputs.is_size(id))
+        {
+            id = self.inputs.input(source.variable, mix(element.key, salt.exact), kind);
+        }
         let data = match type_ {
             Type::Integer(kind) => {
-                Data::Integer(Integer { value: self.inputs.value(id), form: self.forms.input(id) }, kind)
+                let value = wrap_to_kind(self.inputs.value(id).into(), kind) as i64;
+                Data::Integer(Integer { value, form: self.forms.input(id) }, kind)
             }
-            Type::Character(length) => {
-                let letters = || (0..4).map(|position| b'a' + (mix(element.key, position) % 26) as u8).collect();
-                let mut text = self.inputs.text(id).map_or_else(letters, |text| text.to_vec());
-                text.resize(length as usize, b' ');
-                Data::Text(text.into())
-            }
+            Type::Character(length) => Data::Text(self.inputs.text(id, length as usize).into()),
             _ => Data::Logical(self.inputs.value(id) > 0),
         };
         (data, Some(id))

@@ -10,7 +10,7 @@ use super::invent::Source;
 use super::observe::Observation;
 use super::references::Referent;
 use super::{Machine, Result, format};
-use crate::execution::HaltKind;
+use crate::execution::{HaltKind, SideEffects};
 use crate::trace::Trace;
 use crate::value::{Data, Type, Value};
 
@@ -27,7 +27,7 @@ impl<'p> Machine<'p> {
             let mut observation = Observation::default();
             code.iter()
                 .for_each(|code| observation.add(&Source::new("the code", 0), code.data.clone(), code.trace, None));
-            self.record_call("STOP", observation.outputs, None, true);
+            self.record_call("STOP", observation.outputs, None, SideEffects::Known);
         }
         let status =
             if let Some(Value { data: Data::Integer(status, _), .. }) = code { status.value } else { is_error.into() };
@@ -132,7 +132,8 @@ impl<'p> Machine<'p> {
         })?;
         observation.add(&Source::new("the number of items", u64::MAX), Data::integer(count as i64), Trace::NONE, None);
         let name = if is_output { "WRITE".to_owned() } else { statement.operation.keywords().to_uppercase() };
-        let call = self.record_call(&name, observation.outputs, None, !is_internal);
+        let side_effects = if is_internal { SideEffects::None } else { SideEffects::Ordered };
+        let call = self.record_call(&name, observation.outputs, None, side_effects);
         for (referent, source) in results {
             let view = self.view_of(&referent)?;
             self.change_argument(&referent, Some(view), &call.result(&source), Some(RESULT))?;

@@ -11,6 +11,7 @@ use super::invent::Source;
 use super::records::Record;
 use super::{Machine, Result};
 use crate::execution::HaltKind;
+use crate::hash::mix;
 use crate::inputs::InputId;
 use crate::trace::{Step, Trace};
 pub(super) use crate::value::SlotId;
@@ -350,9 +351,12 @@ impl<'p> Machine<'p> {
             self.note_selector(whole.trace);
             data = Data::Text(text.into());
         }
+        let fingerprint = data.fingerprint();
+        self.add_to_digest(mix(index as u64, fingerprint.exact));
         let step = match data {
             Data::Real(..) | Data::Complex(..) | Data::Undefined(Type::Real(_)) => {
-                Step::RealStore(self.site(), data.fingerprint())
+                let is_new = self.memory.cell(address).is_none_or(|cell| cell.value.data.fingerprint() != fingerprint);
+                Step::RealStore(self.site(), fingerprint, is_new)
             }
             _ => Step::Statement(self.site()),
         };

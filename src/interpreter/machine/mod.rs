@@ -5,11 +5,13 @@
 //! - *slot*: a variable or a component. It has a view if it is allocated, and a status;
 //! - *frame*: one activation of a procedure, which maps its symbols to slots.
 //!
-//! `memory` and `variables` create these, and `invent` fills them with inputs. `references`, `expressions`, `operators`
-//! and `intrinsics` evaluate. `control`, `assignment`, `allocation`, `calls` and `io` execute. `opaque` stands in for
-//! the procedures that are not inlined, and `observe` collects the values that others can see.
+//! `memory` and `variables` create these, and `invent` and `arguments` fill them with inputs. `references`,
+//! `expressions`, `operators` and `intrinsics` evaluate. `control`, `assignment`, `allocation`, `calls` and `io`
+//! execute. `opaque` stands in for the procedures that are not inlined, and `observe` collects the values that others
+//! can see. `probing` watches operands.
 
 mod allocation;
+mod arguments;
 mod assignment;
 mod calls;
 mod control;
@@ -24,6 +26,7 @@ mod observe;
 mod opaque;
 mod operators;
 mod overloads;
+mod probing;
 mod records;
 mod references;
 mod undeclared;
@@ -41,8 +44,9 @@ use self::observe::Root;
 use self::opaque::CallLog;
 use self::records::RecordType;
 use self::references::Referent;
-use crate::execution::{Call, Execution, Halt, HaltKind, Violation};
+use crate::execution::{Call, Execution, Halt, HaltKind, Hazard, Violation};
 use crate::inputs::{Assumption, Forms, InputId, Inputs};
+use crate::probe::{Probes, Slip};
 use crate::program::{Component, Entity, EntityKey, File, FileId, Program, ProgramUnit, Site, TypeKey, UnitKey};
 use crate::trace::{Step, Trace, Traces};
 use crate::value::{Data, Fingerprint, Integer};
@@ -74,6 +78,8 @@ pub trait Environment {
     fn shares_variable(&self, variable: Entity<'_>) -> bool;
     /// Returns whether the other version has this component too.
     fn shares_component(&self, component: &Component<'_>) -> bool;
+    /// Returns the old version's dummy argument at a position, if this is the new version of the tested procedure.
+    fn old_dummy(&self, position: usize) -> Option<Entity<'_>>;
     /// Returns the layout of an array that changed, given its [qualified name](Entity::qualified_name) or
     /// `type%component`.
     fn layout(&self, array: &str) -> Option<Layout>;
@@ -89,6 +95,12 @@ pub struct Trial<'r> {
     pub assumptions: &'r [Assumption],
     /// The calls of the other version's run, if that came first. A call with the same arguments gets the same results.
     pub earlier_calls: Option<&'r [Call]>,
+    /// The operands and statements to watch.
+    pub probes: &'r Probes,
+    /// The deliberate mistake of this run.
+    pub slip: Option<Slip>,
+    /// A budget for steps that is lower than the usual one.
+    pub max_steps: Option<u64>,
 }
 
 /// Runs a procedure on invented inputs. The thread needs a stack of several megabytes.
@@ -96,6 +108,8 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
     let mut machine = Machine::new(program, procedure, trial.inputs);
     machine.environment = Some(trial.environment);
     machine.assumptions = trial.assumptions;
+    (machine.probes, machine.slip) = (Some(trial.probes), trial.slip);
+    machine.max_steps = MAX_PROCEDURE_STEPS.min(trial.max_steps.unwrap_or(u64::MAX));
     machine.calls = CallLog::new(trial.earlier_calls);
     machine.execution.traces = Traces::recording();
     let call_count = 1 + u64::from(machine.inputs.scenario.is_called_twice);
@@ -117,7 +131,8 @@ pub fn run_program<'p>(program: &'p Program<'p>, file: &'p File) -> Option<(Vec<
 
 /// The source of the values of a frame's dummy arguments.
 enum Arguments<'p> {
-    Invented,
+    /// They are invented, for the call of the tested procedure with this number from 0.
+    Invented(u64),
     Actual(FxHashMap<SymbolId, Referent<'p>>),
 }
 
@@ -133,7 +148,7 @@ struct Frame<'p> {
 
 impl<'p> Frame<'p> {
     fn without_unit(file: &'p File) -> Self {
-        Frame { unit: None, file, host: None, slots: FxHashMap::default(), arguments: Arguments::Invented }
+        Frame { unit: None, file, host: None, slots: FxHashMap::default(), arguments: Arguments::Invented(0) }
     }
 }
 
@@ -144,6 +159,9 @@ struct Machine<'p> {
     environment: Option<&'p dyn Environment>,
     inputs: &'p mut Inputs,
     assumptions: &'p [Assumption],
+    probes: Option<&'p Probes>,
+    slip: Option<Slip>,
+    max_steps: u64,
 
     frames: Vec<Frame<'p>>,
     /// The frame, file and statement in which names are looked up.
@@ -174,6 +192,8 @@ struct Machine<'p> {
     roots: Vec<Root>,
     /// For module variables and COMMON blocks, the latest call that may have changed them.
     salts: FxHashMap<u64, (Fingerprint, Trace)>,
+    /// The latest call that may have changed any module or COMMON variable, if the run assumes that it did.
+    unknown_change: Option<(Fingerprint, Trace)>,
     /// The variables whose initial values are being computed from other inputs.
     defining: Vec<Rc<str>>,
     record_types: FxHashMap<TypeKey, Rc<RecordType<'p>>>,
@@ -194,6 +214,9 @@ impl<'p> Machine<'p> {
             environment: None,
             inputs,
             assumptions: &[],
+            probes: None,
+            slip: None,
+            max_steps: MAX_PROGRAM_STEPS,
             frames: vec![Frame::without_unit(entry.file)],
             frame: 0,
             file: entry.file,
@@ -211,6 +234,7 @@ impl<'p> Machine<'p> {
             applied_data: FxHashSet::default(),
             roots: Vec::new(),
             salts: FxHashMap::default(),
+            unknown_change: None,
             defining: Vec::new(),
             record_types: FxHashMap::default(),
             literals: FxHashMap::default(),
@@ -251,10 +275,14 @@ impl<'p> Machine<'p> {
         Err(self.halt(HaltKind::Fault(message.into())))
     }
 
+    fn record_hazard(&mut self, message: impl FnOnce() -> String) {
+        let site = self.site();
+        self.execution.hazard.get_or_insert_with(|| Hazard { site, message: message() });
+    }
+
     fn spend(&mut self, steps: usize) -> Result<()> {
         self.execution.steps = self.execution.steps.saturating_add(steps as u64);
-        let limit = if self.invents_inputs() { MAX_PROCEDURE_STEPS } else { MAX_PROGRAM_STEPS };
-        if self.execution.steps > limit { Err(self.halt(HaltKind::Budget("steps"))) } else { Ok(()) }
+        if self.execution.steps > self.max_steps { Err(self.halt(HaltKind::Budget("steps"))) } else { Ok(()) }
     }
 
     /// Runs `action` one level deeper, and then restores the place at which names are looked up.

@@ -15,9 +15,10 @@ use crate::value::{Data, RecordId, Type, Value};
 pub(super) struct Root {
     pub(super) source: Source,
     pub(super) slot: SlotId,
-    /// The [storage key](crate::program::Entity::storage_key) of a variable that other procedures can name.
+    /// The [storage key](crate::program::Entity::storage_key) of a variable that is not an argument.
     pub(super) storage: Option<u64>,
-    pub(super) is_argument: bool,
+    /// Whether the variable is in a module or in COMMON, and so is not a saved local variable.
+    pub(super) is_global: bool,
 }
 
 /// A list of values in the making.
@@ -40,29 +41,24 @@ impl Machine<'_> {
         let mut observation = Observation::default();
         for Root { source, slot, .. } in self.roots.clone() {
             self.observe_slot(slot, &source, &mut observation)?;
+            let region = self.memory.slots[slot].input.map(|(region, _)| region).filter(|_| source.is_undefined);
+            if region.is_some_and(|own| self.memory.filled_addresses(own).len() < self.memory.regions[own].length) {
+                self.record_hazard(|| format!("'{}' has become INTENT(OUT), but is only partly assigned", source.name));
+            }
         }
         observation.outputs.iter_mut().for_each(|output| output.element.key = mix(output.element.key, call));
         self.execution.outputs.append(&mut observation.outputs);
-        self.roots.retain(|root| !root.is_argument);
+        self.roots.retain(|root| root.storage.is_some());
         Ok(())
     }
 
-    /// Records the bounds that place the elements of an explicit-shape argument in the caller's storage. Elements are
-    /// matched by their subscripts, so a changed leading dimension would otherwise go unnoticed.
+    /// Records the extents that place the elements of an explicit-shape argument in the caller's storage. Elements are
+    /// matched by their position in each dimension, so a changed leading dimension would otherwise go unnoticed.
     pub(super) fn observe_storage(&mut self, view: &View, source: &Source) {
         let (mut observation, trace) = (Observation::default(), self.statement_trace(Trace::NONE));
-        for (position, dimension) in view.dimensions.iter().enumerate() {
-            let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value };
-            let is_open = position + 1 == view.dimensions.len();
-            let extent = (!is_open).then(|| ("size", dimension.length()));
-            for (function, value) in [("lbound", lower)].into_iter().chain(extent) {
-                observation.add(
-                    &source.property(function, Some(position)),
-                    Data::integer(value),
-                    trace,
-                    Some(Data::integer(value)),
-                );
-            }
+        for (position, dimension) in view.dimensions.iter().enumerate().rev().skip(1) {
+            let extent = Data::integer(dimension.length());
+            observation.add(&source.property("size", Some(position)), extent.clone(), trace, Some(extent));
         }
         self.execution.outputs.append(&mut observation.outputs);
     }

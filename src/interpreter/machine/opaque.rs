@@ -16,8 +16,9 @@ use super::memory::{Slot, SlotId, Status, Storage, View};
 use super::observe::Observation;
 use super::references::Referent;
 use super::{Layout, Machine, Result};
-use crate::execution::{Agreement, Call, Output, OutputPair};
+use crate::execution::{Agreement, Call, Output, OutputPair, SideEffects};
 use crate::hash::{hash_text, mix};
+use crate::inputs::Stress;
 use crate::program::Effects;
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, RecordId, Type};
@@ -154,22 +155,27 @@ impl<'p> Machine<'p> {
             .as_ref()
             .map_or(library.is_some() || !callee.takes_sequences || callee.is_pure(), |effects| !effects.is_incomplete);
         let context = self.observe_variables(effects.as_deref(), is_known, &mut observation)?;
-        let changes_state =
-            effects.as_ref().map_or(!callee.is_pure(), |effects| effects.is_impure || !effects.changed.is_empty());
-        // A function is called for its result, and may be moved out of a loop even if it logs or caches something.
-        let has_side_effects = if result.is_some() {
-            effects.is_none() && changes_state
-        } else {
-            changes_state || !is_known || targets.is_empty()
+        let side_effects = match &effects {
+            _ if callee.is_pure() && result.is_some() => SideEffects::None,
+            Some(effects) if effects.is_impure || effects.is_incomplete => SideEffects::Ordered,
+            None if !callee.is_pure() => SideEffects::Ordered,
+            Some(effects) if !effects.changed.is_empty() => SideEffects::Known,
+            _ if result.is_none() && targets.is_empty() => SideEffects::Known,
+            _ => SideEffects::None,
         };
-        let call = self.record_call(&callee.name, observation.outputs, context, has_side_effects);
+        let call = self.record_call(&callee.name, observation.outputs, context, side_effects);
         for (referent, view, source, dummy) in targets {
             self.change_argument(referent, view, &call.result(&source), dummy)?;
         }
-        for &storage in effects.iter().flat_map(|effects| &effects.changed).filter(|_| result.is_none()) {
-            self.salts.insert(storage, call.salt);
-            for root in self.roots.clone().into_iter().filter(|root| root.storage == Some(storage)) {
-                self.change_slot(root.slot, call.salt, &root.source, &mut FxHashSet::default())?;
+        let changed = Vec::from_iter(effects.iter().flat_map(|effects| &effects.changed).copied());
+        self.salts.extend(changed.iter().map(|&storage| (storage, call.salt)));
+        let changes_all = !is_known && !callee.is_pure() && self.inputs.scenario.stress == Some(Stress::ChangedByCalls);
+        self.unknown_change = changes_all.then_some(call.salt).or(self.unknown_change);
+        for index in 0..self.roots.len() {
+            let root = &self.roots[index];
+            if root.storage.is_some_and(|storage| changed.contains(&storage) || changes_all && root.is_global) {
+                let (slot, source) = (root.slot, root.source.clone());
+                self.change_slot(slot, call.salt, &source, &mut FxHashSet::default())?;
             }
         }
         let Some(slot) = result else { return Ok(None) };
@@ -246,7 +252,7 @@ impl<'p> Machine<'p> {
         }
         for (&storage, &(salt, trace)) in self.salts.iter().filter(|&(&storage, _)| is_mentioned(storage)) {
             observation.add(
-                &Source::new("a variable that an earlier call changed", storage),
+                &Source::new("a variable that an earlier call changed", mix(storage, hash_text("salt"))),
                 Data::Token(salt.exact),
                 trace,
                 None,
@@ -261,8 +267,9 @@ impl<'p> Machine<'p> {
         name: &str,
         arguments: Vec<Output>,
         context: Option<u64>,
-        has_side_effects: bool,
+        side_effects: SideEffects,
     ) -> CallResults {
+        let has_side_effects = side_effects != SideEffects::None;
         let hash = digest(name, &arguments, |_| true);
         let counterpart = self.calls.counterpart(name, hash.exact, &arguments);
         let (salt, label) = match counterpart.zip(self.calls.earlier) {
@@ -296,7 +303,7 @@ impl<'p> Machine<'p> {
             site,
             arguments,
             context,
-            has_side_effects,
+            side_effects,
             counterpart,
             trace,
             salt,
@@ -332,8 +339,20 @@ impl<'p> Machine<'p> {
         self.change_view(&view, source, is_replaced, &mut FxHashSet::default())
     }
 
-    /// Fills the reals of a view. Other values are usually sizes and switches, so they are kept unless they are
-    /// undefined or `is_replaced`.
+    /// Returns whether a callee is taken to keep a value that it may change. A value that is not a real is usually a
+    /// size or a switch, so only one kind of run changes it.
+    fn is_kept_by_calls(&self, data: &Data) -> bool {
+        let is_stressed = self.inputs.scenario.stress == Some(Stress::ChangedByCalls);
+        match data {
+            Data::Integer(integer, _) => {
+                !is_stressed || self.forms.terms(integer.form).iter().any(|term| self.inputs.is_size(term.0))
+            }
+            Data::Logical(_) | Data::Text(_) => !is_stressed,
+            Data::Undefined(_) | Data::Real(..) | Data::Complex(..) | Data::Record(..) | Data::Token(_) => false,
+        }
+    }
+
+    /// Fills a view with the results of a call. `is_replaced` says that the callee keeps no value.
     fn change_view(
         &mut self,
         view: &View,
@@ -347,7 +366,7 @@ impl<'p> Machine<'p> {
             element.key = mix(source.key, index as u64);
             match self.load(view, index)?.data {
                 Data::Record(record, _) => self.change_record(record, &source.object(&element), visited)?,
-                Data::Integer(..) | Data::Logical(_) | Data::Text(_) if !is_replaced => {}
+                data if !is_replaced && self.is_kept_by_calls(&data) => {}
                 _ => {
                     let value = self.invent_value(source, element, view.type_)?;
                     self.store(view, index, value)?;
@@ -373,7 +392,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Changes a variable or component. An input gets a new salt, because the other version may not have used it yet.
-    fn change_slot(
+    pub(super) fn change_slot(
         &mut self,
         id: SlotId,
         salt: (Fingerprint, Trace),
@@ -391,8 +410,8 @@ impl<'p> Machine<'p> {
         for address in self.memory.filled_addresses(region) {
             match self.memory.cell(address).map(|cell| &cell.value.data) {
                 Some(&Data::Record(record, _)) => self.change_record(record, &source, visited)?,
-                Some(Data::Integer(..) | Data::Logical(_) | Data::Text(_)) | None => {}
-                Some(_) => *self.memory.cell_mut(address) = None,
+                data if data.is_none_or(|data| self.is_kept_by_calls(data)) => {}
+                _ => *self.memory.cell_mut(address) = None,
             }
         }
         Ok(())

@@ -128,6 +128,19 @@ impl Machine<'_> {
                 }),
             },
         };
+        if let (Data::Real(..), _) | (_, Data::Real(..)) = (&left.data, &right.data)
+            && let (Data::Real(first, _), Data::Real(second, _)) = self.promoted(&left.data, &right.data)?
+        {
+            // All ways to write one test, or its negation, get the same hash.
+            let difference = first.exact - second.exact;
+            let tested = match operator {
+                BinaryOperator::Greater | BinaryOperator::LessEqual => difference,
+                BinaryOperator::Less | BinaryOperator::GreaterEqual => -difference,
+                _ => difference * difference,
+            };
+            self.record_comparison(tested);
+            return Ok(Value { data, trace: self.execution.traces.discretise([left.trace, right.trace]) });
+        }
         Ok(Value { data, trace: self.join(left.trace, right.trace) })
     }
 
@@ -180,14 +193,19 @@ impl Machine<'_> {
                 _ => return self.not_modelled("a complex power"),
             },
         };
-        Ok(self.computed(data, [left.trace, right.trace], span))
+        let sensitivity = match operation {
+            Add | Subtract => [true; 2],
+            Divide => [true, !left.data.is_zero()],
+            Multiply | Power => [!right.data.is_zero(), !left.data.is_zero()],
+        };
+        Ok(self.computed(data, [left.trace, right.trace], sensitivity, span))
     }
 
-    /// Returns the result of an operation with its origin.
-    pub(super) fn computed(&mut self, data: Data, operands: [Trace; 2], span: Span) -> Value {
+    /// Returns the result of an operation with its origin. See [`Step::Operation`] for `sensitivity`.
+    pub(super) fn computed(&mut self, data: Data, operands: [Trace; 2], sensitivity: [bool; 2], span: Span) -> Value {
         let trace = match data {
             Data::Real(..) | Data::Complex(..) if operands != [Trace::NONE; 2] => {
-                self.execution.traces.add(Step::Operation(span, data.fingerprint()), operands)
+                self.execution.traces.add(Step::Operation(span, data.fingerprint(), sensitivity), operands)
             }
             _ => self.join(operands[0], operands[1]),
         };
@@ -207,6 +225,9 @@ impl Machine<'_> {
             Multiply => self.forms.product(left, right).form,
             Divide | Power if left.form == Form::CONSTANT && right.form == Form::CONSTANT => Form::CONSTANT,
             Divide => {
+                if right.value == 0 {
+                    self.record_hazard(|| "an integer is divided by zero".to_owned());
+                }
                 self.observe_tile_size(left, right);
                 left.form.approximate()
             }
@@ -250,9 +271,9 @@ impl Machine<'_> {
                 Some(first.value.cmp(&second.value))
             }
             (Data::Real(first, _), Data::Real(second, _)) => {
-                match (left.trace == Trace::NONE, right.trace == Trace::NONE) {
-                    (true, false) => self.inputs.observe_threshold(first),
-                    (false, true) => self.inputs.observe_threshold(second),
+                match [left, right].map(|value| self.execution.traces.is_constant(value.trace)) {
+                    [true, false] => self.inputs.observe_threshold(first),
+                    [false, true] => self.inputs.observe_threshold(second),
                     _ => {}
                 }
                 self.real_order(first, second)
@@ -290,6 +311,7 @@ impl Machine<'_> {
             Comparisons::ForcedByOrder => hash(left).cmp(&hash(right)),
         };
         self.execution.is_forced |= forced != order;
+        self.execution.forced_outcomes = mix(self.execution.forced_outcomes, forced as u64);
         Some(forced)
     }
 }

@@ -34,7 +34,10 @@ enum Selection {
 impl<'p> Machine<'p> {
     pub(super) fn refer_expression(&mut self, expression: &'p Expression) -> Result<Referent<'p>> {
         match &expression.kind {
-            ExpressionKind::Reference(reference) => self.refer(&reference.parts),
+            ExpressionKind::Reference(reference) => {
+                let referent = self.refer(&reference.parts)?;
+                self.probe_referent(expression, referent)
+            }
             ExpressionKind::PercentFunction(_, operand) => self.refer_expression(operand),
             _ => self.evaluate(expression).map(Referent::Value),
         }

@@ -49,7 +49,10 @@ impl<'p> Machine<'p> {
         for &id in file.locals(scope) {
             let symbol = file.names.symbol(id);
             let has_length = symbol.type_.is_some_and(|type_| type_.is_character() && type_.length.is_none());
-            if symbol.is_value || !is_static(Entity { file, id }) && (is_automatic(Entity { file, id }) || has_length) {
+            if symbol.is_value
+                || self.becomes_undefined(Entity { file, id })
+                || !is_static(Entity { file, id }) && (is_automatic(Entity { file, id }) || has_length)
+            {
                 // A variable that cannot be created matters only if it is used, and then fails again.
                 let _ = self.slot_of(id);
             }
@@ -65,7 +68,7 @@ impl<'p> Machine<'p> {
                 let slot = self.with_initial_value(slot, &declaration)?;
                 return self.add_slot(slot);
             }
-            Arguments::Invented => return self.invent_argument(entity, &declaration),
+            &Arguments::Invented(call) => return self.invent_argument(entity, &declaration, call),
             Arguments::Actual(actuals) => actuals.get(&entity.id).cloned(),
         };
         self.bind_argument(entity, &declaration, actual)

@@ -1,5 +1,6 @@
 //! One parsed file, with tables that lead from a name to the statements that declare it.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use camfort_semantics::flow::own_statements;
@@ -148,6 +149,19 @@ impl File {
             }
             _ => true,
         }
+    }
+
+    /// Returns a statement, followed by the rest of the construct if the statement opens one.
+    pub fn extent(&self, id: StatementId) -> RangeInclusive<StatementId> {
+        let construct = self.tree.constructs_around(id).next().filter(|construct| construct.headers[0] == id);
+        id..=construct.map_or(id, |construct| construct.last)
+    }
+
+    /// Returns the name of the OpenMP lock routine that a CALL statement calls. Like a directive, such a call has no
+    /// effect in a serial run.
+    pub fn lock_routine(&self, id: StatementId) -> Option<&str> {
+        let StatementKind::Call { procedure } = self.tree.statements[id].kind.executed_statement() else { return None };
+        Some(self.text(procedure.parts[0].name.name)).filter(|name| name.starts_with("omp_") && name.contains("_lock"))
     }
 
     /// Returns the text of a name.

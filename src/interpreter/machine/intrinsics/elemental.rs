@@ -12,6 +12,12 @@ use crate::machine::operators::function_value;
 use crate::machine::{Machine, Result};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
+/// The functions that treat an integer as a set of bits.
+const BIT_FUNCTIONS: &[&str] = &[
+    "btest", "iand", "ibclr", "ibits", "ibset", "ieor", "ior", "ishft", "leadz", "lshift", "not", "popcnt", "rshift",
+    "shifta", "shiftl", "shiftr", "trailz",
+];
+
 impl Machine<'_> {
     /// Evaluates a function, given its generic name and the value of its KIND argument.
     pub(in crate::machine) fn elemental_intrinsic(
@@ -40,7 +46,16 @@ impl Machine<'_> {
                 return machine.not_modelled(format!("{} of these arguments", name.to_uppercase()));
             };
             let others = machine.join_all(values[1..].iter().map(|value| value.trace));
-            Ok(machine.computed(data, [values[0].trace, others], machine.operation_span))
+            let operands = [values[0].trace, others];
+            Ok(match (name, values[0].data.type_(), data.type_().is_floating()) {
+                (_, Type::Real(_) | Type::Complex(_), false) => {
+                    Value { data, trace: machine.execution.traces.discretise(operands) }
+                }
+                ("aint" | "anint" | "dim" | "mod" | "modulo", ..) | (_, Type::Complex(_), _) => {
+                    machine.computed(data, operands, [false; 2], machine.operation_span)
+                }
+                _ => machine.computed(data, operands, [true, name != "sign"], machine.operation_span),
+            })
         })
     }
 
@@ -53,13 +68,10 @@ impl Machine<'_> {
         let choose = |index: usize| {
             let Value { data, trace } = mask.element(index);
             let chosen = match data {
-                Data::Logical(holds) => {
-                    self.record_decision(holds, trace);
-                    if holds { if_true } else { if_false }.element(index)
-                }
+                Data::Logical(holds) => if holds { if_true } else { if_false }.element(index),
                 _ => Data::Undefined(if_true.type_()).into(),
             };
-            Value { trace: self.join(chosen.trace, trace), ..chosen }
+            Value { trace: self.execution.traces.select(chosen.trace, trace), ..chosen }
         };
         Ok(Operand::shaped(
             shaped.shape().to_vec(),
@@ -102,7 +114,7 @@ impl Machine<'_> {
     }
 
     /// Returns whether ABS and SIGN take a real to be negative.
-    fn is_negative(&mut self, number: Number) -> bool {
+    pub(in crate::machine) fn is_negative(&mut self, number: Number) -> bool {
         match self.inputs.scenario.comparisons {
             Comparisons::ForcedByDifference => self.real_order(number, Number::from_float(0.0)) == Some(Ordering::Less),
             // A zero has the sign with which it was computed, which the comparison of results ignores.
@@ -164,6 +176,10 @@ impl Machine<'_> {
             arguments.iter().map(|data| if let Data::Integer(integer, _) = data { Some(*integer) } else { None });
         let integers: Vec<Integer> = integers.collect::<Option<_>>()?;
         let values = Vec::from_iter(integers.iter().map(|integer| integer.value));
+        if BIT_FUNCTIONS.contains(&name) {
+            let fields = if matches!(name, "iand" | "ior" | "ieor") { &integers[..] } else { &integers[..1] };
+            fields.iter().for_each(|field| self.inputs.observe_bit_field(self.forms.terms(field.form)));
+        }
         let width = 8 * i64::from(kind);
         let bits = values[0] as u64 & (u64::MAX >> (64 - width));
         let shift = |by: i64| match by {
@@ -221,6 +237,8 @@ impl Machine<'_> {
             ("isnan", &[x]) => return Some(Data::Logical(x.float.is_nan())),
             ("abs", &[x]) => self.magnitude(x),
             ("sign", &[x, sign]) => {
+                self.record_comparison(-sign.exact);
+                self.inputs.observe_threshold(Number::from_float(0.0));
                 let magnitude = self.magnitude(x);
                 if self.is_negative(sign) { magnitude.negated() } else { magnitude }
             }

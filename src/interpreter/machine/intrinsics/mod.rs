@@ -10,7 +10,8 @@ use super::calls::{Actual, Callee};
 use super::memory::{Slot, Status, Storage};
 use super::references::Referent;
 use super::{Machine, Result};
-use crate::trace::Trace;
+use crate::inputs::Form;
+use crate::trace::{Step, Trace};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 impl<'p> Machine<'p> {
@@ -161,12 +162,19 @@ impl<'p> Machine<'p> {
 
             _ => {
                 let answer = self.describe(subject).and_then(|(type_, rank)| inquire_type(name, type_, rank, kind));
-                answer.map_or_else(
-                    || self.not_modelled(format!("{} of this argument", name.to_uppercase())),
-                    |data| Ok(data.into()),
-                )
+                let Some(data) = answer else {
+                    return self.not_modelled(format!("{} of this argument", name.to_uppercase()));
+                };
+                // An invented string has one length, but real ones have many.
+                let trace = if name == "len" { self.inquiry_trace() } else { Trace::NONE };
+                Ok(Operand::Scalar(Value { data, trace }))
             }
         }
+    }
+
+    /// Returns the origin of the answer to an inquiry, if that is not a constant.
+    fn inquiry_trace(&mut self) -> Trace {
+        self.execution.traces.add(Step::Join, [Trace::NONE; 2])
     }
 
     fn inquire_bounds(
@@ -177,7 +185,10 @@ impl<'p> Machine<'p> {
         kind: u8,
     ) -> Result<Operand> {
         let view = self.view_of(array)?;
-        let integer = |integer: Integer| Value::from(Data::Integer(integer, kind));
+        // A condition on a bound that depends on the inputs must not pass for a constant.
+        let mut bounds = view.dimensions.iter().flat_map(|own| [own.lower, own.upper]).chain(view.assumed_size);
+        let trace = if bounds.all(|bound| bound.form == Form::CONSTANT) { Trace::NONE } else { self.inquiry_trace() };
+        let integer = |integer: Integer| Value { data: Data::Integer(integer, kind), trace };
         let answers = match name {
             "size" if dimension.is_none() => return Ok(Operand::Scalar(integer(self.size(&view)))),
             "size" | "shape" => self.shape(&view),
