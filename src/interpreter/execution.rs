@@ -1,5 +1,6 @@
 //! The result of running a procedure once.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -206,6 +207,9 @@ pub struct Execution {
     pub unshared: Vec<u64>,
     /// The names without a declaration that the run used.
     pub undeclared: Vec<Rc<str>>,
+    /// The variables that only one version of a changed statement names, and whose definitions do not always hold. Each
+    /// comes with a clause that gives the reason.
+    pub obstacles: BTreeMap<String, String>,
     /// The arrays with initial values that the run used, each with its name, its length and a hash of its values.
     pub tables: Vec<(Rc<str>, usize, u64)>,
     /// The number of steps that the run took.

@@ -1,10 +1,12 @@
 //! A file as the stencil analyses see it, and the caches that they share over a run.
 
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_diagnostics::{Levels, Registry};
 use camfort_project::analysis::Context;
+use camfort_project::program::definitions::{Definitions, Formulas};
 use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 use camfort_source::SourceText;
@@ -17,7 +19,7 @@ use super::check::{
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
 use super::infer::{self, Annotation, DraftCache, Inference};
-use super::library::{Definers, ProgramLibrary};
+use super::library::ProgramLibrary;
 use super::rules;
 use super::spec::CommentLayout;
 
@@ -93,7 +95,7 @@ pub struct Stencils {
     solver_cache: AnswerCache,
     drafts: DraftCache,
     regions: RegionsByFile,
-    definers: Definers,
+    definitions: Definitions,
     /// For each included file, the lines of the comments that some includer compiles.
     compiled_comments: PerFile<BTreeSet<u32>>,
 }
@@ -105,8 +107,9 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 
 impl Stencils {
     pub fn new(options: StencilOptions) -> Self {
-        let (solver_cache, drafts, regions, definers, compiled_comments) = Default::default();
-        Stencils { options, solver_cache, drafts, regions, definers, compiled_comments }
+        let (solver_cache, drafts, regions, compiled_comments) = Default::default();
+        let definitions = Definitions::new(Formulas::Any);
+        Stencils { options, solver_cache, drafts, regions, definitions, compiled_comments }
     }
 
     /// Returns the read summaries of a file's procedures that a specification in another file can rely on.
@@ -192,15 +195,16 @@ impl Stencils {
         if let Some((variations, _)) = builds.as_ref().filter(|_| depth != AnalysisDepth::Lines) {
             let mut open_claims = open_operator_claims(file.check_input(&file.scopes()), &mut self.solver());
             let statements = open_claims.iter().map(|&(_, statement)| statement).collect();
-            let library = &ProgramLibrary { summaries: library, project: context.project, definers: &self.definers };
+            let (project, definitions, obstacles) = (context.project, &self.definitions, RefCell::default());
+            let library = &ProgramLibrary { summaries: library, project, definitions, obstacles };
             let mut computations =
                 detailed_computations(analysed_view.tree(), analysed_view.names(), &statements, library);
             let withdraw_build_dependent = |computation: &mut Computation| variations.withdraw_dependent(computation);
             computations.iter_mut().for_each(withdraw_build_dependent);
             open_claims
                 .retain(|&(_, statement)| computations.iter().any(|computation| computation.statement == statement));
-            file.detail =
-                DetailedClaims { claims: open_claims.into_iter().map(|(claim, _)| claim).collect(), computations };
+            let claims = open_claims.into_iter().map(|(claim, _)| claim).collect();
+            file.detail = DetailedClaims { claims, computations, obstacles: library.obstacles.take() };
             if !file.detail.claims.is_empty() {
                 let descriptions = describe_as_specified(file.check_input(&file.scopes()), true);
                 apply_descriptions(&mut file.detail.computations, descriptions, &withdraw_build_dependent);

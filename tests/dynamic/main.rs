@@ -11,6 +11,7 @@ mod array_or_call;
 mod cmake;
 mod corpus;
 mod data_random;
+mod definitions_oracle;
 mod fixes_oracle;
 mod infer_fixtures;
 mod inputs_namelists;
@@ -101,6 +102,7 @@ fn main() -> ExitCode {
         trial!(corpus::insertion_is_neutral_on_lapack, Needs::Package("lapack")),
         trial!(corpus::corpus_programs_compile, Needs::Gfortran),
         trial!(corpus::unparsed_corpus_programs_compile, Needs::Gfortran),
+        trial!(definitions_oracle::every_stated_relation_holds, Needs::Gfortran),
         trial!(fixes_oracle::fixed_code_compiles_and_computes_the_serial_result, Needs::Gfortran),
         trial!(fixes_oracle::a_repaired_layout_computes_the_same_result, Needs::Gfortran),
         trial!(inputs_namelists::namelists_are_read_as_by_gfortran, Needs::Gfortran),

@@ -279,7 +279,7 @@ pub(super) struct Variant<'p> {
     pub(super) units: [ProgramUnit<'p>; 2],
 }
 
-impl Variant<'_> {
+impl<'p> Variant<'p> {
     /// Returns the statements of a unit of `side` that differ from the other version. All do if that lacks the unit.
     pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Vec<ChangedStatement> {
         if let Some(changes) = self.changes(side, unit) {
@@ -328,6 +328,14 @@ impl Variant<'_> {
     pub(super) fn own_changes(&self, side: usize) -> impl Iterator<Item = StatementId> {
         let units = with_internal_procedures(self.units[side]);
         units.flat_map(move |unit| self.changed_statements(side, unit)).map(|statement| statement.id)
+    }
+
+    /// Returns the words in the changed statements of each version.
+    pub(super) fn changed_words(&self) -> [FxHashSet<&'p [u8]>; 2] {
+        [OLD, NEW].map(|side| {
+            let texts = self.own_changes(side).map(|id| self.units[side].file.source_text(id));
+            texts.flat_map(camfort_source::words).collect()
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use camfort_interpreter::program::{Component, Entity, ProgramUnit, UnitKey};
+use camfort_interpreter::program::{Component, Entity, Program, ProgramUnit, UnitKey};
 use camfort_interpreter::{Environment, Layout};
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::print::{Style, expression_text, statement_text};
@@ -34,6 +34,8 @@ pub(super) struct OtherVersion<'p> {
     side: usize,
     /// The names that only this version calls.
     own_callees: FxHashSet<&'p str>,
+    /// The words that the changed statements of only one version have.
+    one_sided_words: FxHashSet<&'p [u8]>,
     /// The unchanged callees that the interpreter could not execute, by their paths.
     pub(super) opaque: FxHashSet<String>,
     /// The decision for each callee that a run has reached.
@@ -44,10 +46,12 @@ pub(super) struct OtherVersion<'p> {
 impl<'p> OtherVersion<'p> {
     pub(super) fn new(variant: Variant<'p>, side: usize) -> Self {
         let own_callees = &called_names(variant.units[side]) - &called_names(variant.units[1 - side]);
+        let [old_words, new_words] = variant.changed_words();
         OtherVersion {
             variant,
             side,
             own_callees,
+            one_sided_words: &old_words ^ &new_words,
             opaque: FxHashSet::default(),
             decisions: RefCell::default(),
             shared_variables: RefCell::default(),
@@ -146,6 +150,14 @@ impl Environment for OtherVersion<'_> {
             .borrow_mut()
             .entry(format!("{}%{}", component.owner.name(), component.name))
             .or_insert_with(look_up)
+    }
+
+    fn is_one_sided(&self, name: &str) -> bool {
+        self.one_sided_words.contains(name.as_bytes())
+    }
+
+    fn other_program(&self) -> &Program<'_> {
+        &self.variant.pair.programs[1 - self.side]
     }
 
     fn old_dummy(&self, position: usize) -> Option<Entity<'_>> {

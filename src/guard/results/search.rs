@@ -4,7 +4,7 @@
 //! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds
 //! of reals, with forced comparisons, with each axis long, and under unusual conditions.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::Finding;
 use camfort_interpreter::execution::Hazard;
@@ -85,10 +85,7 @@ pub(super) struct Search<'p> {
 
 impl<'p> Search<'p> {
     pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption]) -> Self {
-        let words = [OLD, NEW].map(|side| {
-            let texts = variant.own_changes(side).map(|id| variant.units[side].file.source_text(id));
-            FxHashSet::from_iter(texts.flat_map(camfort_source::words))
-        });
+        let words = variant.changed_words();
         Search {
             runner: Runner::new(variant, assumptions),
             scenarios: Vec::new(),
@@ -430,11 +427,16 @@ impl<'p> Search<'p> {
             }
             _ => evidence,
         };
-        match fault(&runs[NEW]) {
+        let mut findings = match fault(&runs[NEW]) {
             // The values after a fault mean nothing.
             Some((site, message, trace)) => vec![(evidence, witness.explain_fault(site, message, trace))],
             None => differences.iter().map(|difference| (weigh(difference), witness.explain(difference))).collect(),
+        };
+        for (name, obstacle) in BTreeMap::from_iter(runs.iter().flat_map(|run| &run.obstacles)) {
+            let remark = format!("The runs do not use the definition of '{name}': {obstacle}");
+            findings.iter_mut().for_each(|(_, finding)| finding.add_remark(remark.clone()));
         }
+        findings
     }
 }
 

@@ -12,14 +12,6 @@ use crate::value::{Data, Integer, Type};
 
 type Options = [(Identifier, Expression)];
 
-/// Returns the lower and the upper bound of one dimension in an ALLOCATE statement or a pointer assignment.
-pub(super) fn written_bounds(item: &Argument) -> (Option<&Expression>, Option<&Expression>) {
-    match &item.value {
-        ArgumentValue::Section(range) => (range.lower.as_deref(), range.upper.as_deref()),
-        _ => (None, item.expression()),
-    }
-}
-
 impl<'p> Machine<'p> {
     /// Gives an allocatable variable or a pointer new cells, or none, as the present statement.
     pub(super) fn associate(&mut self, id: SlotId, view: Option<Rc<View>>, origin: Trace) {
@@ -58,7 +50,7 @@ impl<'p> Machine<'p> {
     fn bounds_in(&mut self, list: &'p ArgumentList) -> Result<Vec<(Integer, Option<Integer>)>> {
         let mut bounds = Vec::new();
         for item in &list.items {
-            let (lower, upper) = written_bounds(item);
+            let [lower, upper] = item.allocation_bounds();
             let lower = lower.map_or(Ok(Integer::constant(1)), |lower| self.integer(lower))?;
             let upper = upper.map(|upper| self.integer(upper)).transpose()?;
             upper.into_iter().for_each(|upper| self.observe_range(lower, upper, false));

@@ -9,18 +9,18 @@ use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
 
-use super::allocation::written_bounds;
 use super::calls::Callee;
 use super::memory::{Region, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use super::observe::Root;
+use super::relations::Shared;
 use super::variables::DeclaredBounds;
 use super::{Arguments, Frame, Layout, Machine, Result};
 use crate::execution::{Element, HaltKind, Input};
 use crate::hash::{hash_text, mix};
 use crate::inputs::{Assumption, InputId, InputKind, Stress};
-use crate::program::{Declaration, Entity, Located, ProgramUnit, global_variable_count};
+use crate::program::{Declaration, Entity, ProgramUnit};
 use crate::trace::{Step, Trace};
-use crate::value::{Data, Fingerprint, Integer, Number, Operand, Type, Value};
+use crate::value::{Data, Fingerprint, Integer, Number, Type, Value};
 
 /// The length of an invented string whose declaration gives none.
 const STRING_LENGTH: u32 = 16;
@@ -166,7 +166,7 @@ impl<'p> Machine<'p> {
         let is_constant = declaration.is_initialised()
             && match entity.owner() {
                 Some(owner) if is_local => !self.program.effects(owner).changed_locals.contains(&entity.id),
-                _ => !is_shared && self.program.is_never_assigned(entity),
+                _ => self.keeps_initial_value(entity),
             };
         // A saved variable of only one version starts as the program starts it, and a second call then tests it.
         if is_constant || is_local && !is_shared {
@@ -211,12 +211,7 @@ impl<'p> Machine<'p> {
         source.salt = self.salts.get(&storage).copied();
         let mut slot = self.entity_slot(entity, declaration)?;
         if matches!(entity.symbol().kind, SymbolKind::Variable) {
-            let allocation = (slot.storage != Storage::Fixed).then(|| self.program.allocation(entity)).flatten();
-            slot = self.invent_variable(slot, declaration, allocation, source.clone())?;
-            if slot.rank == 0 && source.salt.is_none() && matches!(slot.declared_type, Type::Integer(_) | Type::Real(_))
-            {
-                self.apply_only_definition(entity, &slot, &source)?;
-            }
+            slot = self.invent_variable(slot, declaration, self.shared(entity), source.clone())?;
         } else {
             slot = self.procedure_pointer(Some(&source));
         }
@@ -251,30 +246,24 @@ impl<'p> Machine<'p> {
         slot
     }
 
-    /// Invents a variable. `allocation` has the bounds with which the program allocates it.
+    /// Invents a variable. If it is `shared`, the program's set-up may give it its bounds and values.
     pub(super) fn invent_variable(
         &mut self,
         slot: Slot<'p>,
         declaration: &Declaration<'p>,
-        allocation: Option<Located<'p, ArgumentList>>,
+        shared: Option<Shared>,
         source: Source,
     ) -> Result<Slot<'p>> {
         let mut bounds = self.declared_bounds(declaration)?;
-        if let Some((file, statement, list)) = allocation.filter(|(_, _, list)| list.items.len() == bounds.len()) {
-            for (item, bounds) in list.items.iter().zip(&mut bounds) {
-                let (lower, upper) = written_bounds(item);
-                // A bound that needs the allocating procedure's own variables is invented.
-                let mut evaluate = |bound: Option<&'p Expression>| {
-                    let bound = bound.filter(|bound| global_variable_count(file, statement, bound).is_some())?;
-                    self.as_definition(&source, |machine| machine.at(file, statement, |machine| machine.integer(bound)))
-                };
-                *bounds = (if lower.is_some() { evaluate(lower) } else { Some(Integer::constant(1)) }, evaluate(upper));
-                if let (Some(lower), Some(upper)) = *bounds {
-                    self.observe_range(lower, upper, false);
-                }
-            }
+        if let Some(shared) = shared.as_ref().filter(|_| slot.storage != Storage::Fixed && slot.rank > 0) {
+            self.add_allocated_bounds(shared, &source, &mut bounds);
         }
-        self.invent_with_bounds(slot, bounds, source)
+        let slot = self.invent_with_bounds(slot, bounds, source)?;
+        let is_plain = !matches!(slot.declared_type, Type::Character(_) | Type::Derived(_) | Type::Unknown);
+        if let Some((region, _)) = slot.input.filter(|_| is_plain) {
+            self.memory.regions[region].shared = shared.filter(|shared| self.may_have_relation(shared));
+        }
+        Ok(slot)
     }
 
     pub(super) fn invent_with_bounds(
@@ -325,6 +314,7 @@ impl<'p> Machine<'p> {
             source: source.clone(),
             is_written: false,
             is_initialised: false,
+            shared: None,
         };
         self.memory.regions.push(region);
         self.apply_assumed_definition(&view, &source)?;
@@ -355,7 +345,7 @@ impl<'p> Machine<'p> {
         if source.is_undefined && source.salt.is_none() && !matches!(type_, Type::Derived(_)) {
             return Ok(Data::Undefined(type_).into());
         }
-        self.invent_value(&source, element, type_)
+        self.defined_value(region, &element).map_or_else(|| self.invent_value(&source, element, type_), Ok)
     }
 
     pub(super) fn invent_value(&mut self, source: &Source, element: Element, type_: Type) -> Result<Value> {
@@ -413,31 +403,15 @@ impl<'p> Machine<'p> {
     }
 
     /// Evaluates a relation between inputs. Returns `None` if it is circular or cannot be evaluated.
-    fn as_definition<T>(&mut self, source: &Source, evaluate: impl FnOnce(&mut Self) -> Result<T>) -> Option<T> {
+    pub(super) fn as_definition<T>(
+        &mut self,
+        source: &Source,
+        evaluate: impl FnOnce(&mut Self) -> Result<T>,
+    ) -> Option<T> {
         self.defining.push(Rc::clone(&source.name));
         let result = self.nested(evaluate);
         self.defining.pop();
         result.ok()
-    }
-
-    /// Gives a scalar the value of its only assignment in the program, unless the tested procedure may execute that.
-    fn apply_only_definition(&mut self, entity: Entity<'p>, slot: &Slot<'p>, source: &Source) -> Result<()> {
-        let Some(view) = slot.view.as_ref().filter(|view| self.memory.cell(view.address(0)).is_none()) else {
-            return Ok(());
-        };
-        let Some((file, statement, value)) = self.program.only_definition(entity) else { return Ok(()) };
-        let is_running = |id| (file.id, id) == self.entry.key() || self.callees.contains(&(file.id, id));
-        if file.tree.unit_of[statement].is_some_and(is_running) {
-            return Ok(());
-        }
-        let result =
-            self.as_definition(source, |machine| machine.at(file, statement, |machine| machine.evaluate(value)));
-        // A quotient of sizes, such as the points for each process, would make the grid vanish.
-        let is_linear = |value: &Operand| match &value.element(0).data {
-            Data::Integer(integer, _) => integer.form.has_terms(),
-            data => data.is_usable(),
-        };
-        result.filter(is_linear).map_or(Ok(()), |value| self.initialise_all(view, &value))
     }
 
     fn apply_assumed_definition(&mut self, view: &View, source: &Source) -> Result<()> {

@@ -9,6 +9,7 @@ use smallvec::SmallVec;
 use super::calls::Callee;
 use super::invent::Source;
 use super::records::Record;
+use super::relations::Shared;
 use super::{Machine, Result};
 use crate::execution::HaltKind;
 use crate::hash::mix;
@@ -41,6 +42,8 @@ pub(super) struct Region {
     pub(super) is_written: bool,
     /// Whether the initial values in the declarations apply, in place of invented ones.
     pub(super) is_initialised: bool,
+    /// The variable, if the program's set-up may define its elements.
+    pub(super) shared: Option<Shared>,
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -5,7 +5,8 @@
 //! - *slot*: a variable or a component. It has a view if it is allocated, and a status;
 //! - *frame*: one activation of a procedure, which maps its symbols to slots.
 //!
-//! `memory` and `variables` create these, and `invent` and `arguments` fill them with inputs. `references`,
+//! `memory` and `variables` create these, and `invent` and `arguments` fill them with inputs, unless
+//! `relations` knows their values. `references`,
 //! `expressions`, `operators` and `intrinsics` evaluate. `control`, `assignment`, `allocation`, `calls` and `io`
 //! execute. `opaque` stands in for the procedures that are not inlined, and `observe` collects the values that others
 //! can see. `probing` watches operands.
@@ -29,6 +30,7 @@ mod overloads;
 mod probing;
 mod records;
 mod references;
+mod relations;
 mod undeclared;
 mod variables;
 
@@ -49,7 +51,7 @@ use crate::inputs::{Assumption, Forms, InputId, Inputs};
 use crate::probe::{Probes, Slip};
 use crate::program::{Component, Entity, EntityKey, File, FileId, Program, ProgramUnit, Site, TypeKey, UnitKey};
 use crate::trace::{Step, Trace, Traces};
-use crate::value::{Data, Fingerprint, Integer};
+use crate::value::{Data, Fingerprint, Integer, Operand};
 
 /// The maximum number of steps in one run of a procedure. A step is a statement, an operand or an array element.
 const MAX_PROCEDURE_STEPS: u64 = 6_000_000;
@@ -78,6 +80,10 @@ pub trait Environment {
     fn shares_variable(&self, variable: Entity<'_>) -> bool;
     /// Returns whether the other version has this component too.
     fn shares_component(&self, component: &Component<'_>) -> bool;
+    /// Returns whether the changed statements of only one version have a lower-case name.
+    fn is_one_sided(&self, name: &str) -> bool;
+    /// Returns the other version.
+    fn other_program(&self) -> &Program<'_>;
     /// Returns the old version's dummy argument at a position, if this is the new version of the tested procedure.
     fn old_dummy(&self, position: usize) -> Option<Entity<'_>>;
     /// Returns the layout of an array that changed, given its [qualified name](Entity::qualified_name) or
@@ -196,6 +202,8 @@ struct Machine<'p> {
     unknown_change: Option<(Fingerprint, Trace)>,
     /// The variables whose initial values are being computed from other inputs.
     defining: Vec<Rc<str>>,
+    /// The value of each assignment that defines a region, by the last call that may have changed that region.
+    defined_arrays: FxHashMap<(usize, Site, Option<Trace>), Rc<Operand>>,
     record_types: FxHashMap<TypeKey, Rc<RecordType<'p>>>,
     literals: FxHashMap<*const Literal, Data>,
     procedures: FxHashMap<(FileId, ScopeId, &'p str), Option<ProgramUnit<'p>>>,
@@ -236,6 +244,7 @@ impl<'p> Machine<'p> {
             salts: FxHashMap::default(),
             unknown_change: None,
             defining: Vec::new(),
+            defined_arrays: FxHashMap::default(),
             record_types: FxHashMap::default(),
             literals: FxHashMap::default(),
             procedures: FxHashMap::default(),

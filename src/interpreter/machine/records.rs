@@ -3,14 +3,16 @@
 use std::cell::OnceCell;
 use std::rc::Rc;
 
+use camfort_project::program::definitions::Variable;
 use camfort_syntax::{Attribute, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::invent::Source;
 use super::memory::{Slot, SlotId, Storage};
 use super::references::Referent;
+use super::relations::Shared;
 use super::{Layout, Machine, Result};
-use crate::program::{Component, DerivedType, TypeKey, component_allocation};
+use crate::program::{Component, DerivedType, TypeKey};
 use crate::value::{Data, Operand, RecordId, Type};
 
 /// A derived type with all its components, the inherited ones first.
@@ -104,8 +106,13 @@ impl<'p> Machine<'p> {
             let storage = Storage::new(has(&Attribute::Allocatable), has(&Attribute::Pointer));
             let slot = machine.declared_slot(name, &declaration, None, storage)?;
             let Some(source) = source else { return machine.with_initial_value(slot, &declaration) };
-            let allocation = (storage != Storage::Fixed).then(|| component_allocation(owner.file, name)).flatten();
-            machine.invent_variable(slot, &declaration, allocation, source)
+            let module = owner.file.tree.module_name(owner.owner().id).map(|module| owner.file.text(module));
+            let shared = module.map(|module| Shared {
+                variable: Variable::component(module, owner.name(), name),
+                object: Some((record, type_.ancestry[0].key())),
+                is_in_both_versions: source.unshared.is_none(),
+            });
+            machine.invent_variable(slot, &declaration, shared, source)
         })?;
         let slot = self.add_slot(slot)?;
         self.memory.records[record].slots[position] = Some(slot);

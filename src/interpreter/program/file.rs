@@ -31,8 +31,6 @@ pub struct File {
     labels: FxHashMap<(UnitId, u32), StatementId>,
     /// The variables of each scope that are created again whenever the scope is entered.
     locals: FxHashMap<ScopeId, Vec<SymbolId>>,
-    /// The ALLOCATE statements.
-    pub(super) allocations: Vec<StatementId>,
 }
 
 /// The parts of the declarations of one variable, constant or component.
@@ -117,21 +115,7 @@ impl File {
                 locals.entry(symbol.scope).or_default().push(SymbolId::from_usize(index));
             }
         }
-        let allocates =
-            |&id: &StatementId| matches!(tree.statements[id].kind.executed_statement(), StatementKind::Allocate { .. });
-        let allocations = tree.statements.indices().filter(allocates).collect();
-        File {
-            id,
-            statements: own_statements(&tree),
-            tree,
-            names,
-            declarations,
-            units,
-            types,
-            labels,
-            locals,
-            allocations,
-        }
+        File { id, statements: own_statements(&tree), tree, names, declarations, units, types, labels, locals }
     }
 
     pub(crate) fn locals(&self, scope: ScopeId) -> &[SymbolId] {

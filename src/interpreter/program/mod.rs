@@ -3,13 +3,13 @@
 mod derived;
 mod effects;
 mod file;
-mod search;
 
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock};
 
+use camfort_project::program::definitions::{Definitions, Place};
 use camfort_project::workspace::Project;
-use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId};
+use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
 use camfort_source::Configuration;
 use camfort_syntax::*;
 use oxc_index::{IndexVec, define_index_type};
@@ -18,8 +18,9 @@ use rustc_hash::FxHashMap;
 pub use self::derived::{Component, DerivedType, TypeKey};
 pub(crate) use self::effects::Effects;
 pub use self::file::{Declaration, File};
-pub(crate) use self::search::{Located, component_allocation, global_variable_count};
-use self::search::{SearchResults, WordIndex};
+
+/// The maximum number of files that are parsed to find an external procedure.
+const MAX_CANDIDATES: usize = 8;
 
 define_index_type! {
     /// Index of a file in a [`Program`]. It is the same in all configurations.
@@ -165,15 +166,14 @@ impl<'p> Entity<'p> {
 /// A project in one preprocessor configuration. Threads can share it.
 #[derive(Debug)]
 pub struct Program<'p> {
-    project: &'p Project,
+    pub(crate) project: &'p Project,
     configuration: Configuration,
     paths: IndexVec<FileId, &'p Path>,
     ids: FxHashMap<&'p Path, FileId>,
     files: IndexVec<FileId, OnceLock<Option<File>>>,
-    words: Arc<OnceLock<WordIndex>>,
+    /// The index of the project, which all its configurations share.
+    pub(crate) definitions: Arc<Definitions>,
     effects: Mutex<FxHashMap<UnitKey, Arc<Effects>>>,
-    /// The results of searches for the statements that assign or allocate a variable.
-    mentions: Mutex<SearchResults>,
 }
 
 impl<'p> Program<'p> {
@@ -186,15 +186,14 @@ impl<'p> Program<'p> {
             ids: paths.iter_enumerated().map(|(id, &path)| (path, id)).collect(),
             files: paths.iter().map(|_| OnceLock::new()).collect(),
             paths,
-            words: Arc::default(),
+            definitions: Arc::default(),
             effects: Mutex::default(),
-            mentions: Mutex::default(),
         }
     }
 
     /// Returns the same program in another configuration.
     pub fn in_configuration(&self, configuration: Configuration) -> Self {
-        Program { configuration, words: Arc::clone(&self.words), ..Program::new(self.project) }
+        Program { configuration, definitions: Arc::clone(&self.definitions), ..Program::new(self.project) }
     }
 
     /// Returns the preprocessor configuration.
@@ -214,6 +213,27 @@ impl<'p> Program<'p> {
     /// Returns the file at a path of the project.
     pub fn file_at(&self, path: &Path) -> Option<&File> {
         self.file(*self.ids.get(path)?)
+    }
+
+    /// Returns a statement that the index of definitions has found, if this configuration has it.
+    pub(crate) fn locate(&self, place: &Place) -> Option<(&File, StatementId)> {
+        let file = self.file_at(&place.file)?;
+        Some((file, place.statement_in(&file.tree)?))
+    }
+
+    /// Returns the external procedure with a lower-case name. Of several, only one that is nearest to `user` counts.
+    pub(crate) fn external<'a>(&'a self, user: &'a File, name: &str) -> Option<ProgramUnit<'a>> {
+        let defined_in = |file: &'a File| {
+            let id = file.unit(None, name).filter(|&id| file.tree.subprogram(id).is_some())?;
+            Some(ProgramUnit { file, id })
+        };
+        defined_in(user).or_else(|| {
+            let candidates = self.definitions.files_with_procedure(self.project, name).take(MAX_CANDIDATES);
+            let units = Vec::from_iter(candidates.filter_map(|path| defined_in(self.file_at(path)?)));
+            let paths = Vec::from_iter(units.iter().map(|unit| self.paths[unit.file.id]));
+            let [nearest] = nearest_files(&paths, &user.tree.source.texts.root().path)[..] else { return None };
+            Some(units[nearest])
+        })
     }
 
     /// Returns the module that a lower-case name refers to in a file.

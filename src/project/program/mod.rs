@@ -6,11 +6,13 @@
 //!
 //! Each part builds on those before it: the resolution of [`calls`], one `scan` of each file for writes and calls, the
 //! call `graph`, the side effects of procedures ([`ProgramEffects`]), the facts about [`data`], and `reachability`.
+//! [`definitions`] answers questions about single variables from the same scan, without the whole model.
 
 pub mod calls;
 mod collector;
 pub mod data;
 mod declared_arrays;
+pub mod definitions;
 mod effects;
 mod failures;
 mod graph;

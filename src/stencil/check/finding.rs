@@ -92,6 +92,12 @@ pub(super) fn violation_finding(
                 mark_specification(input, &mut finding, &claim.claim, "specifies the weights");
             } else {
                 finding = not_checked_finding(input, &claim.claim, &weights::unknowns_text(&disagreement.unknowns));
+                let words = || disagreement.unknowns.iter().flat_map(|text| camfort_source::words(text.as_bytes()));
+                for (name, obstacle) in
+                    input.detail.obstacles.iter().filter(|own| words().any(|word| word == own.0.as_bytes()))
+                {
+                    finding.add_remark(format!("The definition of '{name}' is not used: {obstacle}"));
+                }
             }
             weights::explain(&mut finding, specification.operator(), disagreement);
         }

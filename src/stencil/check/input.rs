@@ -1,6 +1,6 @@
 //! The input and the result of checking the specifications of one file.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, Location, Rule};
@@ -55,6 +55,8 @@ pub struct DetailedClaims {
     pub claims: BTreeSet<(usize, usize)>,
     /// The computations, in source order.
     pub computations: Vec<Computation>,
+    /// For each variable whose definition does not always hold, a clause that gives the reason.
+    pub obstacles: BTreeMap<String, String>,
 }
 
 /// The input of a check: a file's tree, names, specifications and computations. The computations include every

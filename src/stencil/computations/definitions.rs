@@ -1,7 +1,11 @@
-//! Finds every statement of a file that may define a variable, or one element of a table.
+//! Finds the expression that a statement gives to a variable, or to one element of a table.
+//!
+//! It also finds the statements that may define a local variable or a named constant. Those for a shared variable come
+//! from the index in [`camfort_project::program::definitions`].
 
 use std::cell::OnceCell;
 
+use camfort_project::program::definitions::{Relation, Variable};
 use camfort_semantics::flow::{assignment_of, is_statement_function};
 use camfort_semantics::names::{Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::procedures::HiddenText;
@@ -9,23 +13,14 @@ use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{
     Argument, ArgumentValue, DataSet, Expression, ExpressionKind, Initializer, Intent, Name, Reference, StatementId,
-    StatementKind, Tree,
+    StatementKind, Tree, UnitId,
 };
 use rustc_hash::FxHashMap;
 
-use super::function::variable_path;
 use super::lower::{Position, is_variable};
 
 /// The maximum number of objects of one DATA set that are matched with their values.
 const MAX_DATA_OBJECTS: usize = 4096;
-
-/// The identity of a variable within one file.
-#[derive(PartialEq, Eq, Hash)]
-enum VariableKey {
-    Local(SymbolId),
-    /// A module variable has a symbol in each unit that uses it, so it is identified by its path.
-    Module(String),
-}
 
 /// The way in which a statement may define a variable.
 #[derive(Clone, Copy)]
@@ -40,6 +35,8 @@ enum Definer<'t> {
 /// A statement that may define one element.
 pub(super) struct ElementDefinition<'t> {
     pub statement: StatementId,
+    /// The variable in the scope of that statement.
+    pub symbol: SymbolId,
     /// Whether the definition takes effect before the program runs.
     pub is_initial: bool,
     /// The expression and the place of the element in it, unless the value is unknown.
@@ -47,7 +44,7 @@ pub(super) struct ElementDefinition<'t> {
 }
 
 /// Some statements of a file that may define each variable, in source order.
-type StatementIndex = FxHashMap<VariableKey, Vec<StatementId>>;
+type StatementIndex = FxHashMap<SymbolId, Vec<StatementId>>;
 
 /// The statements of a file that may define each variable or named constant. They are found on first use.
 pub(super) struct FileDefinitions<'t> {
@@ -57,12 +54,6 @@ pub(super) struct FileDefinitions<'t> {
     declarations: OnceCell<StatementIndex>,
     others: OnceCell<StatementIndex>,
     hidden_text: HiddenText<'t>,
-}
-
-/// Returns the module variables that a file may define, each as `module::name`.
-pub fn defined_module_variables(tree: &Tree, resolved: &Resolved) -> impl Iterator<Item = String> {
-    let keys = FileDefinitions::new(tree, resolved).index(false).into_keys();
-    keys.filter_map(|key| if let VariableKey::Module(path) = key { Some(path) } else { None })
 }
 
 impl<'t> FileDefinitions<'t> {
@@ -77,7 +68,7 @@ impl<'t> FileDefinitions<'t> {
             if matches!(statement.kind, StatementKind::TypeDeclaration(_) | StatementKind::Parameter(_))
                 == of_declarations
             {
-                self.visit_definers(id, &mut |symbol, _| index.entry(self.key(symbol)).or_default().push(id));
+                self.visit_definers(id, &mut |symbol, _| index.entry(symbol).or_default().push(id));
             }
         }
         index.values_mut().for_each(Vec::dedup);
@@ -127,40 +118,59 @@ impl<'t> FileDefinitions<'t> {
         }
     }
 
-    fn key(&self, symbol: SymbolId) -> VariableKey {
-        match self.resolved.symbol(symbol).use_associated {
-            true => VariableKey::Module(variable_path(self.tree, self.resolved, symbol)),
-            false => VariableKey::Local(symbol),
-        }
-    }
-
     /// Returns whether text that the analysis cannot see may define a name.
     pub(super) fn may_hide(&self, name: Name) -> bool {
         self.hidden_text.may_hide(name, StatementId::new(0), self.tree.statements.last_idx())
     }
 
-    /// Returns the statements of the file that may define a scalar, or the element with the given indices, the initial
-    /// values first. Returns `None` if the variable may also change in other ways.
+    /// Returns the statements of the file that may define a local scalar or named constant, or the element with the
+    /// given indices, the initial values first. Returns `None` if the variable may also change in other ways.
     pub(super) fn of_element(&self, symbol: SymbolId, indices: &[i64]) -> Option<Vec<ElementDefinition<'t>>> {
-        let (variable, key) = (self.resolved.symbol(symbol), self.key(symbol));
-        let mut statements = self.declarations.get_or_init(|| self.index(true)).get(&key).cloned().unwrap_or_default();
+        let variable = self.resolved.symbol(symbol);
+        let mut statements =
+            self.declarations.get_or_init(|| self.index(true)).get(&symbol).cloned().unwrap_or_default();
         if !matches!(variable.kind, SymbolKind::Parameter(_)) {
-            statements.extend(self.others.get_or_init(|| self.index(false)).get(&key).into_iter().flatten());
+            statements.extend(self.others.get_or_init(|| self.index(false)).get(&symbol).into_iter().flatten());
             if !statements.is_empty() && self.may_hide(variable.name) {
                 return None;
             }
         }
+        Some(self.by_statements(statements, &|own| own == symbol, indices))
+    }
+
+    /// Returns the definitions of an element of a shared variable by one of the sequences of a relation, if this file
+    /// has one in its present configuration. A sequence in the unit `preferred` comes first.
+    pub(super) fn by_relation(
+        &self,
+        relation: &Relation,
+        (variable, indices): (&Variable, &[i64]),
+        preferred: Option<UnitId>,
+    ) -> Option<Vec<ElementDefinition<'t>>> {
+        let sequences = relation.sequences.iter().filter_map(|sequence| {
+            sequence.iter().map(|(place, _)| place.statement_in(self.tree)).collect::<Option<Vec<_>>>()
+        });
+        let statements = sequences.min_by_key(|own| own.first().map(|&id| self.tree.unit_of[id] != preferred))?;
+        let is_variable = |symbol| Variable::of(self.tree, self.resolved, symbol).as_ref() == Some(variable);
+        Some(self.by_statements(statements, &is_variable, indices))
+    }
+
+    fn by_statements(
+        &self,
+        statements: Vec<StatementId>,
+        is_variable: &dyn Fn(SymbolId) -> bool,
+        indices: &[i64],
+    ) -> Vec<ElementDefinition<'t>> {
         let mut definitions: Vec<ElementDefinition<'t>> = Vec::new();
         for statement in statements {
             self.visit_definers(statement, &mut |own, definer| {
                 // A DATA set may name its variable several times.
                 let is_repeated = definitions.last().is_some_and(|last| last.statement == statement && last.is_initial);
-                if !is_repeated && self.key(own) == key {
+                if !is_repeated && is_variable(own) {
                     definitions.extend(self.definition(statement, own, definer, indices));
                 }
             });
         }
-        Some(definitions)
+        definitions
     }
 
     /// Returns the definition of an element by a statement, unless the statement certainly does not define it.
@@ -188,6 +198,7 @@ impl<'t> FileDefinitions<'t> {
         let is_final = !tree.source.is_replaceable(tree.statements[statement].span);
         (!matches!(value, Some(None))).then(|| ElementDefinition {
             statement,
+            symbol,
             is_initial,
             value: value.flatten().filter(|_| is_final),
         })

@@ -14,6 +14,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
+use camfort_project::program::definitions::{Relation, Variable};
 use camfort_semantics::names::{BoundProcedure, ImportOrigin, PassedObject, Resolved, ScopeKind, Shape, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
 use camfort_source::Span;
@@ -174,15 +175,20 @@ pub trait SummaryLibrary {
     /// Returns the summaries of a file's procedures, or `None` if they are unavailable.
     fn file_summaries(&self, file: &Path) -> Option<Arc<FileReadSummaries>>;
 
-    /// Returns the only value of a module's variable or named constant, or of one of its elements, if one file gives it
-    /// that value and no other can define it.
-    fn module_value(&self, _origin: &ImportOrigin<'_>, _is_constant: bool, _indices: &[i64]) -> Option<Formula> {
+    /// Returns the value of a module's named constant, or of one of its elements.
+    fn constant_value(&self, _origin: &ImportOrigin<'_>, _indices: &[i64]) -> Option<Formula> {
         None
     }
 
-    /// Returns whether a file other than `file` may define a module variable, which is given as `module::name`.
-    fn may_be_defined_outside(&self, _file: &Path, _variable: &str) -> bool {
-        true
+    /// Returns the statements that define a shared variable, or one of its elements, as the procedure with
+    /// the path `reader` sees it.
+    fn relation(&self, _variable: &Variable, _indices: &[i64], _reader: &str) -> Option<Arc<Relation>> {
+        None
+    }
+
+    /// Returns the value that these statements give, if they are in another file or configuration.
+    fn related_value(&self, _relation: &Relation, _variable: &Variable, _indices: &[i64]) -> Option<Formula> {
+        None
     }
 }
 

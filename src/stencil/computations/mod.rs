@@ -49,7 +49,6 @@ pub use contribution::{Contribution, Root, SharedDistance};
 pub use coordinate::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenReference, WrittenSubscript,
 };
-pub use definitions::defined_module_variables;
 pub use dump::dump;
 pub use forms::{IndexForm, SurveyComputation, SurveyRead};
 pub use function::{
@@ -61,7 +60,7 @@ pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands, may_be
 pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
-pub use splice::{SplicedFormula, module_value};
+pub use splice::{SplicedFormula, constant_in_module, value_in_file};
 pub use subscript::{ArrayReference, ReadId, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
 pub use unit::UnitContext;

@@ -286,6 +286,14 @@ impl Argument {
         }
     }
 
+    /// Returns the lower and the upper bound in one dimension of an object of ALLOCATE, where they are written.
+    pub fn allocation_bounds(&self) -> [Option<&Expression>; 2] {
+        match &self.value {
+            ArgumentValue::Section(range) => [range.lower.as_deref(), range.upper.as_deref()],
+            _ => [None, self.expression()],
+        }
+    }
+
     /// Returns the argument's value if it is a designator or a function reference, without parentheses around it.
     pub fn reference(&self) -> Option<&Reference> {
         if let ExpressionKind::Reference(reference) = &self.expression()?.kind { Some(reference) } else { None }

@@ -8,9 +8,9 @@ use rustc_hash::FxHashSet;
 use super::actuals::ActualEvaluator;
 use super::declarations::{declarations, line_of};
 use super::naming::DataClass;
-use super::position::ControlPosition;
 use super::record::{DataCall, DataChange, DataDefinition, DataSubject, FileData, ProcedureData};
 use super::sums::{SumEvaluator, allocation_bounds};
+use crate::program::definitions::position::ControlPosition;
 use crate::program::scan::{CalleeForm, FileScan, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind};
 
 /// Lists the declarations, definitions and calls of a file. `is_primary` indicates whether the scan is of the file's
@@ -136,7 +136,7 @@ impl DefinitionCollector<'_, '_> {
         };
         let resolved = self.sums.resolved;
         let type_ = resolved.type_of(self.sums.tree, write.statement, &write.reference);
-        let mut pending: Vec<TypeId> = type_.and_then(|type_| type_.derived()).into_iter().collect();
+        let Some(type_) = type_.and_then(|type_| type_.derived()) else { return };
         // The types that a callee of the project changes are seen in the callee.
         let is_in_project = |callee: &str| {
             let symbol = self.sums.tree.names.get(callee).and_then(|name| resolved.symbol_at(write.statement, name));
@@ -144,20 +144,13 @@ impl DefinitionCollector<'_, '_> {
             interface.is_some_and(|interface| !interface.is_external && !interface.is_bind_c)
         };
         if let DataChange::Passed(argument) = &change
-            && !pending.is_empty()
             && is_in_project(&text.callee(argument.callee).name)
         {
             return;
         }
-        while let Some(type_) = pending.pop() {
-            let Some(table) = resolved.derived_type(type_).filter(|table| table.module.is_some()) else { continue };
-            if self.recorded_structures.insert((type_, change.clone())) {
+        if self.recorded_structures.insert((type_, change.clone())) {
+            for table in self.sums.scan.contained_types(Some(type_)) {
                 self.untimed.define(DataSubject::Components(table.name.clone()), change.clone());
-                let components = table.components.iter();
-                let inline_components =
-                    components.filter(|component| !component.attributes.pointer && !component.attributes.allocatable);
-                pending
-                    .extend(inline_components.filter_map(|component| component.type_?.derived()).chain(table.parent));
             }
         }
     }

@@ -6,9 +6,9 @@
 //! - *formula*: the value or the bounds that a definition sets, as sums of other sizes. These sizes are its *support*.
 //!
 //! `collect` lists the definitions and the calls of one file (`sums`, `record`). `solve` derives a fact
-//! about a data name if all its definitions have the same formula, and if the support cannot change afterwards
-//! (`order`). It also derives the extents of assumed-shape dummy arguments from all calls (`callers`). The result is
-//! [`DataFacts`]. A [`StatedFact`] comes from the configuration instead.
+//! about a data name if all its definitions have the same formula, and if the support cannot change afterwards, by
+//! the rule of [`super::definitions`]. It also derives the extents of assumed-shape dummy arguments from all calls
+//! (`callers`). The result is [`DataFacts`]. A [`StatedFact`] comes from the configuration instead.
 //!
 //! Text whose names cannot be resolved (inactive `#if` branches, unparsed statements, names of missing modules) counts
 //! as a definition of all data with the same last name, at an unknown time.
@@ -19,8 +19,6 @@ mod collect;
 mod declarations;
 mod facts;
 mod naming;
-mod order;
-mod position;
 mod procedures;
 mod record;
 mod size;

@@ -1,11 +1,9 @@
 //! The collected data of each procedure of the call graph, with the positions of the calls between them.
 
-use std::cell::OnceCell;
 use std::path::Path;
 
-use fixedbitset::FixedBitSet;
-
 use super::record::{DataCall, FileData, ProcedureData};
+use crate::program::definitions::order::{CallOrder, TimedCall};
 use crate::program::graph::CallGraph;
 
 /// The data of one procedure.
@@ -15,15 +13,13 @@ pub(super) struct LinkedProcedure<'f> {
     /// The calls that may invoke the procedure, each with its caller. Calls in procedures that may run at an unknown
     /// time are not listed.
     pub callers: Vec<(usize, &'f DataCall)>,
-    ancestors: OnceCell<FixedBitSet>,
 }
 
 /// The procedures of the program, by their indices in the call graph.
 pub(super) struct DataProcedures<'f> {
     pub graph: &'f CallGraph,
     pub nodes: Vec<LinkedProcedure<'f>>,
-    /// The procedures that may run at an unknown time, for example through a procedure pointer.
-    pub untimed: FixedBitSet,
+    pub order: CallOrder<'f>,
 }
 
 impl<'f> DataProcedures<'f> {
@@ -31,8 +27,7 @@ impl<'f> DataProcedures<'f> {
     pub(super) fn new(graph: &'f CallGraph, files: &[(&'f Path, &'f FileData)]) -> Self {
         let mut nodes = Vec::with_capacity(graph.procedure_count());
         for &(path, file) in files {
-            let node =
-                |procedure| LinkedProcedure { path, data: procedure, callers: Vec::new(), ancestors: OnceCell::new() };
+            let node = |procedure| LinkedProcedure { path, data: procedure, callers: Vec::new() };
             nodes.extend(file.procedures.iter().map(node));
         }
         for (caller, procedure) in files.iter().flat_map(|(_, file)| &file.procedures).enumerate() {
@@ -44,24 +39,13 @@ impl<'f> DataProcedures<'f> {
         }
         let roots = graph.untimed_procedures().to_vec();
         let untimed = graph.transitive_closure(roots, &|node, next| next.extend(graph.callees(node)));
-        DataProcedures { graph, nodes, untimed }
-    }
-
-    /// Returns whether a call in `caller` may directly invoke a procedure for which `is_wanted` holds.
-    pub(super) fn calls_any(&self, caller: usize, call: &DataCall, is_wanted: &dyn Fn(usize) -> bool) -> bool {
-        self.graph.targets(caller, call.callee).procedures.iter().any(|&callee| is_wanted(callee))
-    }
-
-    /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_relevant` accepts.
-    pub(super) fn callers_of(&self, procedures: Vec<usize>, is_relevant: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
-        self.graph.transitive_closure(procedures, &|node, pending| {
-            let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_relevant(call));
-            pending.extend(calls.map(|(caller, _)| caller));
-        })
-    }
-
-    /// Returns a procedure and all procedures that may call it, directly or indirectly.
-    pub(super) fn ancestors(&self, procedure: usize) -> &FixedBitSet {
-        self.nodes[procedure].ancestors.get_or_init(|| self.callers_of(vec![procedure], &|_| true))
+        let procedures = nodes.iter().enumerate().map(|(caller, node)| {
+            let calls = node.data.calls.iter().map(|call| {
+                let callees = &graph.targets(caller, call.callee).procedures;
+                TimedCall { position: &call.position, callees, is_in_project: !callees.is_empty() }
+            });
+            (graph.name(caller), node.data.is_main, calls.collect())
+        });
+        DataProcedures { graph, order: CallOrder::new(procedures, untimed.ones().collect()), nodes }
     }
 }

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use super::position::ControlPosition;
 use super::size::SizeSum;
+use crate::program::definitions::position::ControlPosition;
 use crate::program::scan::{CalleeId, PassedArgument};
 
 /// The declarations of sizes and arrays in one file, the statements that may change them, and the file's calls.

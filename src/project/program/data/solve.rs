@@ -7,14 +7,21 @@ use rustc_hash::FxHashMap;
 use super::callers::add_caller_facts;
 use super::facts::{DataFact, DataFactKind, DataFacts, FactOrigin};
 use super::naming::{last_name, type_name};
-use super::order::{FormulaSites, LocatedDataDefinition};
 use super::procedures::DataProcedures;
 use super::record::{DataChange, DataDeclaration, DataDefinition, DataFormula, DataSubject, FileData, InitialData};
 use super::size::{SizeOperand, SizeSum, replace_operands};
+use crate::program::definitions::order::{Event, FormulaSite, FormulaSites};
 use crate::program::effects::{LinkedArgument, ProgramEffects};
 
 /// The maximum number of relations between sizes that are substituted in turn to compare two extents.
 const MAX_RELATIONS: usize = 6;
+
+/// A statement that may change a size or array bounds, with the index of the procedure that contains it.
+type LocatedDataDefinition<'f> = (usize, &'f DataDefinition);
+
+fn event((procedure, definition): LocatedDataDefinition<'_>) -> Event<'_> {
+    Event { procedure, position: &definition.position, object: &definition.object }
+}
 
 /// Derives the facts about the sizes and array bounds of a program. `files` must be in the same order as in the call
 /// graph.
@@ -163,7 +170,13 @@ impl<'g, 'f> DataProgram<'g, 'f> {
             return None;
         }
         let (formulas, origin) = self.formulas(definitions)?;
-        let sites = FormulaSites::new(self.procedures, definitions);
+        let site = |&own: &LocatedDataDefinition<'f>| {
+            let DataChange::Formula(formula) = &own.1.change else { return None };
+            Some(FormulaSite { event: event(own), first_read: &formula.first_read, stores: &formula.stores })
+        };
+        let releases = definitions.iter().copied().filter(|(_, own)| own.change == DataChange::Release).map(event);
+        let releases = (formulas[0].sums.len() > 1).then(|| releases.collect());
+        let sites = FormulaSites::new(&self.procedures.order, definitions.iter().filter_map(site).collect(), releases);
         let mut stability: FxHashMap<&str, bool> = FxHashMap::default();
         let mut sums = Vec::new();
         for (index, sum) in formulas[0].sums.iter().enumerate() {
@@ -184,7 +197,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
     fn is_stable_support(&self, name: &str, support: &str, sites: &FormulaSites<'_, '_>) -> bool {
         let history = self.data.get(support).filter(|history| history.is_set_in_project() && support != name);
         let Some(history) = history else { return false };
-        let harmful_definition = history.value_definitions.iter().find(|&&definition| !sites.hold_after(definition));
+        let harmful_definition =
+            history.value_definitions.iter().find(|&&definition| !sites.hold_after(event(definition)));
         if let Some((node, definition)) = harmful_definition {
             let (procedure, change) = (self.procedures.graph.name(*node), &definition.change);
             tracing::debug!(data = name, support, procedure, ?change, "no fact: a size may change later");

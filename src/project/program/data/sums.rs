@@ -12,9 +12,9 @@ use rustc_hash::FxHashMap;
 
 use super::declarations::line_of;
 use super::naming::{DataClass, data_class};
-use super::position::{ControlPosition, ControlPositions};
 use super::record::DataFormula;
 use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
+use crate::program::definitions::position::{ControlPosition, ControlPositions};
 use crate::program::scan::{FileScan, VariableWrite, WriteKind};
 
 /// The maximum number of copies between local variables, as in `m = n; k = m`, that are traced back to evaluate a

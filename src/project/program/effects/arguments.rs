@@ -1,10 +1,10 @@
 //! Decides whether a procedure may change an actual argument.
 
-use camfort_syntax::intrinsics::{self, LibraryProcedure, library_procedure};
+use camfort_syntax::intrinsics::library_procedure;
 
 use super::record::{DirectEffects, DummyEffect};
 use crate::program::graph::{CallGraph, CallTargets};
-use crate::program::scan::{CalleeForm, PassedArgument};
+use crate::program::scan::{CalleeForm, PassedArgument, library_may_change};
 use crate::workspace::digest;
 
 /// An actual argument of a call whose possible callees have been looked up in the call graph.
@@ -27,14 +27,7 @@ impl<'a> LinkedArgument<'a> {
 
     /// Returns whether a procedure that is not part of the project may change the argument.
     fn is_changed_by_library(&self, name: &str) -> bool {
-        match library_procedure(name) {
-            Some(LibraryProcedure::ChangesOnly(positions)) => match self.keyword {
-                Some(_) => !positions.is_empty(),
-                None => positions.contains(&self.position),
-            },
-            Some(LibraryProcedure::ChangesAnyArgument) => true,
-            None => intrinsics::function(name).is_none() || intrinsics::subroutine(name).is_some(),
-        }
+        library_may_change(name, self.position, self.keyword.is_some())
     }
 }
 

@@ -58,24 +58,25 @@ pub(super) struct VariableChange {
 
 /// The effect of a procedure on a dummy argument.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
-pub(super) struct DummyEffect {
-    pub(super) name: String,
+pub(crate) struct DummyEffect {
+    pub name: String,
     pub(super) is_optional: bool,
     /// Whether the dummy argument's type rules out an integer actual argument.
     pub(super) has_other_type: bool,
     /// Whether the procedure may change the dummy argument's value.
-    pub(super) is_changed: bool,
+    pub is_changed: bool,
     /// Whether the procedure may change the dummy argument's bounds.
-    pub(super) is_reshaped: bool,
+    pub is_reshaped: bool,
     /// The call arguments in which this dummy argument is passed on. Unless `is_changed` is set, those callees
     /// determine whether it changes.
-    pub(super) passed_as: Vec<PassedArgument>,
+    pub passed_as: Vec<PassedArgument>,
 }
 
 impl FileEffects {
     /// Lists the module variables of a file, and the effects of its procedures.
     pub(crate) fn collect(scan: &FileScan<'_>) -> Self {
-        let initial_effects = |&unit: &UnitId| DirectEffects { dummies: dummies(scan, unit), changes: Vec::new() };
+        let initial_effects =
+            |&unit: &UnitId| DirectEffects { dummies: dummy_effects(scan, unit), changes: Vec::new() };
         let mut procedures: Vec<DirectEffects> =
             scan.units.iter().map(initial_effects).chain([DirectEffects::default()]).collect();
         let untimed_index = scan.units.len();
@@ -135,7 +136,8 @@ fn is_structure(variable: &Symbol) -> bool {
     variable.type_.is_some_and(|type_| type_.derived().is_some())
 }
 
-fn dummies(scan: &FileScan<'_>, unit: UnitId) -> Option<Vec<DummyEffect>> {
+/// Returns the effects of a procedure on its dummy arguments, unless it does not repeat its interface.
+pub(crate) fn dummy_effects(scan: &FileScan<'_>, unit: UnitId) -> Option<Vec<DummyEffect>> {
     let effect = |dummy: &DummyArgument| match dummy {
         DummyArgument::Name(name) => {
             scan.resolved.symbol_at(scan.tree.units[unit].last, name.name).map(|symbol| dummy_effect(scan, symbol))

@@ -1,5 +1,6 @@
 //! The callees of a file and their arguments, as plain data.
 
+use camfort_syntax::intrinsics::{self, LibraryProcedure, library_procedure};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -70,4 +71,14 @@ pub(crate) struct PassedArgument {
     pub keyword: Option<String>,
     /// The number of arguments of the call.
     pub argument_count: usize,
+}
+
+/// Returns whether a procedure that is not part of the project may change its argument at a position, counted from 0.
+pub(crate) fn library_may_change(name: &str, position: usize, has_keyword: bool) -> bool {
+    match library_procedure(name) {
+        Some(LibraryProcedure::ChangesOnly(positions)) if has_keyword => !positions.is_empty(),
+        Some(LibraryProcedure::ChangesOnly(positions)) => positions.contains(&position),
+        Some(LibraryProcedure::ChangesAnyArgument) => true,
+        None => intrinsics::function(name).is_none() || intrinsics::subroutine(name).is_some(),
+    }
 }

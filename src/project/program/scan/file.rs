@@ -1,6 +1,6 @@
 //! The writes and the calls of a file, by procedure and by variable.
 
-use camfort_semantics::names::{self, ModuleSummary, Resolved, SymbolId, SymbolKind};
+use camfort_semantics::names::{self, DerivedTypeTable, ModuleSummary, Resolved, SymbolId, SymbolKind, TypeId};
 use camfort_source::Span;
 use camfort_syntax::{
     Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
@@ -30,14 +30,17 @@ pub(crate) struct ScannedText<'t> {
 impl<'t> ScannedText<'t> {
     /// Scans a file for writes and procedure references. `calls` holds the file's call sites.
     pub(crate) fn new(calls: &DesignatedCalls<'t>) -> Self {
+        ScannedText::with_hidden(calls, inactive_tree(calls.procedures.tree, &|_| false).as_ref())
+    }
+
+    /// Like [`ScannedText::new`], given the part of the inactive text that counts.
+    pub(crate) fn with_hidden(calls: &DesignatedCalls<'t>, inactive_tree: Option<&Tree>) -> Self {
         let (tree, resolved) = (calls.procedures.tree, calls.procedures.resolved);
         let mut callees = CalleeTable::default();
-        let inactive_tree = inactive_tree(tree);
         let mut aliases = DeclaredAliases::default();
-        [tree].into_iter().chain(&inactive_tree).for_each(|tree| aliases.add(tree));
-        let hidden_accesses =
-            HiddenAccesses::new(tree, inactive_tree.as_ref(), aliases.implicitly_called, &mut callees);
-        let is_hidden = |name: &str| inactive_tree.as_ref().is_some_and(|tree| tree.names.get(name).is_some());
+        [tree].into_iter().chain(inactive_tree).for_each(|tree| aliases.add(tree));
+        let hidden_accesses = HiddenAccesses::new(tree, inactive_tree, aliases.implicitly_called, &mut callees);
+        let is_hidden = |name: &str| inactive_tree.is_some_and(|tree| tree.names.get(name).is_some());
         let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
         let (aliases, self_aliased) = (aliases.pairs, aliases.self_aliased);
         ScannedText {
@@ -129,6 +132,19 @@ impl<'t> FileScan<'t> {
         };
         let mut includes = tree.source.missing_includes.iter();
         includes.any(|(line, file)| names::external::external_include(file).is_none() && !is_before_units(*line))
+    }
+
+    /// Returns a module's type, its parents, and the types of the components that are stored in it.
+    pub(crate) fn contained_types(&self, type_: Option<TypeId>) -> Vec<&'t DerivedTypeTable> {
+        let (mut pending, mut seen, mut tables) = (Vec::from_iter(type_), FxHashSet::default(), Vec::new());
+        while let Some(type_) = pending.pop() {
+            let table = self.resolved.derived_type(type_).filter(|table| table.module.is_some() && seen.insert(type_));
+            let Some(table) = table else { continue };
+            let inline = table.components.iter().filter(|own| !own.attributes.pointer && !own.attributes.allocatable);
+            pending.extend(inline.filter_map(|component| component.type_?.derived()).chain(table.parent));
+            tables.push(table);
+        }
+        tables
     }
 
     /// Returns the symbol of the first name in a reference: `a` in `a(i)%b`.

@@ -112,17 +112,21 @@ impl HiddenAccesses {
     }
 }
 
-/// Parses the text of all inactive `#if` branches of a file, without its directives, and the `!$` lines.
-pub(super) fn inactive_tree(tree: &Tree) -> Option<Tree> {
+/// Parses the text of all inactive `#if` branches of a file, without its directives, and the `!$` lines. A line is
+/// left out if `is_analysed` accepts the offset of its first character that is not a blank or a label.
+pub(crate) fn inactive_tree(tree: &Tree, is_analysed: &dyn Fn(u32) -> bool) -> Option<Tree> {
     let source = &tree.source;
     let mut text = Vec::new();
     for &span in &source.inactive_spans {
-        let mut is_continued_directive = false;
+        let (mut is_continued_directive, mut start) = (false, span.start);
         for line in source.texts.bytes(span).split(|&byte| byte == b'\n') {
             let content = line.trim_ascii();
             let is_directive = is_continued_directive || content.starts_with(b"#") && !line.starts_with(b"     #");
             is_continued_directive = is_directive && content.ends_with(b"\\");
-            if !is_directive && !content.is_empty() {
+            let indent = line.iter().take_while(|byte| byte.is_ascii_whitespace() || byte.is_ascii_digit()).count();
+            let offset = start + indent as u32;
+            start += line.len() as u32 + 1;
+            if !is_directive && !content.is_empty() && !is_analysed(offset) {
                 text.extend_from_slice(line);
                 text.push(b'\n');
             }

@@ -12,9 +12,9 @@ mod file;
 mod hidden;
 mod writes;
 
-pub(super) use callee::{CalleeForm, CalleeId, CalleeName, PassedArgument};
+pub(super) use callee::{CalleeForm, CalleeId, CalleeName, PassedArgument, library_may_change};
 pub(super) use declarations::is_null;
 pub use declarations::{data_values, variable_name};
 pub(super) use file::{FileScan, ScannedText};
-pub(super) use hidden::{UnresolvedChange, UnresolvedWrite};
+pub(super) use hidden::{UnresolvedChange, UnresolvedWrite, inactive_tree};
 pub(super) use writes::{VariableWrite, WriteKind};

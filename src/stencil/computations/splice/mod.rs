@@ -6,7 +6,7 @@
 mod loops;
 mod stored;
 
-pub use stored::module_value;
+pub use stored::{constant_in_module, value_in_file};
 
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;

@@ -1,10 +1,11 @@
 //! The values of named constants, of tables, and of variables that are set once: by DATA, by an initial value, or by
-//! assignments in one procedure.
+//! assignments in a set-up routine.
 
 use std::hash::BuildHasher;
 
+use camfort_project::program::definitions::{Relation, Variable};
 use camfort_semantics::flow::{FlowPosition, unit_flow};
-use camfort_semantics::names::{ImportOrigin, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
+use camfort_semantics::names::{ImportOrigin, Resolved, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{Span, limits};
 use camfort_syntax::{StatementKind, Tree, UnitId};
@@ -13,7 +14,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::{Detail, MAX_DEPTH, Splice};
 use crate::computations::definitions::{ElementDefinition, position_in};
-use crate::computations::function::{NoLibrary, ReadSummaries, variable_path};
+use crate::computations::function::{NoLibrary, ReadSummaries};
 use crate::computations::lower::{Position, lower_element};
 use crate::computations::unit::UnitContext;
 use crate::formula::{Formula, Node, NodeId};
@@ -55,10 +56,10 @@ impl<'t> Splice<'_, 't> {
         let definitions =
             (!self.values.is_comparing).then(|| self.unit.functions.definitions.of_element(symbol, indices));
         if let Some([definition]) = definitions.flatten().as_deref()
-            && let Some(value) = self.defined_value(constant, definition)
+            && let Some(value) = self.defined_value(definition)
         {
             return Some(value);
-        } else if let Some(value) = self.imported_value(symbol, indices, span) {
+        } else if let Some(value) = self.imported_constant(symbol, indices, span) {
             return Some(value);
         }
         let number = usize::try_from(Position::linear_index(&element)).ok().filter(|_| indices.len() <= 1)?;
@@ -84,34 +85,39 @@ impl<'t> Splice<'_, 't> {
         let is_local = functions.procedures.is_local(flow.unit, variable);
         // The flow of the unit already knows its other scalars, apart from those in DATA.
         let may_be_stored = !indices.is_empty() || variable.is_saved || !is_local || self.detail != Detail::Plain;
-        let is_wanted = self.detail != Detail::Plain || !variable.use_associated;
+        let is_shared = variable.use_associated || variable.in_common;
+        let is_wanted = self.detail != Detail::Plain || !is_shared;
         if !may_be_stored || !is_wanted || self.values.follows_all_loops() || !has_only_its_name(variable) {
             return None;
         }
-        let (path, definitions) = (&tree.source.texts.root().path, functions.definitions.of_element(symbol, indices)?);
-        // The unit that asked for the value of a set-up routine examines the other files itself.
-        let is_requested = self.detail == Detail::SetUp && self.open_statements.is_empty();
-        let is_imported = resolved.origin(tree, symbol).is_some_and(|origin| origin.file != &**path);
-        if !is_requested && (is_imported || definitions.is_empty()) {
-            return self.imported_value(symbol, indices, span);
-        }
-        let last_assignment = definitions.iter().rfind(|definition| !definition.is_initial);
-        let value = match last_assignment.and_then(|last| tree.unit_of[last.statement]) {
-            Some(unit) if unit != flow.unit && self.detail == Detail::Plain => return None,
-            Some(unit) if unit != flow.unit => self.import(&set_up_formula(functions, unit, symbol, indices)?, span)?,
-            _ => {
-                let definition = self.only_definition(symbol, &definitions, position)?;
-                let at = flow.position(definition.statement).filter(|_| !definition.is_initial);
-                // In a loop, only a number is the same in every iteration.
-                let is_repeated = at.is_some_and(|at| flow.loops.innermost(at).is_some());
-                let value = self.defined_value(variable, definition)?;
-                Some(value).filter(|&value| !is_repeated || self.facts[value].value.is_some())?
+        let definitions = if is_shared {
+            let variable = Variable::of(tree, resolved, symbol)?;
+            let relation = functions.library.relation(&variable, indices, &tree.unit_path(flow.unit))?;
+            match functions.definitions.by_relation(&relation, (&variable, indices), Some(flow.unit)) {
+                Some(definitions) => definitions,
+                None => return self.import(&functions.library.related_value(&relation, &variable, indices)?, span),
             }
+        } else {
+            functions.definitions.of_element(symbol, indices)?
+        };
+        let last = definitions.last()?;
+        let value = match tree.unit_of[last.statement].filter(|&unit| unit != flow.unit) {
+            Some(_) if is_shared && !last.is_initial => self.import(&last_value(functions, last)?, span)?,
+            Some(_) if self.detail == Detail::Plain && !last.is_initial => return None,
+            Some(unit) if !last.is_initial => self.import(&value_at_end(functions, unit, symbol, indices)?, span)?,
+            _ => self.lasting_value(self.only_definition(symbol, &definitions, position)?)?,
         };
         self.has_detail = true;
-        let is_shared = variable.use_associated && !is_requested;
-        (!is_shared || !functions.library.may_be_defined_outside(path, &variable_path(tree, resolved, symbol)))
-            .then_some(value)
+        Some(value)
+    }
+
+    /// Adds the value of a definition that is a declaration or is in this unit, if it is the same whenever it runs.
+    fn lasting_value(&mut self, definition: &ElementDefinition<'_>) -> Option<NodeId> {
+        let flow = self.values.flow;
+        let at = flow.position(definition.statement).filter(|_| !definition.is_initial);
+        // In a loop, only a number is the same in every iteration.
+        let is_repeated = at.is_some_and(|at| flow.loops.innermost(at).is_some());
+        self.defined_value(definition).filter(|&value| !is_repeated || self.facts[value].value.is_some())
     }
 
     /// Returns the definition whose value a variable has at a position, among all those in this unit.
@@ -152,7 +158,7 @@ impl<'t> Splice<'_, 't> {
     }
 
     /// Adds the value of a definition that is a declaration, or is in this unit.
-    fn defined_value(&mut self, variable: &Symbol, definition: &ElementDefinition<'t>) -> Option<NodeId> {
+    fn defined_value(&mut self, definition: &ElementDefinition<'_>) -> Option<NodeId> {
         let (value, element) = definition.value.as_ref()?;
         let position = if definition.is_initial {
             FlowPosition::default()
@@ -165,7 +171,7 @@ impl<'t> Splice<'_, 't> {
         } else if limits::exceeds!(self.open_statements.len(), MAX_DEPTH) {
             return None;
         }
-        let is_integer = variable.type_.is_some_and(|type_| type_.is_integer());
+        let is_integer = self.values.resolved.symbol(definition.symbol).type_.is_some_and(|type_| type_.is_integer());
         let statement = lower_element(self.unit, (definition.statement, position), value, element, is_integer);
         let outer = std::mem::replace(&mut self.is_in_table, true);
         let value = self.statement(&statement, position, &Distance::new());
@@ -174,12 +180,11 @@ impl<'t> Splice<'_, 't> {
         value
     }
 
-    /// Adds the value that the module of a use-associated name gives it, if the formula is detailed.
-    fn imported_value(&mut self, symbol: SymbolId, indices: &[i64], span: Span) -> Option<NodeId> {
+    /// Adds the value that its module gives a use-associated constant, if the formula is detailed.
+    fn imported_constant(&mut self, symbol: SymbolId, indices: &[i64], span: Span) -> Option<NodeId> {
         let ValueContext { tree, resolved, .. } = *self.values;
         let origin = (self.detail != Detail::Plain).then(|| resolved.origin(tree, symbol))??;
-        let is_constant = matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
-        self.import(&self.unit.functions.library.module_value(&origin, is_constant, indices)?, span)
+        self.import(&self.unit.functions.library.constant_value(&origin, indices)?, span)
     }
 
     /// Copies a formula without elements from another unit. `span` stands for its text in another file.
@@ -197,12 +202,27 @@ impl<'t> Splice<'_, 't> {
 /// Returns whether a variable can be defined only by statements that name it.
 fn has_only_its_name(variable: &Symbol) -> bool {
     let has_alias = variable.is_pointer || variable.is_target || variable.is_equivalenced || variable.is_volatile;
-    let is_shared = variable.is_dummy || variable.is_result || variable.in_common || variable.is_doubtful;
+    let is_shared = variable.is_dummy || variable.is_result || variable.is_doubtful;
     matches!(variable.kind, SymbolKind::Variable) && !has_alias && !is_shared
 }
 
-/// Returns the value that a variable or named constant has at the end of a unit, for use in another unit.
-fn set_up_formula(functions: &ReadSummaries<'_>, unit: UnitId, symbol: SymbolId, indices: &[i64]) -> Option<Formula> {
+/// Returns the value that a local variable or a named constant has at the end of a unit, for use in another unit.
+fn value_at_end(functions: &ReadSummaries<'_>, unit: UnitId, symbol: SymbolId, indices: &[i64]) -> Option<Formula> {
+    set_up_formula(functions, unit, &|splice| splice.stored_value(symbol, indices, splice.root, Span::default()))
+}
+
+/// Returns the value that the last definition of a shared variable gives it, for use in another unit.
+fn last_value(functions: &ReadSummaries<'_>, definition: &ElementDefinition<'_>) -> Option<Formula> {
+    let unit = functions.procedures.tree.unit_of[definition.statement]?;
+    set_up_formula(functions, unit, &|splice| splice.lasting_value(definition))
+}
+
+/// Returns the formula that `find` builds in a unit, unless that depends on the fields of a statement.
+fn set_up_formula(
+    functions: &ReadSummaries<'_>,
+    unit: UnitId,
+    find: &dyn Fn(&mut Splice<'_, '_>) -> Option<NodeId>,
+) -> Option<Formula> {
     let FileProcedures { tree, resolved, .. } = *functions.procedures;
     // Two set-up routines may depend on each other.
     let _open = functions.open_set_up.try_borrow_mut().ok()?;
@@ -216,7 +236,7 @@ fn set_up_formula(functions: &ReadSummaries<'_>, unit: UnitId, symbol: SymbolId,
     let context = UnitContext::new(ValueContext::new(tree, resolved, &flow, &functions.lower_bounds), functions, false);
     let end = flow.statements.last_idx();
     let mut splice = Splice { is_in_table: true, ..Splice::new(&context, end, Detail::SetUp) };
-    let value = splice.stored_value(symbol, indices, end, Span::default())?;
+    let value = find(&mut splice).filter(|&value| !splice.facts[value].is_varying)?;
     let mut nodes = splice.nodes;
     for (id, scalar) in splice.scalars {
         nodes[id].is_argument = resolved.symbol(scalar.symbol).is_dummy;
@@ -231,33 +251,41 @@ fn set_up_formula(functions: &ReadSummaries<'_>, unit: UnitId, symbol: SymbolId,
     Some(Formula { nodes })
 }
 
-/// Returns the only value that a file gives to a variable or named constant of a module, or to an element. The result
-/// is `Some(None)` if the file does not define it, and `None` if the value is unknown.
-pub fn module_value(
+/// Returns the value of a named constant, or of one of its elements, given the file of its module.
+pub fn constant_in_module(
     tree: &Tree,
     resolved: &Resolved,
     origin: &ImportOrigin<'_>,
     indices: &[i64],
-) -> Option<Option<Formula>> {
-    let path = format!("{}::{}", origin.module, origin.name);
-    let is_wanted = |&symbol: &SymbolId| {
-        resolved.symbol(symbol).use_associated || tree.names.text(resolved.symbol(symbol).name) == origin.name
-    };
-    let symbols = (0..resolved.symbols().count()).map(SymbolId::new).filter(is_wanted);
-    let symbol = symbols.into_iter().find(|&symbol| variable_path(tree, resolved, symbol) == path)?;
+) -> Option<Formula> {
+    let is_module = |&unit: &UnitId| tree.module_name(unit).is_some_and(|name| tree.names.text(name) == origin.module);
+    let (module, name) = (tree.units.indices().find(is_module)?, tree.names.get(origin.name)?);
+    let symbol = resolved.symbol_at(tree.units[module].last, name)?;
+    foreign_formula(tree, resolved, &|functions| {
+        (!functions.definitions.may_hide(name)).then(|| value_at_end(functions, module, symbol, indices))?
+    })
+}
+
+/// Returns the value that the statements of a relation give a shared variable or an element, given their file.
+pub fn value_in_file(
+    tree: &Tree,
+    resolved: &Resolved,
+    relation: &Relation,
+    variable: &Variable,
+    indices: &[i64],
+) -> Option<Formula> {
+    foreign_formula(tree, resolved, &|functions| {
+        last_value(functions, functions.definitions.by_relation(relation, (variable, indices), None)?.last()?)
+    })
+}
+
+fn foreign_formula(
+    tree: &Tree,
+    resolved: &Resolved,
+    find: &dyn Fn(&ReadSummaries<'_>) -> Option<Formula>,
+) -> Option<Formula> {
     let procedures = FileProcedures::new(tree, resolved);
-    let functions = ReadSummaries::new(&procedures, &NoLibrary);
-    let variable = resolved.symbol(symbol);
-    let unit = if let (SymbolKind::Parameter(_), ScopeKind::Unit(module)) =
-        (&variable.kind, resolved.scope_kind(variable.scope))
-    {
-        Some(module).filter(|_| !functions.definitions.may_hide(variable.name))?
-    } else {
-        let definitions = functions.definitions.of_element(symbol, indices)?;
-        let Some(last) = definitions.last() else { return Some(None) };
-        tree.unit_of[last.statement]?
-    };
-    let mut formula = set_up_formula(&functions, unit, symbol, indices)?;
+    let mut formula = find(&ReadSummaries::new(&procedures, &NoLibrary))?;
     formula.mark_as_foreign();
-    Some(Some(formula))
+    Some(formula)
 }

@@ -1,0 +1,174 @@
+//! Describes expressions so that those of different procedures and files can be compared.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
+use camfort_source::is_name_byte;
+use camfort_syntax::intrinsics::IntrinsicClass;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId};
+
+use super::collect::Collector;
+use super::record::Formula;
+use super::variable::{Variable, components, has_aliases};
+use crate::program::scan::{WriteKind, variable_name};
+
+/// The maximum number of local variables whose assignments count as part of one formula.
+const MAX_LOCALS: usize = 32;
+
+/// Builds the [`Formula`] of some expressions.
+pub(super) struct FormulaBuilder<'b, 't> {
+    collector: &'b Collector<'b, 't>,
+    /// The variable that the formula defines.
+    pub target: Option<&'b Variable>,
+    /// The name of the object whose component the formula defines. Its other components are operands.
+    pub object: Option<Name>,
+    /// The variables of the loops over the elements of the target.
+    pub counters: Vec<Name>,
+    /// Whether the assignments to local variables are followed. Otherwise unchanged dummy arguments are listed.
+    pub follows_locals: bool,
+    /// The first statement that reads an operand.
+    pub first_read: StatementId,
+    locals: Vec<SymbolId>,
+    hasher: DefaultHasher,
+    formula: Formula,
+    /// Whether an operand may change unnoticed.
+    is_unreliable: bool,
+}
+
+impl<'b, 't> FormulaBuilder<'b, 't> {
+    /// Starts the formula for a designator in a statement.
+    pub(super) fn new(collector: &'b Collector<'b, 't>, statement: StatementId, designator: &Reference) -> Self {
+        let object = match &designator.parts[..] {
+            [object, _] if object.lists.is_empty() => Some(object.name.name),
+            _ => None,
+        };
+        FormulaBuilder {
+            collector,
+            target: None,
+            object,
+            counters: Vec::new(),
+            follows_locals: false,
+            first_read: statement,
+            locals: Vec::new(),
+            hasher: DefaultHasher::new(),
+            formula: Formula { is_closed: true, ..Formula::default() },
+            is_unreliable: false,
+        }
+    }
+
+    /// Returns the formula, unless an operand may change unnoticed.
+    pub(super) fn finish(self) -> Option<Formula> {
+        (!self.is_unreliable).then(|| Formula { hash: self.hasher.finish(), ..self.formula })
+    }
+
+    /// Adds an expression of a statement.
+    pub(super) fn add(&mut self, statement: StatementId, expression: &Expression) {
+        let names = &self.collector.scan.tree.names;
+        self.formula.is_written = true;
+        let text = expression_text(expression, names, Style::Fortran);
+        for token in text.as_bytes().chunk_by(|&left, &right| is_name_byte(left) == is_name_byte(right)) {
+            // The names of the object and of the counters are the procedure's own choice.
+            let mut own_names = self.object.iter().chain(&self.counters);
+            match own_names.position(|&name| names.text(name).as_bytes() == token) {
+                Some(position) => position.hash(&mut self.hasher),
+                None => token.hash(&mut self.hasher),
+            }
+        }
+        walk_subexpressions(expression, &mut |operand| {
+            if let ExpressionKind::Reference(reference) = &operand.kind {
+                self.add_reference(statement, reference);
+            }
+        });
+    }
+
+    /// Adds the subscripts of the target.
+    pub(super) fn add_subscripts(&mut self, statement: StatementId, target: &Reference) {
+        let subscripts = target.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
+        for subscript in subscripts {
+            let parts = match &subscript.value {
+                ArgumentValue::Section(range) => [&range.lower, &range.upper, &range.stride].map(Option::as_deref),
+                _ => [subscript.expression(), None, None],
+            };
+            (subscript.expression().is_some(), parts.map(|part| part.is_some())).hash(&mut self.hasher);
+            parts.into_iter().flatten().for_each(|part| self.add(statement, part));
+        }
+    }
+
+    fn add_reference(&mut self, statement: StatementId, reference: &Reference) {
+        let (scan, name) = (self.collector.scan, reference.parts[0].name.name);
+        let context = ExpressionContext { tree: scan.tree, resolved: scan.resolved, statement };
+        if self.counters.contains(&name) {
+            return;
+        }
+        if let Some((intrinsic, _)) = context.intrinsic(reference) {
+            self.formula.is_closed &= intrinsic.class != IntrinsicClass::Impure;
+            return;
+        }
+        let Some(id) = scan.resolved.symbol_at(statement, name) else { return self.add_unknown(statement) };
+        let symbol = scan.resolved.symbol(id);
+        match symbol.kind {
+            _ if self.object == Some(name) && reference.parts.len() > 1 => {}
+            SymbolKind::Parameter(value) => {
+                let reals = Vec::from_iter(symbol.real_values.iter().flat_map(|own| own.iter().map(|x| x.to_bits())));
+                let is_known = value.is_some() || !reals.is_empty() || symbol.elements.is_some();
+                let owner = || variable_name(scan.tree, scan.resolved, id).or_else(|| self.unit_path(statement));
+                let owner = (!is_known).then(owner);
+                return (value, reals, &symbol.elements, owner).hash(&mut self.hasher);
+            }
+            SymbolKind::Variable if symbol.use_associated || symbol.in_common => {
+                let variable = self.collector.variable(id).filter(|_| !has_aliases(symbol));
+                self.add_operand(variable, self.collector.subscript_hash(statement, reference));
+            }
+            SymbolKind::Variable => return self.add_local(statement, id),
+            SymbolKind::AssociateName { .. } => return self.add_operand(None, 0),
+            _ => return self.add_unknown(statement),
+        }
+        for component in components(scan.tree, scan.resolved, symbol.type_, reference) {
+            let variable = component.filter(|(_, is_pointer)| !is_pointer).map(|(variable, _)| variable);
+            self.add_operand(variable, self.collector.subscript_hash(statement, reference));
+        }
+    }
+
+    /// Adds a shared variable, or `None` for one whose changes cannot be followed.
+    fn add_operand(&mut self, variable: Option<Variable>, subscripts: u64) {
+        variable.hash(&mut self.hasher);
+        match variable {
+            None => self.is_unreliable = true,
+            Some(variable) if Some(&variable) == self.target => self.formula.is_closed = false,
+            Some(variable) => self.formula.operands.push((variable, subscripts)),
+        }
+    }
+
+    fn add_local(&mut self, statement: StatementId, id: SymbolId) {
+        let scan = self.collector.scan;
+        let (symbol, writes) = (scan.resolved.symbol(id), scan.writes_of(id));
+        if !self.follows_locals && symbol.is_dummy && symbol.shape.is_none() && writes.is_some_and(<[_]>::is_empty) {
+            return self.formula.dummies.push(scan.tree.names.text(symbol.name).to_owned());
+        }
+        self.add_unknown(statement);
+        if !self.follows_locals || self.locals.contains(&id) {
+            return;
+        }
+        self.locals.push(id);
+        self.is_unreliable |= self.locals.len() > MAX_LOCALS;
+        for write in writes.unwrap_or_default() {
+            if let (WriteKind::Assigned(value), false) = (&write.kind, self.is_unreliable) {
+                self.first_read = self.first_read.min(write.statement);
+                self.add(write.statement, value);
+            }
+        }
+    }
+
+    /// Adds a name that has a meaning only in its procedure.
+    fn add_unknown(&mut self, statement: StatementId) {
+        self.formula.is_closed = false;
+        self.unit_path(statement).hash(&mut self.hasher);
+    }
+
+    fn unit_path(&self, statement: StatementId) -> Option<String> {
+        let tree = self.collector.scan.tree;
+        tree.unit_of[statement].map(|unit| tree.unit_path(unit))
+    }
+}

@@ -1,0 +1,169 @@
+//! Answers what a module variable, a COMMON variable or a component holds once the program is set up.
+//!
+//! - *change*: a statement that may give a variable another value or other bounds.
+//! - *formula*: the value that an assignment gives, or a bound in an ALLOCATE statement. Its *operands* are the shared
+//!   variables that it reads. It is *closed* if it needs nothing but these, constants and intrinsic functions.
+//! - *relation*: the formulas of a variable, if all its changes agree on them and no operand can change without them
+//!   being evaluated again.
+//!
+//! The index is lazy. `words` finds the files that mention a name, `collect` lists the changes and calls of such a file
+//! (`record`, `formula`), and `search` follows names and calls from file to file. `value` and `bounds` derive the
+//! relations. `order` decides whether an operand may change too late. The facts of [`super::data`] come from the same
+//! scan and the same rule, applied to the whole program at once.
+//!
+//! Each preprocessor configuration in which a procedure has another text counts as a further procedure of that name.
+
+mod bounds;
+mod collect;
+mod formula;
+pub(super) mod order;
+pub(super) mod position;
+mod record;
+mod search;
+mod value;
+mod variable;
+mod words;
+
+use std::fmt;
+use std::hash::Hash;
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use camfort_source::dependencies::{Traced, TracedCell};
+use rustc_hash::FxHashMap;
+
+pub use bounds::{AllocatingCall, Allocation, AllocationSite};
+use record::FileRecord;
+pub use record::Place;
+use search::{Found, Search};
+pub use value::{Relation, RelationKind};
+pub use variable::Variable;
+use words::{Mention, WordIndex};
+
+use crate::workspace::{PerFile, Project};
+
+/// The reason why a variable that has a definition has no relation. It is displayed as a clause.
+#[derive(Clone, Debug)]
+pub struct Obstacle {
+    reason: String,
+    /// The statement that destroys the relation.
+    place: Place,
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} ({})", self.reason, self.place)
+    }
+}
+
+/// The reason why there is no relation. It is `None` if no definition was found.
+pub type Refusal = Option<Arc<Obstacle>>;
+
+/// A relation, or the reason why there is none.
+pub type Answer<T> = Result<Arc<T>, Refusal>;
+
+/// The elements of a variable that the changes at these positions in its history concern.
+type Elements = (Variable, Vec<usize>);
+
+/// The formulas that the user of an index can evaluate.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Formulas {
+    /// Only closed ones. Most searches then end early.
+    #[default]
+    Closed,
+    /// Also those with the arguments, local variables and callees of a set-up routine.
+    Any,
+}
+
+/// The lazy index of the definitions of one project. Threads can share it, and each lookup records the files that it
+/// depends on.
+#[derive(Debug, Default)]
+pub struct Definitions {
+    formulas: Formulas,
+    words: TracedCell<WordIndex>,
+    files: PerFile<FileRecord>,
+    histories: Memo<Variable, Answer<Vec<Found>>>,
+    values: Memo<Elements, Answer<Relation>>,
+    /// Whether a relation that replaces an initial value holds in a procedure.
+    readers: Memo<(Elements, String), Result<(), Refusal>>,
+    allocations: Memo<Variable, Answer<Allocation>>,
+}
+
+impl Definitions {
+    /// Creates an empty index. All lookups must pass the same project.
+    pub fn new(formulas: Formulas) -> Self {
+        Definitions { formulas, ..Definitions::default() }
+    }
+
+    /// Returns the relation for a scalar, or for the element of an array with these subscripts. It holds in the
+    /// procedure `reader`, given as `module::procedure`, unless that is the set-up routine.
+    ///
+    /// # Errors
+    ///
+    /// If there is none. See [`Answer`].
+    pub fn value(&self, project: &Project, variable: &Variable, element: &[i64], reader: &str) -> Answer<Relation> {
+        let history = self.history(project, variable)?;
+        let relevant = Vec::from_iter((0..history.len()).filter(|&index| history[index].may_concern(element)));
+        let (search, key) = (Search { index: self, project }, (variable.clone(), relevant));
+        let changes = || Vec::from_iter(key.1.iter().map(|&index| history[index].clone()));
+        let relation = self.values.get(&key, || search.relation(variable, &changes()))?;
+        if let Some(replacement) = &relation.replacement {
+            self.readers.get(&(key, reader.to_owned()), || search.check_reader(variable, replacement, reader))?;
+        }
+        Ok(relation)
+    }
+
+    /// Returns the obstacle to a relation for all elements of a variable at once, if there is one. This saves a lookup
+    /// for each element of a field.
+    pub fn common_obstacle(&self, project: &Project, variable: &Variable) -> Option<Refusal> {
+        self.history(project, variable).err()
+    }
+
+    /// Returns the bounds that an ALLOCATABLE or POINTER array has whenever it is allocated.
+    ///
+    /// # Errors
+    ///
+    /// If none of them is known. See [`Answer`].
+    pub fn bounds(&self, project: &Project, array: &Variable) -> Answer<Allocation> {
+        self.allocations.get(array, || Search { index: self, project }.allocation(array))
+    }
+
+    /// Returns whether the project has a main program. Otherwise other code may set its public variables.
+    pub fn has_main_program(&self, project: &Project) -> bool {
+        self.words(project).sources("program", Mention::First).next().is_some()
+    }
+
+    /// Returns the source files in which a lower-case name follows the word SUBROUTINE or FUNCTION.
+    pub fn files_with_procedure(&self, project: &Project, name: &str) -> impl Iterator<Item = &Path> {
+        self.words(project).sources(name, Mention::Defined)
+    }
+
+    fn words(&self, project: &Project) -> &WordIndex {
+        self.words.get_or_init(|| WordIndex::new(project))
+    }
+
+    fn history(&self, project: &Project, variable: &Variable) -> Answer<Vec<Found>> {
+        self.histories.get(variable, || Search { index: self, project }.history(variable).map(Arc::new))
+    }
+}
+
+/// Results that are computed on first use. Two threads may compute the same result, so that none waits for another.
+#[derive(Debug)]
+struct Memo<K, V>(Mutex<FxHashMap<K, Traced<V>>>);
+
+impl<K, V> Default for Memo<K, V> {
+    fn default() -> Self {
+        Memo(Mutex::default())
+    }
+}
+
+impl<K: Clone + Eq + Hash, V: Clone> Memo<K, V> {
+    fn get(&self, key: &K, compute: impl FnOnce() -> V) -> V {
+        let table = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = table().get(key).map(|value| value.get().clone());
+        known.unwrap_or_else(|| {
+            let value = Traced::new(compute);
+            table().entry(key.clone()).or_insert(value).get().clone()
+        })
+    }
+}

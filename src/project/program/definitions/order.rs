@@ -1,0 +1,297 @@
+//! Decides whether the operands of a formula keep their values after the formula has been evaluated.
+//!
+//! After `allocate (x(n))` the upper bound of `x` is `n` only until `n` changes. A change of `n` is harmless in three
+//! cases:
+//!
+//! 1. The same procedure goes on to evaluate the formula again, or it also releases the array.
+//! 2. One main program reaches both statements, and the change cannot be executed after the formula.
+//! 3. The change cannot be executed after the formula, and every chain of calls that leads to the change goes on to
+//!    evaluate the formula. This case serves libraries, whose users may call the public procedures in any order. It
+//!    does not apply to components, because such a procedure is called for many objects.
+
+use std::cell::OnceCell;
+
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashSet;
+
+use super::position::ControlPosition;
+
+/// A call, with the numbers of the procedures that it may invoke.
+pub(crate) struct TimedCall<'f> {
+    pub position: &'f ControlPosition,
+    pub callees: &'f [usize],
+    /// Whether it may invoke a procedure of the project, which need not be among `callees`.
+    pub is_in_project: bool,
+}
+
+struct OrderedProcedure<'f> {
+    name: &'f str,
+    is_main: bool,
+    calls: Vec<TimedCall<'f>>,
+    callers: Vec<(usize, &'f ControlPosition)>,
+    ancestors: OnceCell<FixedBitSet>,
+}
+
+/// Some procedures with all their callers, and the positions of the calls between them.
+pub(crate) struct CallOrder<'f> {
+    nodes: Vec<OrderedProcedure<'f>>,
+    /// The procedures that may run at an unknown time, for example through a procedure pointer.
+    untimed: FixedBitSet,
+}
+
+impl<'f> CallOrder<'f> {
+    /// Numbers procedures, each given by its name, whether it is a main program, and its calls. `untimed` has those
+    /// that may be called at any time.
+    pub(crate) fn new(
+        procedures: impl Iterator<Item = (&'f str, bool, Vec<TimedCall<'f>>)>,
+        untimed: Vec<usize>,
+    ) -> Self {
+        let node = |(name, is_main, calls)| OrderedProcedure {
+            name,
+            is_main,
+            calls,
+            callers: Vec::new(),
+            ancestors: OnceCell::new(),
+        };
+        let mut order = CallOrder { nodes: procedures.map(node).collect(), untimed: FixedBitSet::new() };
+        for caller in 0..order.nodes.len() {
+            for index in 0..order.nodes[caller].calls.len() {
+                let TimedCall { position, callees, .. } = order.nodes[caller].calls[index];
+                callees.iter().for_each(|&callee| order.nodes[callee].callers.push((caller, position)));
+            }
+        }
+        order.untimed =
+            order.closure(untimed, &|node, next| next.extend(node.calls.iter().flat_map(|call| call.callees)));
+        order
+    }
+
+    /// Returns the calls of a procedure, each with its caller.
+    pub(super) fn callers(&self, procedure: usize) -> &[(usize, &'f ControlPosition)] {
+        &self.nodes[procedure].callers
+    }
+
+    pub(super) fn is_untimed(&self, procedure: usize) -> bool {
+        self.untimed[procedure]
+    }
+
+    fn closure(&self, mut pending: Vec<usize>, add: &dyn Fn(&OrderedProcedure<'f>, &mut Vec<usize>)) -> FixedBitSet {
+        let mut reached = FixedBitSet::with_capacity(self.nodes.len());
+        while let Some(node) = pending.pop() {
+            if !reached.put(node) {
+                add(&self.nodes[node], &mut pending);
+            }
+        }
+        reached
+    }
+
+    /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_relevant` accepts.
+    fn callers_of(&self, procedures: Vec<usize>, is_relevant: &dyn Fn(&ControlPosition) -> bool) -> FixedBitSet {
+        self.closure(procedures, &|node, pending| {
+            pending.extend(node.callers.iter().filter(|(_, call)| is_relevant(call)).map(|(caller, _)| caller));
+        })
+    }
+
+    /// Returns a procedure and all procedures that may call it, directly or indirectly.
+    fn ancestors(&self, procedure: usize) -> &FixedBitSet {
+        self.nodes[procedure].ancestors.get_or_init(|| self.callers_of(vec![procedure], &|_| true))
+    }
+}
+
+/// A statement that may change a variable.
+#[derive(Clone, Copy)]
+pub(crate) struct Event<'f> {
+    /// The number of its procedure.
+    pub procedure: usize,
+    pub position: &'f ControlPosition,
+    /// If the variable is a component, the text of its object (`g` for `g%nx`). Otherwise empty.
+    pub object: &'f str,
+}
+
+/// A statement that evaluates a formula, such as `allocate (x(n))`.
+pub(crate) struct FormulaSite<'f> {
+    pub event: Event<'f>,
+    /// The first statement that reads an operand, as `m = n` does before `allocate (x(m))`.
+    pub first_read: &'f ControlPosition,
+    /// The indices of the assignments through which the formula has an operand, as `f%n = n` gives it `f%n` for `n`.
+    pub stores: &'f [u32],
+}
+
+/// All statements that evaluate one formula. Each change of an operand is checked against them.
+pub(crate) struct FormulaSites<'g, 'f> {
+    program: &'g CallOrder<'f>,
+    formulas: Vec<FormulaSite<'f>>,
+    /// The statements that release the array, if the formula gives bounds.
+    releases: Option<Vec<Event<'f>>>,
+    /// The procedures that evaluate the formula every time they are called.
+    always_evaluating: OnceCell<FixedBitSet>,
+}
+
+impl<'g, 'f> FormulaSites<'g, 'f> {
+    /// Creates the set for a value, or for the bounds of an array that has these `releases`.
+    pub(crate) fn new(
+        program: &'g CallOrder<'f>,
+        formulas: Vec<FormulaSite<'f>>,
+        releases: Option<Vec<Event<'f>>>,
+    ) -> Self {
+        FormulaSites { program, formulas, releases, always_evaluating: OnceCell::new() }
+    }
+
+    /// Returns whether the formula still holds after a statement changes one of its operands.
+    pub(crate) fn hold_after(&self, change: Event<'_>) -> bool {
+        let (program, node) = (self.program, change.procedure);
+        if self.is_repaired(change) || self.is_repaired_by_callee(change) {
+            return true;
+        }
+        if self.has_untimed_part(node) || self.may_be_evaluated_before(node, change.position) {
+            return false;
+        }
+        let mut callers = program.ancestors(node).ones();
+        callers.any(|caller| program.nodes[caller].is_main && self.may_evaluate(caller))
+            || change.object.is_empty()
+                && !self.is_interrupted_in_library(change)
+                && self.is_evaluated_after(node, change.position, &mut FxHashSet::default())
+    }
+
+    fn has_untimed_part(&self, node: usize) -> bool {
+        self.program.untimed[node] || self.formulas.iter().any(|own| self.program.untimed[own.event.procedure])
+    }
+
+    /// Returns whether a procedure evaluates the formula after a change, but only after a call that may see the value
+    /// from another procedure.
+    fn is_interrupted_in_library(&self, change: Event<'_>) -> bool {
+        let mut own_formulas = self.formulas.iter().filter(|own| own.event.procedure == change.procedure);
+        own_formulas.any(|own| self.is_seen_too_early(change, own.event.position.index))
+    }
+
+    /// Returns whether a callee may see the old value or array between a change and the statement with the index `end`.
+    fn is_seen_too_early(&self, change: Event<'_>, end: u32) -> bool {
+        let (node, nodes) = (change.procedure, &self.program.nodes);
+        let is_between = |position: &ControlPosition| change.position.index < position.index && position.index < end;
+        let has_old_value = || match &self.releases {
+            Some(_) => self.own_releases(change).any(|release| is_between(release.position)),
+            None => {
+                self.formulas.iter().any(|own| nodes[own.event.procedure].name != nodes[node].name)
+                    || self.has_untimed_part(node)
+                    || self.may_be_evaluated_before(node, change.position)
+            }
+        };
+        nodes[node].calls.iter().any(|call| call.is_in_project && is_between(call.position)) && has_old_value()
+    }
+
+    fn own_releases(&self, change: Event<'_>) -> impl Iterator<Item = &Event<'f>> {
+        self.releases
+            .iter()
+            .flatten()
+            .filter(move |own| own.procedure == change.procedure && own.object == change.object)
+    }
+
+    /// Returns whether the procedure that changes an operand goes on to evaluate the formula again, or also releases
+    /// the array (case 1 in the module comment).
+    fn is_repaired(&self, change: Event<'_>) -> bool {
+        let position = change.position;
+        let mut own_formulas = self.formulas.iter().filter(|own| own.event.procedure == change.procedure).peekable();
+        if own_formulas.peek().is_none() {
+            return self.own_releases(change).any(|release| !release.position.excludes(position));
+        }
+        own_formulas.any(|FormulaSite { event, first_read, stores }| {
+            let is_before =
+                || position.index < first_read.index && !self.is_seen_too_early(change, event.position.index);
+            // A module variable is an operand for every object, and a procedure repairs only one of them.
+            event.object == change.object
+                && event.position.accompanies(position)
+                && !event.position.excludes(position)
+                && (is_before() || stores.contains(&position.index))
+        })
+    }
+
+    /// Returns whether the next call after the change of an operand always evaluates the formula of a value again.
+    fn is_repaired_by_callee(&self, change: Event<'_>) -> bool {
+        let is_later = |call: &&TimedCall<'_>| call.is_in_project && change.position.index < call.position.index;
+        let is_module_value = self.releases.is_none()
+            && change.object.is_empty()
+            && self.formulas.iter().all(|own| own.event.object.is_empty());
+        self.program.nodes[change.procedure].calls.iter().find(is_later).is_some_and(|call| {
+            let evaluates_first = |&callee: &usize| {
+                let mut own_formulas = self.formulas.iter().map(|own| own.event).filter(|own| own.procedure == callee);
+                let first_call = self.program.nodes[callee].calls.iter().find(|call| call.is_in_project);
+                own_formulas.any(|own| {
+                    own.position.is_unconditional()
+                        && first_call.is_none_or(|call| own.position.index < call.position.index)
+                })
+            };
+            is_module_value
+                && call.position.accompanies(change.position)
+                && !call.callees.is_empty()
+                && call.callees.iter().all(evaluates_first)
+        })
+    }
+
+    /// Returns whether the formula has been evaluated whenever a procedure is called.
+    pub(super) fn precede(&self, procedure: usize, visited: &mut FxHashSet<usize>) -> bool {
+        let node = &self.program.nodes[procedure];
+        let is_prepared = |&(caller, call): &(usize, &ControlPosition)| {
+            self.evaluations(caller).any(|own| own.index < call.index && own.accompanies(call) && !own.excludes(call))
+        };
+        let mut unprepared = node.callers.iter().filter(|call| !is_prepared(call));
+        !visited.insert(procedure)
+            || !node.is_main
+                && !self.program.untimed[procedure]
+                && unprepared.all(|&(caller, _)| self.precede(caller, visited))
+    }
+
+    /// Returns the positions of the statements of a procedure that always evaluate the formula, also in a callee.
+    fn evaluations(&self, procedure: usize) -> impl Iterator<Item = &ControlPosition> {
+        let events = || self.formulas.iter().map(|own| own.event);
+        let evaluators = self.always_evaluating.get_or_init(|| {
+            let owners = events().filter(|event| event.position.is_unconditional()).map(|event| event.procedure);
+            self.program.callers_of(owners.collect(), &ControlPosition::is_unconditional)
+        });
+        let calls = self.program.nodes[procedure].calls.iter();
+        let calls =
+            calls.filter(|call| call.callees.iter().any(|&callee| evaluators[callee])).map(|call| call.position);
+        events().filter(move |event| event.procedure == procedure).map(|event| event.position).chain(calls)
+    }
+
+    fn may_evaluate(&self, procedure: usize) -> bool {
+        self.formulas.iter().any(|own| self.program.ancestors(own.event.procedure)[procedure])
+    }
+
+    /// Returns whether the formula may already have been evaluated when control reaches `start` in `procedure`.
+    fn may_be_evaluated_before(&self, procedure: usize, start: &ControlPosition) -> bool {
+        let program = self.program;
+        let (mut pending, mut visited) = (vec![(procedure, start, true)], FxHashSet::default());
+        while let Some((node, position, is_start)) = pending.pop() {
+            let is_direct = self.formulas.iter().any(|FormulaSite { event, first_read, stores }| {
+                let is_store = is_start && stores.contains(&position.index) && !position.may_precede(position);
+                let is_before = first_read.may_precede(position) || event.position.may_precede(position);
+                event.procedure == node && is_before && !is_store
+            });
+            let is_in_callee = program.nodes[node].calls.iter().any(|call| {
+                let is_before =
+                    call.position.may_precede(position) || is_start && call.position.index == position.index;
+                is_before && call.callees.iter().any(|&callee| self.may_evaluate(callee))
+            });
+            if is_direct || is_in_callee {
+                return true;
+            }
+            if visited.insert(node) {
+                pending.extend(program.nodes[node].callers.iter().map(|&(caller, call)| (caller, call, false)));
+            }
+        }
+        false
+    }
+
+    /// Returns whether every execution of the statement at `position` is followed by an evaluation of the formula.
+    fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
+        let always_follows = |successor: &ControlPosition| {
+            position.index < successor.index && successor.accompanies(position) && !successor.excludes(position)
+        };
+        if self.evaluations(node).any(always_follows) {
+            return true;
+        }
+        let callers = &self.program.nodes[node].callers;
+        !callers.is_empty()
+            && visited.insert(node)
+            && callers.iter().all(|(caller, call)| self.is_evaluated_after(*caller, call, visited))
+    }
+}

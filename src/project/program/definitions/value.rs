@@ -1,0 +1,292 @@
+//! Derives the relation for the value of a variable from all its changes.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use rustc_hash::FxHashSet;
+
+use super::order::{CallOrder, FormulaSite, FormulaSites};
+use super::record::{Assignment, BoundsChange, Formula, Place, ValueChange};
+use super::search::{Callers, Found, Search};
+use super::variable::Variable;
+use super::words::Mention;
+use super::{Answer, Formulas, Refusal};
+
+/// The statements that give a variable, or one of its elements, the value that it has after set-up.
+#[derive(Debug)]
+pub struct Relation {
+    /// The kind of these statements.
+    pub kind: RelationKind,
+    /// The sequences of statements that agree. Each is in one procedure and one configuration. Each statement comes
+    /// with the number of enclosing DO loops that run over the elements of its target.
+    pub sequences: Vec<Vec<(Place, usize)>>,
+    /// Whether only the variable's own module can change it.
+    pub is_protected: bool,
+    /// The assignments, and the declaration whose different initial value they replace, if there is one.
+    pub(super) replacement: Option<(Vec<Found>, Found)>,
+}
+
+/// The kinds of statements in a [`Relation`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RelationKind {
+    /// Declarations or DATA statements, whose values nothing changes.
+    Initial,
+    /// Assignments without shared variables as operands.
+    Constant,
+    /// Assignments with such operands.
+    Formula,
+}
+
+fn assignment(change: &Found) -> Option<&Assignment> {
+    if let ValueChange::Assigned(assignment) = &change.value { Some(assignment) } else { None }
+}
+
+/// Returns the hash of the value that an assignment or a declaration gives.
+fn hash(change: &Found) -> Option<u64> {
+    if let ValueChange::Initial(hash) = change.value { Some(hash) } else { Some(assignment(change)?.formula.hash) }
+}
+
+impl Search<'_> {
+    /// Returns the initial values of a variable and the statements that may change it, unless one of them rules out a
+    /// relation for every element.
+    pub(super) fn history(self, variable: &Variable) -> Result<Vec<Found>, Refusal> {
+        // The few files that assign the variable usually show that it has no relation.
+        let assigned = self.changes_until_obstacle(variable, Mention::Assigned)?;
+        let words = self.index.words(self.project);
+        let has_data = |path: &Path| words.texts("data", Mention::First).any(|text| text.path == path);
+        let may_have_data =
+            || !variable.is_component() && words.texts(&variable.name, Mention::Any).any(|text| has_data(&text.path));
+        if assigned.is_empty() && !may_have_data() {
+            return Err(None);
+        }
+        self.changes_until_obstacle(variable, Mention::Any)
+    }
+
+    fn changes_until_obstacle(self, variable: &Variable, mention: Mention) -> Result<Vec<Found>, Refusal> {
+        let mut changes: Vec<Found> = Vec::new();
+        for change in self.changes(variable, mention) {
+            if hash(&change).is_none() && !self.changes_value(&change) {
+                continue;
+            }
+            // A formula that is not closed cannot agree with one in another procedure.
+            let is_rival = |other: &Found| {
+                assignment(other).is_some_and(|own| !own.formula.is_closed && other.may_concern_all())
+                    && other.node().zip(change.node()).is_some_and(|(first, second)| first.path != second.path)
+            };
+            if change.may_concern_all() && (!self.is_definition(variable, &change) || changes.iter().any(is_rival)) {
+                let has_formula = changes.iter().any(|own| assignment(own).is_some_and(|own| own.formula.is_closed));
+                return Err(change.obstacle(changed_elsewhere(variable)).filter(|_| has_formula));
+            }
+            changes.push(change);
+        }
+        Ok(changes)
+    }
+
+    fn is_definition(self, variable: &Variable, change: &Found) -> bool {
+        let is_usable = |own: &Assignment| own.formula.is_closed || self.index.formulas == Formulas::Any;
+        change.is_about(variable) && hash(change).is_some() && assignment(change).is_none_or(is_usable)
+    }
+
+    /// Returns the relation for an element that has these initial values and changes.
+    pub(super) fn relation(self, variable: &Variable, changes: &[Found]) -> Answer<Relation> {
+        if let Some(other) = changes.iter().find(|change| !self.is_definition(variable, change)) {
+            let has_definition = changes.iter().any(|change| self.is_definition(variable, change));
+            return Err(other.obstacle(changed_elsewhere(variable)).filter(|_| has_definition));
+        }
+        let (assignments, initial_values): (Vec<&Found>, Vec<&Found>) =
+            changes.iter().partition(|change| assignment(change).is_some());
+        let sequences =
+            agreeing_sequences(variable, if assignments.is_empty() { &initial_values } else { &assignments })?;
+        let formulas = || sequences[0].iter().filter_map(|change| assignment(change)).map(|own| &own.formula);
+        let kind = match formulas().any(|formula| !formula.operands.is_empty()) {
+            true => RelationKind::Formula,
+            // Other objects of the type may have been filled in ways that name no component.
+            false if variable.is_component() => return Err(None),
+            false if assignments.is_empty() => RelationKind::Initial,
+            false => RelationKind::Constant,
+        };
+        let differs = |initial: &&&Found| sequences[0].iter().any(|change| hash(change) != hash(initial));
+        let initial = initial_values.iter().find(differs).filter(|_| kind != RelationKind::Initial);
+        // In a library, a constant that replaces another may be a change of state, such as `is_first = .false.`.
+        let is_set_up =
+            || !variable.is_component() && (kind == RelationKind::Formula || self.index.has_main_program(self.project));
+        if let Some(initial) = initial.filter(|_| !is_set_up() || !self.is_always_executed(&assignments)) {
+            return Err(initial.obstacle(still_initial(variable)));
+        }
+        let replacement = initial.map(|&initial| (assignments.iter().copied().cloned().collect(), initial.clone()));
+        for (step, formula) in formulas().enumerate() {
+            let copies = Vec::from_iter(sequences.iter().map(|sequence| sequence[step]));
+            self.check_operands(variable, formula, &copies, None)?;
+        }
+        let step = |change: &&Found| (change.place.clone(), assignment(change).map_or(0, |own| own.loops.0));
+        let is_protected = changes.iter().all(|change| change.is_protected);
+        let sequences = sequences.iter().map(|sequence| sequence.iter().map(step).collect()).collect();
+        Ok(Arc::new(Relation { kind, sequences, is_protected, replacement }))
+    }
+
+    /// Checks that a procedure, given by its path, cannot run while a variable still has an initial value that some
+    /// assignments replace. The users of a library are taken to call its set-up routines first.
+    pub(super) fn check_reader(
+        self,
+        variable: &Variable,
+        (assignments, initial): &(Vec<Found>, Found),
+        reader: &str,
+    ) -> Result<(), Refusal> {
+        let is_set_up = || {
+            let readers = self.procedures(reader)?;
+            let callers = self.callers(readers.iter().cloned().chain(assignments.iter().filter_map(Found::node)))?;
+            let order = callers.order();
+            let sites = FormulaSites::new(&order, formula_sites(&callers, &Vec::from_iter(assignments)), None);
+            Some((0..readers.len()).all(|reader| sites.precede(reader, &mut FxHashSet::default())))
+        };
+        if is_set_up() == Some(true) { Ok(()) } else { Err(initial.obstacle(still_initial(variable))) }
+    }
+
+    /// Checks that no operand of a formula can change without one of its copies being evaluated again. `releases` are
+    /// the statements that deallocate the array, if the formula is a bound.
+    pub(super) fn check_operands(
+        self,
+        variable: &Variable,
+        formula: &Formula,
+        copies: &[&Found],
+        releases: Option<&[&Found]>,
+    ) -> Result<(), Refusal> {
+        let mut operands = Vec::from_iter(formula.operands.iter().map(|(operand, _)| operand));
+        operands.sort_unstable();
+        operands.dedup();
+        for operand in operands {
+            let reason = || format!("'{}' may change after '{}' is computed from it", operand.name, variable.name);
+            let is_change = |own: &Found| {
+                // The statements that read a namelist group are among the changes.
+                !matches!(own.value, ValueChange::Listed(_)) && self.changes_value(own)
+                    || matches!(own.bounds, BoundsChange::Allocated(..) | BoundsChange::Unknown)
+            };
+            let changes = Vec::from_iter(self.changes(operand, Mention::Any).filter(is_change));
+            let Some(first) = changes.first() else { continue };
+            let all = copies.iter().chain(releases.unwrap_or_default()).copied().chain(&changes);
+            let callers = self.callers(all.filter_map(Found::node)).ok_or_else(|| first.obstacle(reason()))?;
+            let order = callers.order();
+            for change in &changes {
+                let own_releases = releases.map(|own| own.iter().filter(|release| may_go_with(release, change)));
+                let releases = own_releases.map(|own| own.filter_map(|release| callers.event(release)).collect());
+                let sites = FormulaSites::new(&order, formula_sites(&callers, copies), releases);
+                let is_harmless = copies.iter().all(|copy| keeps_step_with(change, operand, copy))
+                    && callers.event(change).is_some_and(|event| sites.hold_after(event));
+                is_harmless.then_some(()).ok_or_else(|| change.obstacle(reason()))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether every run of the program executes one of some assignments. Without a main program, a procedure
+    /// that nothing calls is taken to be run.
+    fn is_always_executed(self, assignments: &[&Found]) -> bool {
+        let Some(callers) = self.callers(assignments.iter().filter_map(|own| own.node())) else { return false };
+        let events = assignments.iter().filter_map(|change| callers.event(change));
+        let owners = events.filter(|event| event.position.is_unconditional()).map(|event| event.procedure);
+        let is_library = !self.index.has_main_program(self.project);
+        reaches_start(&callers, &callers.order(), owners.collect(), is_library, &mut Vec::new())
+    }
+}
+
+/// Returns whether the start of the program always leads to one of some procedures, in all its configurations.
+fn reaches_start(
+    callers: &Callers,
+    order: &CallOrder<'_>,
+    procedures: Vec<usize>,
+    is_library: bool,
+    visited: &mut Vec<usize>,
+) -> bool {
+    procedures.iter().any(|&number| {
+        let node = &callers.nodes[number];
+        let is_listed = |other: &&usize| {
+            Arc::ptr_eq(&callers.nodes[**other].file, &node.file) && callers.nodes[**other].path == node.path
+        };
+        let listed = FxHashSet::from_iter(procedures.iter().filter(is_listed));
+        let version_count = node.file.procedures.iter().filter(|other| other.path == node.path).count();
+        if listed.len() < version_count || visited.contains(&number) {
+            return false;
+        }
+        visited.push(number);
+        let calls = order.callers(number);
+        let certain = calls.iter().filter(|(_, position)| position.is_unconditional()).map(|(caller, _)| *caller);
+        node.is_main
+            || is_library && calls.is_empty() && !order.is_untimed(number)
+            || reaches_start(callers, order, certain.collect(), is_library, visited)
+    })
+}
+
+fn still_initial(variable: &Variable) -> String {
+    format!("'{}' may still have its initial value", variable.name)
+}
+
+/// Returns whether a statement may release an array for good whenever a change of one of its bounds is executed.
+fn may_go_with(release: &Found, change: &Found) -> bool {
+    let (start, end) = (release.position.index, change.position.index);
+    let has_call_between =
+        release.node().is_some_and(|node| node.own_calls().any(|call| start < call.index && call.index < end));
+    release.position.accompanies(&change.position) && !has_call_between
+}
+
+fn changed_elsewhere(variable: &Variable) -> String {
+    format!("'{}' may also get another value", variable.name)
+}
+
+fn formula_sites<'f>(callers: &Callers, copies: &[&'f Found]) -> Vec<FormulaSite<'f>> {
+    let site = |&copy: &&'f Found| {
+        let first_read = assignment(copy).map_or(&copy.position, |own| &own.first_read);
+        Some(FormulaSite { event: callers.event(copy)?, first_read, stores: &[] })
+    };
+    copies.iter().filter_map(site).collect()
+}
+
+/// Returns whether a change of an operand, if it is in the loops of a definition, concerns only the element that the
+/// same iteration goes on to read.
+fn keeps_step_with(change: &Found, operand: &Variable, definition: &Found) -> bool {
+    let Some(Assignment { formula, loops: (_, statements), .. }) = assignment(definition) else { return true };
+    let is_inside = Arc::ptr_eq(&change.file, &definition.file)
+        && change.procedure == definition.procedure
+        && statements.contains(&change.position.index);
+    let mut reads = formula.operands.iter().filter(|(own, _)| own == operand).map(|(_, subscripts)| *subscripts);
+    !is_inside
+        || change.argument.is_none()
+            && change.subscripts == definition.subscripts
+            && reads.all(|subscripts| subscripts == definition.subscripts)
+}
+
+/// Divides definitions into the sequences that are executed together, and checks that these agree.
+fn agreeing_sequences<'f>(variable: &Variable, definitions: &[&'f Found]) -> Result<Vec<Vec<&'f Found>>, Refusal> {
+    let key = |change: &Found| {
+        (
+            Arc::as_ptr(&change.file),
+            change.place.configuration,
+            change.procedure,
+            assignment(change).map(|own| own.block),
+        )
+    };
+    let mut sequences: Vec<Vec<&Found>> = Vec::new();
+    for &definition in definitions {
+        match sequences.iter_mut().find(|sequence| key(sequence[0]) == key(definition)) {
+            Some(sequence) => sequence.push(definition),
+            None => sequences.push(vec![definition]),
+        }
+    }
+    let hashes = |sequence: &[&Found]| Vec::from_iter(sequence.iter().map(|change| hash(change)));
+    let first = sequences.first().ok_or(None)?;
+    for sequence in &sequences {
+        let (start, end) = (sequence[0], sequence[sequence.len() - 1]);
+        let is_closed = sequence.iter().all(|change| assignment(change).is_none_or(|own| own.formula.is_closed));
+        // The local variables of a procedure may have other values in another of its branches.
+        let has_local_rival = !is_closed && !std::ptr::eq(sequence, first) && key(start).1 == key(first[0]).1;
+        // A callee would see the value of an earlier assignment.
+        let is_interrupted = start.node().is_some_and(|node| {
+            node.own_calls().any(|call| start.position.index < call.index && call.index < end.position.index)
+        });
+        let may_be_left = !end.position.accompanies(&start.position);
+        let is_uniform = sequence.iter().all(|change| hash(change) == hash(start));
+        if hashes(sequence) != hashes(first) || has_local_rival || !is_uniform && (is_interrupted || may_be_left) {
+            return Err(end.obstacle(changed_elsewhere(variable)));
+        }
+    }
+    Ok(sequences)
+}
