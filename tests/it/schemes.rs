@@ -76,6 +76,33 @@ fn a_table_has_its_value_only_if_nothing_else_can_define_it() {
 }
 
 #[test]
+fn a_lost_definition_is_explained_and_only_files_that_mention_it_are_searched() {
+    let module = "module m\nreal :: h, over_h\nend\n";
+    let user = procedure("use m", "!= stencil diff(dim=1, at=1/2)/h :: q\nd(i) = (q(i+1) - q(i))*over_h");
+    let set_up = "subroutine set_up\nuse m\nread *, h\nover_h = 1/h\nend\n";
+    let idle = "subroutine refine\nuse m\nend\n";
+    let folder = Folder::with(&[("m.f90", module), ("s.f90", &user), ("set_up.f90", set_up), ("refine.f90", idle)]);
+    let first = folder.command(&["check"]).env("CAMFORT_LOG", "debug").output().unwrap();
+    let log = String::from_utf8_lossy(&first.stderr);
+    let is_searched = |name: &str| log.lines().any(|line| line.contains("for definitions in") && line.contains(name));
+    assert!(first.status.success() && is_searched("set_up.f90") && !is_searched("refine.f90"), "{log}");
+    // The cache has the first result, and must notice each edit.
+    for (name, text, expected) in [
+        (
+            "refine.f90",
+            idle.replace("end", "h = h/2\nend"),
+            "'h' may change after 'over_h' is computed from it (refine.f90:3)",
+        ),
+        ("refine.f90", idle.replace("end", "h = h/2\nover_h = 1.0/h\nend"), "all hold"),
+        ("set_up.f90", set_up.replace("1/h", "2/h"), "'over_h' may also get another value"),
+    ] {
+        fs::write(folder.path(name), text).unwrap();
+        let ran = folder.run(&["check"]);
+        assert!((ran.output.clone() + &ran.notes).contains(expected), "{}", ran.output);
+    }
+}
+
+#[test]
 fn unknown_weights_are_not_checked_unless_no_value_would_do() {
     for (operator, value, code) in [
         ("diff(dim=1, order=4)", "c(1)*(q(i+1) - q(i-1)) + c(2)*(q(i+2) - q(i-2))", "S018"),

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
-use camfort_semantics::names::{ExpressionContext, ScopeKind, SymbolId, SymbolKind, SymbolType, TypeCategory};
+use camfort_semantics::names::{ExpressionContext, ScopeKind, SymbolId, SymbolKind, SymbolType};
 use camfort_semantics::procedures::may_lack_code;
 use camfort_source::Span;
 use camfort_syntax::forms::{as_name, as_reference};
@@ -18,7 +18,6 @@ use super::position::ControlPositions;
 use super::record::*;
 use super::variable::{Variable, components, has_aliases};
 use crate::program::calls::DesignatedCalls;
-use crate::program::data::{DataClass, data_class};
 use crate::program::effects::dummy_effects;
 use crate::program::scan::{
     CalleeForm, CalleeName, FileScan, ScannedText, UnresolvedChange, VariableWrite, WriteKind, inactive_tree,
@@ -68,7 +67,7 @@ pub(super) struct Collector<'c, 't> {
     pub scan: &'c FileScan<'t>,
     view: &'c FileView<'c>,
     configuration: usize,
-    positions: ControlPositions<'t>,
+    pub positions: ControlPositions<'t>,
     /// The position in the record of each procedure that the primary configuration does not already have.
     procedures: FxHashMap<UnitId, usize>,
     /// Whether a missing include file may have executable statements.
@@ -297,157 +296,6 @@ impl Collector<'_, '_> {
     fn component_changes(&self, id: StatementId, type_: Option<SymbolType>) -> impl Iterator<Item = Change> {
         let types = self.scan.contained_types(type_.and_then(|type_| type_.derived()));
         types.into_iter().map(move |table| self.change(id, Subject::Components(table.name.clone())))
-    }
-
-    /// Gives the change of an assignment its formula, if it has one that a lookup could use.
-    fn assign(&self, change: &mut Change, write: &VariableWrite<'_>, value: &Expression) {
-        let (tree, id, target) = (self.scan.tree, write.statement, &*write.reference);
-        let (Subject::Variable(variable), false) = (&change.subject, tree.is_masked(id)) else { return };
-        let subscripts =
-            Vec::from_iter(target.parts.last().iter().flat_map(|part| &part.lists).flat_map(|own| &own.items));
-        let mut builder = FormulaBuilder::new(self, id, target);
-        let (mut loops, mut outermost) = (Vec::new(), id);
-        for construct in tree.constructs_around(id).filter(|_| tree.statements[id].kind.action().is_none()) {
-            let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } =
-                &tree.statements[construct.headers[0]].kind
-            else {
-                break;
-            };
-            let counter = variable.parts[0].name.name;
-            let is_subscript = subscripts.iter().any(|own| own.expression().and_then(as_name) == Some(counter));
-            let step = step.as_ref().map_or(Some(1), |step| self.scan.resolved.integer_constant(tree, id, step));
-            if !is_subscript
-                || !matches!(step, Some(1 | -1))
-                || self.positions.has_jump(construct.headers[0]..=construct.last)
-            {
-                break;
-            }
-            builder.counters.push(counter);
-            loops.push((construct, if step == Some(1) { [lower, upper] } else { [upper, lower] }));
-            outermost = construct.headers[0];
-        }
-        // Only single elements of a table can be followed through a set-up routine.
-        builder.follows_locals =
-            change.elements.iter().all(Option::is_some) || subscripts.iter().all(|own| own.expression().is_none());
-        builder.follows_locals &= !variable.is_component();
-        builder.target = Some(variable);
-        builder.add_subscripts(id, target);
-        builder.add(id, value);
-        for (construct, bounds) in &loops {
-            bounds.iter().for_each(|bound| builder.add(construct.headers[0], bound));
-        }
-        let (first_read, follows_locals) = (self.positions.position(builder.first_read), builder.follows_locals);
-        let formula =
-            builder.finish().filter(|formula| follows_locals || formula.is_closed && formula.dummies.is_empty());
-        let Some(formula) = formula else { return };
-        let end = loops.last().map_or(id, |(construct, _)| construct.last + 1);
-        let block = if loops.is_empty() { change.position.clone() } else { self.positions.entry_position(outermost) };
-        change.position = change.position.in_block_of(&block);
-        let (block, loops) = (block.block_start(), (loops.len(), outermost.raw()..end.raw()));
-        change.value = ValueChange::Assigned(Box::new(Assignment { formula, first_read, block, loops }));
-    }
-
-    /// Lets the assignments that all branches of a construct have in common count as executed with that construct.
-    fn merge_branches(&self, changes: &mut [Change]) {
-        let mut copies: FxHashMap<(&str, u64), Vec<usize>> = FxHashMap::default();
-        for (index, change) in changes.iter().enumerate() {
-            if let ValueChange::Assigned(assignment) = &change.value {
-                copies.entry((change.subject.word(), assignment.formula.hash)).or_default().push(index);
-            }
-        }
-        for mut indices in Vec::from_iter(copies.into_values().filter(|indices| indices.len() > 1)) {
-            let first = indices[0];
-            let is_copy =
-                |own: &Change| matches!(&changes[first].subject, Subject::Variable(variable) if own.is_about(variable));
-            indices.retain(|&index| is_copy(&changes[index]) && changes[index].object == changes[first].object);
-            let mut positions = Vec::from_iter(indices.iter().map(|&index| changes[index].position.clone()));
-            self.positions.merge_branches(&mut positions);
-            indices.into_iter().zip(positions).for_each(|(index, position)| changes[index].position = position);
-        }
-    }
-
-    /// Returns the effect of a write on the bounds of its designator, unless it cannot have one.
-    fn bounds_change(&self, write: &VariableWrite<'_>) -> Option<BoundsChange> {
-        let (tree, id, reference) = (self.scan.tree, write.statement, &*write.reference);
-        let (subscripts, kind) = (reference.parts.last()?.lists.first(), tree.statements[id].kind.executed_statement());
-        let context = ExpressionContext { tree, resolved: self.scan.resolved, statement: id };
-        let formula = |expression: Option<&Expression>| {
-            let mut builder = FormulaBuilder::new(self, id, reference);
-            expression.into_iter().for_each(|expression| builder.add(id, expression));
-            builder.finish().unwrap_or_default()
-        };
-        let is_deferred = || {
-            let components = Vec::from_iter(reference.parts[1..].iter().map(|part| part.name.name));
-            let class =
-                self.scan.symbol(id, reference).map(|base| data_class(tree, context.resolved, base, &components));
-            let is_dummy = components.is_empty()
-                && self.scan.symbol(id, reference).is_some_and(|base| context.resolved.symbol(base).is_dummy);
-            match class {
-                Some(DataClass::Pointer(_)) => !matches!(write.kind, WriteKind::Assigned(_)),
-                class => is_dummy || matches!(class, Some(DataClass::Allocatable(_))),
-            }
-        };
-        Some(match (&write.kind, subscripts, kind) {
-            (WriteKind::Allocated(_), Some(list), StatementKind::Allocate { objects, .. }) => {
-                let bounds = list.items.iter().map(|item| item.allocation_bounds().map(formula));
-                BoundsChange::Allocated(objects.iter().position(|own| std::ptr::eq(own, reference))?, bounds.collect())
-            }
-            (WriteKind::Allocated(_) | WriteKind::Reshaped, ..) => BoundsChange::Unknown,
-            (WriteKind::Released, ..) => BoundsChange::Released,
-            (WriteKind::Passed(_, true), None, _) if is_deferred() => {
-                let StatementKind::Call { procedure } = kind else { return Some(BoundsChange::Passed(Vec::new())) };
-                let is_own = |own: &Argument| own.reference().is_some_and(|own| std::ptr::eq(own, reference));
-                let actual = |own: &Argument| {
-                    let is_integer = |value: &&Expression| {
-                        context.type_of(value).is_some_and(|type_| type_.category == TypeCategory::Integer)
-                    };
-                    let value = own.expression().filter(is_integer).map(|value| formula(Some(value)));
-                    (own.keyword.map(|keyword| tree.names.text(keyword.name).to_owned()), value.unwrap_or_default())
-                };
-                let actuals = procedure.arguments().filter(|_| procedure.arguments().any(is_own));
-                BoundsChange::Passed(actuals.map(actual).collect())
-            }
-            (WriteKind::Assigned(value), None, _)
-                if is_deferred() && !context.is_scalar(value) && !tree.is_masked(id) =>
-            {
-                let mut arrays = Vec::new();
-                self.add_whole_arrays(id, value, &mut arrays);
-                BoundsChange::Like(arrays)
-            }
-            (WriteKind::Assigned(_) | WriteKind::Passed(..) | WriteKind::Defined | WriteKind::Aliased, ..) => {
-                return None;
-            }
-        })
-    }
-
-    /// Lists the shared arrays that have the shape of an expression.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other expressions have shapes of their own")]
-    fn add_whole_arrays(&self, id: StatementId, expression: &Expression, arrays: &mut Vec<Variable>) {
-        let (tree, resolved) = (self.scan.tree, self.scan.resolved);
-        match &expression.kind {
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => {
-                self.add_whole_arrays(id, inner, arrays)
-            }
-            ExpressionKind::Binary(chain) => chain.operands().for_each(|own| self.add_whole_arrays(id, own, arrays)),
-            ExpressionKind::Reference(reference) => {
-                let (context, symbol) =
-                    (ExpressionContext { tree, resolved, statement: id }, self.scan.symbol(id, reference));
-                if context
-                    .intrinsic(reference)
-                    .is_some_and(|(row, _)| row.class == intrinsics::IntrinsicClass::Elemental)
-                {
-                    reference
-                        .arguments()
-                        .filter_map(Argument::expression)
-                        .for_each(|own| self.add_whole_arrays(id, own, arrays));
-                } else if let Some(symbol) = symbol.filter(|_| reference.parts.iter().all(|part| part.lists.is_empty()))
-                {
-                    let component = components(tree, resolved, resolved.symbol(symbol).type_, reference).pop();
-                    arrays.extend(component.map_or_else(|| self.variable(symbol), |own| Some(own?.0)));
-                }
-            }
-            _ => {}
-        }
     }
 
     fn elements(&self, id: StatementId, reference: &Reference) -> Vec<Option<RangeInclusive<i64>>> {

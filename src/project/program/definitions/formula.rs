@@ -1,13 +1,13 @@
 //! Describes expressions so that those of different procedures and files can be compared.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::mem::discriminant;
 
 use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
-use camfort_source::is_name_byte;
 use camfort_syntax::intrinsics::IntrinsicClass;
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId};
+use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId};
 
 use super::collect::Collector;
 use super::record::Formula;
@@ -65,32 +65,61 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
 
     /// Adds an expression of a statement.
     pub(super) fn add(&mut self, statement: StatementId, expression: &Expression) {
-        let names = &self.collector.scan.tree.names;
         self.formula.is_written = true;
-        let text = expression_text(expression, names, Style::Fortran);
-        for token in text.as_bytes().chunk_by(|&left, &right| is_name_byte(left) == is_name_byte(right)) {
-            // The names of the object and of the counters are the procedure's own choice.
-            let mut own_names = self.object.iter().chain(&self.counters);
-            match own_names.position(|&name| names.text(name).as_bytes() == token) {
-                Some(position) => position.hash(&mut self.hasher),
-                None => token.hash(&mut self.hasher),
+        walk_subexpressions(expression, &mut |part| self.add_operation(statement, part));
+    }
+
+    /// Adds an expression without those inside it. `1/dx` and `1.0/dx` count as the same if `dx` is real.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is described by its text")]
+    fn add_operation(&mut self, statement: StatementId, expression: &Expression) {
+        let (tree, resolved) = (self.collector.scan.tree, self.collector.scan.resolved);
+        let context = ExpressionContext { tree, resolved, statement };
+        discriminant(&expression.kind).hash(&mut self.hasher);
+        match &expression.kind {
+            // Every numeric type has the small whole numbers exactly.
+            ExpressionKind::Literal(_)
+                if let Some(value) = resolved.real_constant(tree, statement, expression)
+                    && f64::from(value as i16) == value =>
+            {
+                (value as i16).hash(&mut self.hasher)
             }
-        }
-        walk_subexpressions(expression, &mut |operand| {
-            if let ExpressionKind::Reference(reference) = &operand.kind {
+            ExpressionKind::Binary(chain) => {
+                let mut type_ = context.type_of(&chain.first);
+                for (operator, operand) in &chain.rest {
+                    let types = type_.zip(context.type_of(operand));
+                    type_ = types.and_then(|(left, right)| left.after_operation(*operator, right));
+                    (discriminant(operator), type_).hash(&mut self.hasher);
+                }
+                type_
+                    .is_none()
+                    .then(|| expression_text(expression, &tree.names, Style::Fortran))
+                    .hash(&mut self.hasher);
+            }
+            ExpressionKind::Unary(operator, _) => discriminant(operator).hash(&mut self.hasher),
+            ExpressionKind::Parenthesised(_) => {}
+            ExpressionKind::Reference(reference) => {
+                for part in &reference.parts {
+                    // The names of the object and of the counters are the procedure's own choice.
+                    let own_name = self.object.iter().chain(&self.counters).position(|&own| own == part.name.name);
+                    own_name.ok_or(tree.names.text(part.name.name)).hash(&mut self.hasher);
+                    for item in part.lists.iter().flat_map(|list| &list.items) {
+                        let keyword = item.keyword.map(|keyword| tree.names.text(keyword.name));
+                        (keyword, item.expression().is_some(), subscript_parts(item).map(|own| own.is_some()))
+                            .hash(&mut self.hasher);
+                    }
+                }
+                context.type_of(expression).hash(&mut self.hasher);
                 self.add_reference(statement, reference);
             }
-        });
+            _ => expression_text(expression, &tree.names, Style::Fortran).hash(&mut self.hasher),
+        }
     }
 
     /// Adds the subscripts of the target.
     pub(super) fn add_subscripts(&mut self, statement: StatementId, target: &Reference) {
         let subscripts = target.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
         for subscript in subscripts {
-            let parts = match &subscript.value {
-                ArgumentValue::Section(range) => [&range.lower, &range.upper, &range.stride].map(Option::as_deref),
-                _ => [subscript.expression(), None, None],
-            };
+            let parts = subscript_parts(subscript);
             (subscript.expression().is_some(), parts.map(|part| part.is_some())).hash(&mut self.hasher);
             parts.into_iter().flatten().for_each(|part| self.add(statement, part));
         }
@@ -170,5 +199,13 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
     fn unit_path(&self, statement: StatementId) -> Option<String> {
         let tree = self.collector.scan.tree;
         tree.unit_of[statement].map(|unit| tree.unit_path(unit))
+    }
+}
+
+/// Returns the expression of a subscript, or the bounds and the stride of a section.
+fn subscript_parts(subscript: &Argument) -> [Option<&Expression>; 3] {
+    match &subscript.value {
+        ArgumentValue::Section(range) => [&range.lower, &range.upper, &range.stride].map(Option::as_deref),
+        _ => [subscript.expression(), None, None],
     }
 }

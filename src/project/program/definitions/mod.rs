@@ -7,14 +7,15 @@
 //!   being evaluated again.
 //!
 //! The index is lazy. `words` finds the files that mention a name, `collect` lists the changes and calls of such a file
-//! (`record`, `formula`), and `search` follows names and calls from file to file. `value` and `bounds` derive the
-//! relations. `order` decides whether an operand may change too late. The facts of [`super::data`] come from the same
-//! scan and the same rule, applied to the whole program at once.
+//! (`record`, `effects`, `formula`), and `search` follows names and calls from file to file. `value` and `bounds`
+//! derive the relations. `order` decides whether an operand may change too late. The facts of [`super::data`] come from
+//! the same scan and the same rule, applied to the whole program at once.
 //!
 //! Each preprocessor configuration in which a procedure has another text counts as a further procedure of that name.
 
 mod bounds;
 mod collect;
+mod effects;
 mod formula;
 pub(super) mod order;
 pub(super) mod position;

@@ -91,6 +91,7 @@ pub(super) struct Search<'s> {
 impl<'s> Search<'s> {
     fn record(self, path: &Path) -> Option<Arc<FileRecord>> {
         self.index.files.get_or_compute(path, |path| {
+            tracing::debug!("looking for definitions in {}", path.display());
             let view = self.project.read(path).ok()?;
             Some(view.cached(&|| FileRecord::collect(&view)))
         })
