@@ -32,6 +32,9 @@ const REPEATED_RUNS: usize = 3;
 const MAX_LONG_RUNS: usize = 12;
 /// The number of axes that get a run in which they are empty.
 const MAX_EMPTY_RUNS: usize = 3;
+/// The number of runs in which callees change switches, if a statement has moved. In any one of them, the new values
+/// may keep that statement from running.
+const RUNS_FOR_MOVED_CALLS: usize = 16;
 /// The greatest length that two axes have at once.
 const MAX_PAIRED_LENGTH: i64 = 70;
 const MAX_BOUNDARIES: usize = 6;
@@ -216,7 +219,10 @@ impl<'p> Search<'p> {
 
     /// Repeats a run under conditions that the program may never meet. A difference then proves nothing either way.
     fn test_stresses(&mut self, scenario: &Scenario) {
-        let changed_by_calls = self.runner.has_opaque_calls.then_some(Stress::ChangedByCalls);
+        let mut goals = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values());
+        let count = if goals.any(|goal| goal.is_moved) { RUNS_FOR_MOVED_CALLS } else { 1 };
+        let changed_by_calls =
+            std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
         for stress in self.runner.inputs.stresses(MAX_EMPTY_RUNS).into_iter().chain(changed_by_calls) {
             if self.is_settled() {
                 return;
