@@ -20,7 +20,7 @@ pub(super) fn group_member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
     let name = key.as_ref().map_or(view.tree().names.text(symbol.name), EntityKey::last_name);
     let type_ = symbol.type_.filter(|_| matches!(symbol.kind, SymbolKind::Variable) && !symbol.is_doubtful);
     let member = typed_member(view, name, type_, symbol.shape.as_ref(), 0);
-    let has_aliases = symbol.in_common || symbol.is_equivalenced || symbol.is_target || symbol.is_pointer;
+    let has_aliases = symbol.may_have_aliases() || symbol.in_common;
     let is_unaliased = member.data_type.is_some() && !(has_aliases || symbol.is_dummy || symbol.is_volatile);
     let is_allocatable = symbol.is_allocatable || symbol.is_pointer;
     GroupMember { key, is_unaliased, is_allocatable, is_undeclared: type_.is_none(), ..member }

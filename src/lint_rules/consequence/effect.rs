@@ -170,7 +170,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
                 && next.innermost_loop == store.innermost_loop
                 && store.guard.evidently_implies(&next.guard)
         };
-        let has_alias = variable.is_pointer || variable.is_target || variable.is_equivalenced;
+        let has_alias = variable.may_have_aliases();
         if let Some(end) = later_accesses.iter().position(is_overwrite)
             && (is_confined || !has_alias && !self.has_call(id, later_accesses[end].statement))
             && !self.file.has_unlisted_use(self.unit_id, symbol, [id, later_accesses[end].statement])

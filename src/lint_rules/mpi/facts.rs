@@ -201,7 +201,7 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
         {
             let members = namelist_members(tree, names, id, group).into_iter().filter_map(|(member, span)| {
                 let symbol = names.symbol(member);
-                let is_aliased = symbol.is_equivalenced || symbol.is_target || symbol.is_pointer || symbol.is_dummy;
+                let is_aliased = symbol.may_have_aliases() || symbol.is_dummy;
                 let is_visible = !is_aliased && !hidden_text.may_hide(symbol.name, id, tree.units[unit].last);
                 is_visible.then(|| NamelistMember {
                     key: keys.symbol_key(member),

@@ -44,7 +44,7 @@ pub(super) fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
 pub(super) fn is_plain_data(symbol: &Symbol) -> bool {
     let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
     let is_empty = bounds.any(|bounds| bounds.lower.zip(bounds.upper).is_some_and(|(lower, upper)| upper < lower));
-    let is_shared = symbol.in_common || symbol.is_equivalenced || symbol.is_pointer || symbol.is_target;
+    let is_shared = symbol.may_have_aliases() || symbol.in_common;
     matches!(symbol.kind, SymbolKind::Variable)
         && has_intrinsic_type(symbol)
         && !(is_empty || is_shared || symbol.is_volatile)

@@ -94,6 +94,11 @@ impl Symbol {
         matches!(self.kind, SymbolKind::Variable) && self.shape.is_none()
     }
 
+    /// Returns whether another name may denote the variable's storage, through a pointer or EQUIVALENCE.
+    pub fn may_have_aliases(&self) -> bool {
+        self.is_pointer || self.is_target || self.is_equivalenced
+    }
+
     /// Returns whether the upper bound of a dimension, counted from 0, stands for `*` and so is not a limit.
     pub fn is_placeholder_bound(&self, dimension: usize) -> bool {
         self.shape.as_ref().is_some_and(|shape| shape.has_placeholder_bound && dimension + 1 == usize::from(shape.rank))

@@ -150,7 +150,7 @@ impl<'t> ReadSummaries<'t> {
     fn declared_output(&self, symbol: Option<SymbolId>) -> Option<OutputArgument> {
         let Some(symbol) = symbol else { return Some(OutputArgument::Unknown) };
         let dummy = self.procedures.resolved.symbol(symbol);
-        let has_other_names = dummy.is_pointer || dummy.is_target || dummy.is_equivalenced || dummy.is_volatile;
+        let has_other_names = dummy.may_have_aliases() || dummy.is_volatile;
         if dummy.shape.is_some() || has_other_names || dummy.type_.is_none_or(|type_| type_.derived().is_some()) {
             return Some(OutputArgument::Unknown);
         }

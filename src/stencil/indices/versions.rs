@@ -57,7 +57,7 @@ impl ValueContext<'_> {
         let calls = (is_shared || self.changed_by_internal.contains(&symbol)) && !is_input;
         let calls = if calls { self.flow.effects.calls.as_slice() } else { &[] };
         let includes = if is_input { &[] } else { self.missing_includes() };
-        let aliases = if has_aliases(variable) { self.alias_changes() } else { &[] };
+        let aliases = if variable.may_have_aliases() { self.alias_changes() } else { &[] };
         self.version_from(position, &|limit| {
             let mut alias_changes = aliases[..aliases.partition_point(|&(change, _)| change <= limit)].iter();
             let alias_change = alias_changes.rfind(|(_, alias)| *alias != symbol || self.paper_mode);
@@ -164,7 +164,7 @@ impl ValueContext<'_> {
     fn alias_changes(&self) -> &[(FlowPosition, SymbolId)] {
         self.memo.alias_changes.get_or_init(|| {
             let changes =
-                self.flow.effects.changes.iter().filter(|(symbol, _)| has_aliases(self.resolved.symbol(*symbol)));
+                self.flow.effects.changes.iter().filter(|(symbol, _)| self.resolved.symbol(*symbol).may_have_aliases());
             let mut changes: Vec<_> = changes.map(|&(symbol, position)| (position, symbol)).collect();
             changes.sort_unstable();
             changes
@@ -209,10 +209,6 @@ impl ValueContext<'_> {
             positions
         })
     }
-}
-
-fn has_aliases(variable: &Symbol) -> bool {
-    variable.is_equivalenced || variable.is_pointer || variable.is_target
 }
 
 fn last_up_to(positions: &[FlowPosition], limit: FlowPosition) -> Option<FlowPosition> {

@@ -81,11 +81,7 @@ impl Variable {
 
 /// Returns whether a statement may change a variable under another name.
 pub(super) fn has_aliases(symbol: &Symbol) -> bool {
-    symbol.is_pointer
-        || symbol.is_target
-        || symbol.is_equivalenced
-        || symbol.is_volatile
-        || symbol.in_common && symbol.use_associated
+    symbol.may_have_aliases() || symbol.is_volatile || symbol.in_common && symbol.use_associated
 }
 
 /// Returns each component in a reference whose first part has a type, and whether it is a pointer. An entry is `None`

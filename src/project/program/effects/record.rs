@@ -206,5 +206,5 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
 }
 
 fn has_aliases(variable: &Symbol) -> bool {
-    variable.is_target || variable.is_pointer || variable.is_volatile || variable.is_equivalenced || variable.in_common
+    variable.may_have_aliases() || variable.is_volatile || variable.in_common
 }

@@ -11,7 +11,7 @@ impl FileAccesses<'_> {
     /// alias or by another procedure.
     pub fn is_confined(&self, id: UnitId, symbol: SymbolId) -> bool {
         let (variable, bounds) = (self.procedures.resolved.symbol(symbol), &self.procedures.tree.units[id]);
-        let is_shared = variable.in_common || variable.is_equivalenced || variable.is_pointer || variable.is_target;
+        let is_shared = variable.may_have_aliases() || variable.in_common;
         let mut internal_accesses = self.contained(id).iter().flat_map(|&procedure| &self.unit(procedure).accesses);
         matches!(variable.kind, SymbolKind::Variable)
             && self.procedures.is_local(id, variable)

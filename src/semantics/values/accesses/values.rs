@@ -148,7 +148,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     pub(super) fn has_aliases(&self, symbol: SymbolId) -> bool {
         let variable = self.procedures.resolved.symbol(symbol);
         let is_associate_name = matches!(variable.kind, SymbolKind::AssociateName { .. });
-        variable.is_pointer || variable.is_target || variable.is_equivalenced || is_associate_name
+        variable.may_have_aliases() || is_associate_name
     }
 
     fn own_version(&self, storage: ChangedStorage) -> usize {

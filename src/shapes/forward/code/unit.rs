@@ -149,7 +149,7 @@ impl<'t> UnitCode<'t> {
     /// target.
     pub fn is_unaliased(&self, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
-        !(variable.is_volatile || variable.is_equivalenced || variable.is_pointer || variable.is_target)
+        !(variable.may_have_aliases() || variable.is_volatile)
     }
 
     /// Returns the rank of an array that is not a component.

@@ -201,7 +201,7 @@ impl<'t> Splice<'_, 't> {
 
 /// Returns whether a variable can be defined only by statements that name it.
 fn has_only_its_name(variable: &Symbol) -> bool {
-    let has_alias = variable.is_pointer || variable.is_target || variable.is_equivalenced || variable.is_volatile;
+    let has_alias = variable.may_have_aliases() || variable.is_volatile;
     let is_shared = variable.is_dummy || variable.is_result || variable.is_doubtful;
     matches!(variable.kind, SymbolKind::Variable) && !has_alias && !is_shared
 }
