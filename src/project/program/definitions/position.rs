@@ -169,12 +169,17 @@ impl<'t> ControlPositions<'t> {
                 depth == 1 && directive.starts_with(b"else")
             })
         };
-        let statements = |&lines: &Span| {
-            let mut inside = tree.statements.indices().filter(|&id| lines.encloses(tree.statements[id].span));
-            let first = inside.next().filter(|_| !has_else(lines))?;
-            Some(first.raw()..inside.next_back().unwrap_or(first).raw() + 1)
-        };
-        self.optional_texts.get_or_init(|| tree.source.conditionals.iter().filter_map(statements).collect())
+        self.optional_texts.get_or_init(|| {
+            let mut spans = Vec::from_iter(tree.statements.indices().map(|id| (tree.statements[id].span, id.raw())));
+            spans.sort_unstable();
+            let statements = |&lines: &Span| {
+                let [first, end] =
+                    [lines.start, lines.end].map(|offset| spans.partition_point(|own| own.0.start < offset));
+                let inside = spans[first..end].iter().filter(|own| lines.encloses(own.0)).map(|own| own.1);
+                Some(inside.clone().min().filter(|_| !has_else(lines))?..inside.max()? + 1)
+            };
+            tree.source.conditionals.iter().filter_map(statements).collect()
+        })
     }
 
     /// Given the positions of equal statements, moves those that every branch of a construct has to the block around
