@@ -262,21 +262,22 @@ impl CallGraph {
     pub(super) fn components(&self) -> &[Vec<usize>] {
         &self.components
     }
+}
 
-    /// Returns the procedures that are reachable from `start`. `add_next` adds the successors of a procedure to a list.
-    pub(super) fn transitive_closure(
-        &self,
-        start: Vec<usize>,
-        add_next: &dyn Fn(usize, &mut Vec<usize>),
-    ) -> FixedBitSet {
-        let (mut reachable_nodes, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
-        while let Some(node) = pending.pop() {
-            if !reachable_nodes.put(node) {
-                add_next(node, &mut pending);
-            }
+/// Returns the nodes that are reachable from `start`, in a graph with `count` nodes. `add_next` adds the successors of
+/// a node to a list.
+pub(super) fn transitive_closure(
+    count: usize,
+    start: Vec<usize>,
+    add_next: &dyn Fn(usize, &mut Vec<usize>),
+) -> FixedBitSet {
+    let (mut reachable_nodes, mut pending) = (FixedBitSet::with_capacity(count), start);
+    while let Some(node) = pending.pop() {
+        if !reachable_nodes.put(node) {
+            add_next(node, &mut pending);
         }
-        reachable_nodes
     }
+    reachable_nodes
 }
 
 /// Returns the name of a procedure without its module and hosts.

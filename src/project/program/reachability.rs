@@ -21,6 +21,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::graph::CallGraph;
+use super::graph::transitive_closure;
 use super::scan::FileScan;
 use crate::workspace::{FileView, ProgramLayout, Project};
 
@@ -134,7 +135,9 @@ impl Reachability {
         let (layout, main_programs) =
             (project.options().headers.layout(), nodes(&built_files, |kind| kind == Callers::System));
         let reach = |start| {
-            graph.transitive_closure(start, &|node, next| next.extend(linked_callees(graph, &files, &layout, node)))
+            transitive_closure(graph.procedure_count(), start, &|node, next| {
+                next.extend(linked_callees(graph, &files, &layout, node))
+            })
         };
         let mut by_home: FilesByProgramDirectory<'_> = FxHashMap::default();
         built_files.iter().for_each(|&file| by_home.entry(layout.program_directory(file.path)).or_default().push(file));
@@ -190,7 +193,7 @@ impl Reachability {
         let read_words = || UnanalysedWords::read(view.project(), self.layout.other_sources.iter());
         let words = || self.unanalysed_words.get_or_init(read_words);
         let is_named_elsewhere = |node: usize| self.callers[node].is_public() && words().contains(graph.name(node));
-        let ancestors = graph.transitive_closure(nodes, &|node, next| {
+        let ancestors = transitive_closure(graph.procedure_count(), nodes, &|node, next| {
             next.extend(graph.callers(node).filter(|&caller| !self.reached.contains(caller)))
         });
         (!ancestors.ones().any(is_named_elsewhere)).then_some(*reason)

@@ -7,7 +7,7 @@ use camfort_semantics::names::{ExpressionContext, Resolved, ScopeKind, SymbolId,
 use camfort_semantics::sums::linear_sum;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
+use camfort_syntax::{Argument, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::declarations::line_of;
@@ -235,11 +235,8 @@ fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
 pub(super) fn allocation_bounds(dimensions: &[Argument]) -> Option<Vec<Option<&Expression>>> {
     let mut bounds = Vec::new();
     for dimension in dimensions {
-        bounds.extend(match &dimension.value {
-            ArgumentValue::Expression(upper) => [None, Some(upper)],
-            ArgumentValue::Section(section) => [section.lower.as_deref(), Some(section.upper.as_deref()?)],
-            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,
-        });
+        let [lower, upper] = dimension.allocation_bounds();
+        bounds.extend([lower, Some(upper?)]);
     }
     Some(bounds)
 }

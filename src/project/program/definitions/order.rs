@@ -15,6 +15,7 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
 use super::position::ControlPosition;
+use crate::program::graph::transitive_closure;
 
 /// A call, with the numbers of the procedures that it may invoke.
 pub(crate) struct TimedCall<'f> {
@@ -60,8 +61,9 @@ impl<'f> CallOrder<'f> {
                 callees.iter().for_each(|&callee| order.nodes[callee].callers.push((caller, position)));
             }
         }
-        order.untimed =
-            order.closure(untimed, &|node, next| next.extend(node.calls.iter().flat_map(|call| call.callees)));
+        order.untimed = transitive_closure(order.nodes.len(), untimed, &|node, next| {
+            next.extend(order.nodes[node].calls.iter().flat_map(|call| call.callees))
+        });
         order
     }
 
@@ -74,20 +76,11 @@ impl<'f> CallOrder<'f> {
         self.untimed[procedure]
     }
 
-    fn closure(&self, mut pending: Vec<usize>, add: &dyn Fn(&OrderedProcedure<'f>, &mut Vec<usize>)) -> FixedBitSet {
-        let mut reached = FixedBitSet::with_capacity(self.nodes.len());
-        while let Some(node) = pending.pop() {
-            if !reached.put(node) {
-                add(&self.nodes[node], &mut pending);
-            }
-        }
-        reached
-    }
-
     /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_relevant` accepts.
     fn callers_of(&self, procedures: Vec<usize>, is_relevant: &dyn Fn(&ControlPosition) -> bool) -> FixedBitSet {
-        self.closure(procedures, &|node, pending| {
-            pending.extend(node.callers.iter().filter(|(_, call)| is_relevant(call)).map(|(caller, _)| caller));
+        transitive_closure(self.nodes.len(), procedures, &|node, pending| {
+            let callers = self.nodes[node].callers.iter();
+            pending.extend(callers.filter(|(_, call)| is_relevant(call)).map(|(caller, _)| caller));
         })
     }
 

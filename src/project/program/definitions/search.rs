@@ -117,7 +117,10 @@ impl<'s> Search<'s> {
 
     /// Returns the changes of a variable in the files that mention it in one way. It follows new names and namelists.
     pub(super) fn changes(self, variable: &Variable, mention: Mention) -> impl Iterator<Item = Found> {
-        let is_other_layout = |header: &Path| matches!(&variable.owner, Owner::Common { layout, .. } if header.file_name().is_some_and(|own| own != &**layout));
+        let is_other_layout = |header: &Path| match &variable.owner {
+            Owner::Common { layout, .. } => header.file_name().is_some_and(|own| own != &**layout),
+            _ => false,
+        };
         let mut paths = VecDeque::from(self.paths(&variable.word(), mention, &|_| false));
         if let Some(group) = variable.group().filter(|_| mention != Mention::Assigned) {
             paths.extend(self.paths(group, Mention::Any, &is_other_layout));
