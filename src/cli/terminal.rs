@@ -3,12 +3,12 @@
 use std::borrow::Cow;
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::Context;
 use camfort_diagnostics::edit::NewFile;
 use camfort_diagnostics::render::quotation::printable;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::{Deserialize, Serialize};
 
 use super::arguments::Color;
@@ -190,40 +190,37 @@ pub(super) fn is_stderr_coloured(choice: Color) -> bool {
 /// A progress bar that appears after one second, if standard error is a terminal.
 #[derive(Debug)]
 pub(super) struct Progress {
-    started: Instant,
-    total: u64,
-    done: u64,
     bar: Option<ProgressBar>,
-    is_enabled: bool,
 }
 
 impl Progress {
-    /// Creates a bar for `total` file visits.
+    /// Creates a bar for `total` items of work. A thread of its own shows the bar, because one item may take long.
     pub(super) fn new(total: usize, is_enabled: bool) -> Self {
-        let is_enabled = is_enabled && io::stderr().is_terminal();
-        Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, is_enabled }
-    }
-
-    /// Adds visits of files to the total.
-    pub(super) fn extend(&mut self, files: usize) {
-        self.total += files as u64;
-        self.bar.iter().for_each(|bar| bar.set_length(self.total));
-    }
-
-    /// Advances the bar by some file visits.
-    pub(super) fn advance(&mut self, files: usize) {
-        self.done += files as u64;
-        if self.is_enabled && self.bar.is_none() && self.started.elapsed() > PROGRESS_DELAY && self.done < self.total {
-            let style = ProgressStyle::with_template("{bar:40} {percent} %{msg}, {eta} left");
-            let bar = ProgressBar::new(self.total);
-            self.bar = Some(match style {
-                Ok(style) => bar.with_style(style),
-                Err(_) => bar,
+        let bar = (is_enabled && io::stderr().is_terminal()).then(|| {
+            let style = ProgressStyle::with_template("{bar:40} {percent} %{msg}, {elapsed} so far, {eta} left");
+            let bar = ProgressBar::with_draw_target(Some(total as u64), ProgressDrawTarget::hidden());
+            let bar = bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+            let weak_bar = bar.downgrade();
+            std::thread::spawn(move || {
+                std::thread::sleep(PROGRESS_DELAY);
+                if let Some(bar) = weak_bar.upgrade().filter(|bar| !bar.is_finished()) {
+                    bar.set_draw_target(ProgressDrawTarget::stderr());
+                    bar.enable_steady_tick(PROGRESS_DELAY / 4);
+                }
             });
-        }
-        if let Some(bar) = &self.bar {
-            bar.set_position(self.done);
-        }
+            bar
+        });
+        Progress { bar }
+    }
+
+    /// Adds items to the total.
+    pub(super) fn extend(&mut self, items: usize) {
+        self.bar.iter().for_each(|bar| bar.inc_length(items as u64));
+    }
+
+    /// Advances the bar by some items.
+    pub(super) fn advance(&mut self, items: usize) {
+        self.bar.iter().for_each(|bar| bar.inc(items as u64));
     }
 
     /// Shows a message after the percentage.

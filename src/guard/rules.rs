@@ -325,8 +325,8 @@ pub static RESULTS_DIFFER: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Runs the old and the new version of a changed procedure on the same invented inputs, and reports an
-element that both assign but that gets another value. It marks the first statement whose value the old version never
-computes. It also reports a fault, such as a subscript out of bounds, that only the new version has.
+element that both assign but that gets another value. It marks the edit that causes this, and shows the old
+statement. It also reports a fault, such as a subscript out of bounds, that only the new version has.
 
 **Why it matters.** A reversed condition, a lost floor or a recurrence that became a section changes no layout and no
 read, but changes the results.
@@ -376,9 +376,9 @@ pub static RESULTS_NOT_COMPARED: Rule = Rule {
     code: "G015",
     name: "results-not-compared",
     explanation: "\
-**What it does.** Reports a changed procedure in which the runs found no difference, but were not a full test. It gives
-the reason: a feature that the interpreter lacks, a change in which a slip would not have shown, a difference under
-unusual conditions, a removed synchronisation, or an exhausted budget.
+**What it does.** Reports a changed procedure in which the runs found no credible difference, but were not a full
+test. It gives the reason: a missing module, a feature that the interpreter lacks, a change in which a slip would not
+have shown, a difference for inputs that the program may never have, a removed synchronisation, or an exhausted budget.
 
 **Why it matters.** Such a procedure needs another test, or a careful reading.
 

@@ -1,6 +1,6 @@
 //! The result of running a procedure once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -34,15 +34,38 @@ pub enum HaltKind {
     /// A feature that the interpreter lacks, as a noun phrase.
     #[error("{0} is not modelled")]
     NotModelled(String),
-    /// The exhausted resource, such as `steps`.
+    /// The exhausted resource.
     #[error("the budget for {0} ran out")]
-    Budget(&'static str),
+    Budget(Resource),
     /// An action that the language forbids, as a clause: `an integer is divided by zero`.
     #[error("{0}")]
     Fault(String),
     /// The inputs do not satisfy the assumption with this index. The trace is that of its value.
     #[error("an assumption does not hold")]
     Excluded(usize, Trace),
+}
+
+/// The resources of which a run has a limited amount.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum Resource {
+    /// See [`Budget::steps`].
+    #[error("executed statements")]
+    Steps,
+    /// See [`Budget::bytes`].
+    #[error("memory")]
+    Memory,
+    /// The depth of calls, and of declarations that need other declarations.
+    #[error("nested calls")]
+    Depth,
+}
+
+/// An amount of time and memory. Both are counted, so that a result is the same on every machine.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Budget {
+    /// The number of statements, operands and array elements.
+    pub steps: u64,
+    /// The bytes in the variables, the recorded calls and the dependence graph of one run.
+    pub bytes: usize,
 }
 
 /// A broken rule after which a run goes on, so that one run shows all that is wrong with its inputs.
@@ -56,6 +79,8 @@ pub struct Violation {
     pub trace: Trace,
     /// Whether this is an element out of bounds that no sizes avoid. Its value is then undefined.
     pub is_tolerable: bool,
+    /// For a subscript that no sizes keep in bounds, a comparison whose [repairs](crate::trace::Traces::repairs) do.
+    pub real_test: Trace,
     /// The condition on the inputs that would avoid the fault.
     pub(crate) remedy: Constraint,
 }
@@ -69,6 +94,21 @@ pub struct Hazard {
     pub message: String,
 }
 
+/// The kinds of invented variables.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Origin {
+    /// A dummy argument.
+    Argument,
+    /// A module, COMMON or saved variable, or a component. Other parts of the program compute it.
+    Shared,
+    /// A name, a component or an element whose declaration is missing.
+    Undeclared,
+    /// A result of code that was not executed.
+    Result,
+    /// A random number, which is at least 0 and less than 1.
+    Random,
+}
+
 /// A scalar or an array element, by name.
 #[derive(Clone, Debug)]
 pub struct Element {
@@ -76,6 +116,10 @@ pub struct Element {
     pub key: u64,
     /// The variable in lower case, with its components: `g%dx`.
     pub variable: Rc<str>,
+    /// The kind of the variable.
+    pub origin: Origin,
+    /// The sum of the subscripts, in a form on which both versions agree.
+    pub(crate) position: i32,
     /// Whether this is a property of the variable, such as `allocated(a)`, and not a value in it.
     pub is_property: bool,
     /// The subscripts in this version.
@@ -113,11 +157,32 @@ pub struct Output {
     pub initial: Option<Data>,
 }
 
-/// A call that is not inlined, an input/output statement, or a STOP.
+/// The kinds of code that a run does not execute.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CallKind {
+    /// A procedure of the program.
+    Known(UnitKey),
+    /// A procedure whose source is missing.
+    Missing,
+    /// An intrinsic procedure with side effects.
+    Intrinsic,
+    /// An operation on a value whose declaration is missing.
+    Operation,
+    /// An input/output statement.
+    Transfer,
+    /// STOP or ERROR STOP.
+    Stop,
+    /// Unchanged statements that were skipped.
+    Skipped,
+}
+
+/// A call that is not inlined, or statements that are treated like one.
 #[derive(Clone, Debug)]
 pub struct Call {
     /// The callee in lower case, or the statement's keyword in upper case.
     pub name: Rc<str>,
+    /// The kind of the callee.
+    pub kind: CallKind,
     /// The calling statement.
     pub site: Site,
     /// The values that the callee can read: its arguments, and the changed variables that it mentions.
@@ -147,13 +212,6 @@ pub enum SideEffects {
     Ordered,
 }
 
-impl Call {
-    /// Returns whether this is an input/output statement, whose order among the others matters.
-    pub fn is_input_output(&self) -> bool {
-        self.name.starts_with(|first: char| first.is_ascii_uppercase()) && &*self.name != "STOP"
-    }
-}
-
 /// The outcomes of the condition of a branch, or of the question whether a loop runs at all.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Decision {
@@ -161,6 +219,8 @@ pub struct Decision {
     pub outcomes: [bool; 2],
     /// The origin of the latest condition that was not a constant.
     pub trace: Trace,
+    /// The origin of the first such condition.
+    pub first_trace: Trace,
     /// An integer input, and the value at which the last comparison in that condition changes its outcome.
     pub boundary: Option<(InputId, i64)>,
 }
@@ -170,6 +230,19 @@ impl Decision {
     pub fn is_variable(&self) -> bool {
         self.trace != Trace::NONE
     }
+}
+
+/// The shape that a dummy array had in a run.
+#[derive(Debug)]
+pub struct DummyShape {
+    /// The name of the dummy argument.
+    pub name: Rc<str>,
+    /// The lower bound of each dimension.
+    pub lower_bounds: Vec<i64>,
+    /// The number of elements in each dimension.
+    pub extents: Vec<i64>,
+    /// Whether the array takes its shape from the actual argument, as in `a(:, :)`.
+    pub is_assumed: bool,
 }
 
 /// Everything that one run of a procedure did.
@@ -201,12 +274,27 @@ pub struct Execution {
     pub hazard: Option<Hazard>,
     /// The hash of the outcomes of all forced comparisons.
     pub forced_outcomes: u64,
-    /// The latest statement that made a decision.
-    pub last_decision: Option<Site>,
+    /// The latest statement whose condition was not a constant, with the outcome.
+    pub last_decision: Option<(Site, bool)>,
     /// The [`Element::unshared`] hashes of all variables that the run used.
     pub unshared: Vec<u64>,
-    /// The names without a declaration that the run used.
-    pub undeclared: Vec<Rc<str>>,
+    /// The kinds whose values are not known, as they are written.
+    pub missing_kinds: BTreeSet<String>,
+    /// The upper bounds of allocatable and pointer arrays that were guessed, each with the name of its array.
+    pub guessed_bounds: Vec<(Rc<str>, InputId)>,
+    /// The shapes of the tested procedure's dummy arrays, by their positions, unless they are allocatable or pointers.
+    pub dummy_shapes: BTreeMap<usize, DummyShape>,
+    /// The named constants that may have been made smaller.
+    pub constants: Vec<(Rc<str>, InputId)>,
+    /// The first loop that was stopped early.
+    pub shortened_loop: Option<Site>,
+    /// The numbers of iterations that the counted loops which were stopped early would have had.
+    pub full_lengths: Vec<i64>,
+    /// The variables that skipped statements may have changed.
+    pub skipped_results: FxHashSet<Rc<str>>,
+    /// The exact values of the arguments that were mirrored into the domains of their functions. A compiled program
+    /// would compute NaN.
+    pub mirrored: FxHashSet<u64>,
     /// The variables that only one version of a changed statement names, and whose definitions do not always hold. Each
     /// comes with a clause that gives the reason.
     pub obstacles: BTreeMap<String, String>,
@@ -216,8 +304,7 @@ pub struct Execution {
     pub steps: u64,
     /// Whether a saved variable that the other version lacks was used, so that a second call may show more.
     pub has_own_state: bool,
-    /// Whether a comparison of reals or the argument of a function was overridden, so that a compiled program would
-    /// compute other numbers from these inputs.
+    /// Whether a comparison of reals was overridden, so that a compiled program would take another path.
     pub is_forced: bool,
     /// Whether rounding alone decided a comparison of reals.
     pub has_rounded_decision: bool,
@@ -265,9 +352,12 @@ pub struct OutputPair<'e> {
 impl<'e> OutputPair<'e> {
     /// Pairs the outputs that have the same key.
     pub fn all(old: &'e [Output], new: &'e [Output]) -> Vec<OutputPair<'e>> {
+        // Most outputs come in the same order, and then even those with equal keys are paired rightly.
+        let in_step = old.iter().zip(new).take_while(|(old, new)| old.element.key == new.element.key);
+        let mut pairs = Vec::from_iter(in_step.map(|(old, new)| OutputPair { old: Some(old), new: Some(new) }));
+        let (old, new) = (&old[pairs.len()..], &new[pairs.len()..]);
         let mut unpaired: FxHashMap<u64, &Output> = old.iter().map(|output| (output.element.key, output)).collect();
-        let pair = |output: &'e Output| OutputPair { old: unpaired.remove(&output.element.key), new: Some(output) };
-        let mut pairs = Vec::from_iter(new.iter().map(pair));
+        pairs.extend(new.iter().map(|own| OutputPair { old: unpaired.remove(&own.element.key), new: Some(own) }));
         let only_old = old.iter().filter(|output| unpaired.contains_key(&output.element.key));
         pairs.extend(only_old.map(|output| OutputPair { old: Some(output), new: None }));
         pairs

@@ -13,7 +13,8 @@
 //! 4. [`inputs`]: invents the inputs of a procedure, and learns from each run which sizes are valid.
 //! 5. [`probe`]: watches operands, and makes deliberate slips in them.
 //! 6. [`execution`]: the result of a run.
-//! 7. `machine`: executes statements.
+//! 7. `machine`: the language. It leaves everything else to a *world*.
+//! 8. `trial`: the world of one procedure on invented inputs. `whole_program` is the world of a complete program.
 //!
 //! # Design
 //!
@@ -28,13 +29,17 @@
 #![warn(missing_docs)]
 
 pub mod execution;
+mod format;
 pub mod hash;
 pub mod inputs;
 mod machine;
 pub mod probe;
 pub mod program;
 pub mod trace;
+mod trial;
 pub mod value;
+mod whole_program;
 
 pub use execution::{Execution, Halt, HaltKind};
-pub use machine::{Environment, Layout, Trial, run_procedure, run_program};
+pub use trial::{Environment, Layout, Trial, run_procedure};
+pub use whole_program::run_program;

@@ -15,6 +15,29 @@ impl Trace {
     pub const NONE: Trace = Trace(0);
 }
 
+/// An estimate of the derivative of an operation by one operand. It is 0 unless every change of the operand's exact
+/// value changes that of the result.
+#[derive(Clone, Copy, Debug)]
+pub struct Slope(pub(crate) f32);
+
+impl Slope {
+    pub(crate) fn new(slope: f64) -> Slope {
+        let magnitude = (slope.abs() as f32).clamp(f32::MIN_POSITIVE, f32::MAX);
+        Slope(if slope == 0.0 { 0.0 } else { magnitude.copysign(slope as f32) })
+    }
+}
+
+/// One invented real.
+#[derive(Clone, Copy, Debug)]
+pub struct Sample {
+    /// The hash of the variable's name.
+    pub(crate) variable: u64,
+    pub(crate) value: f64,
+    /// See [`Element::position`](crate::execution::Element::position).
+    pub(crate) position: i32,
+    pub(crate) is_element: bool,
+}
+
 /// The meaning of a node.
 #[derive(Clone, Copy, Debug)]
 pub enum Step {
@@ -22,36 +45,45 @@ pub enum Step {
     Join,
     /// An input, as an index into [`Execution::inputs`](crate::Execution::inputs).
     Input(u32),
-    /// An operation on reals, with its expression and its result. The flags say for each operand whether every change
-    /// of its exact value would change that of the result.
-    Operation(Span, Fingerprint, [bool; 2]),
+    /// An invented real. The first operand is the input, or the call that produced it.
+    Real(Sample),
+    /// An operation on reals, with its expression, its result and its slope for each operand.
+    Operation(Span, Fingerprint, [Slope; 2]),
+    /// A comparison of two reals, with the change of their difference that would give the other outcome.
+    Comparison(f64),
     /// The assignment of a real or complex value to one element, and whether the element had another value before.
     RealStore(Site, Fingerprint, bool),
     /// A value that a mask selected. The second operand is the mask.
     Selection,
     /// An evaluation of a watched real operand, with its [case](crate::probe::OperandRole::cases).
     Operand(ExpressionId, bool),
-    /// Any other execution of a statement: an assignment, a condition, a loop, an allocation or a call.
+    /// Any other execution of a statement: an assignment, a condition, a loop, an allocation or an inlined call.
     Statement(Site),
-    /// A call that is not inlined, of a procedure that the other version does not call in this way.
-    UnmatchedCall(Site),
+    /// A call that is not inlined, with its index into [`Execution::calls`](crate::Execution::calls).
+    Call(Site, u32),
 }
 
 impl Step {
     /// Returns the statement that this step executes, if it is one.
     pub fn site(&self) -> Option<Site> {
         match *self {
-            Step::RealStore(site, ..) | Step::Statement(site) | Step::UnmatchedCall(site) => Some(site),
-            Step::Join | Step::Input(_) | Step::Operation(..) | Step::Selection | Step::Operand(..) => None,
+            Step::RealStore(site, ..) | Step::Statement(site) | Step::Call(site, _) => Some(site),
+            Step::Join
+            | Step::Input(_)
+            | Step::Real(_)
+            | Step::Comparison(_)
+            | Step::Operation(..)
+            | Step::Selection
+            | Step::Operand(..) => None,
         }
     }
 
     /// Returns for each operand whether the value of this step certainly changes with it.
     fn sensitivity(&self) -> [bool; 2] {
         match *self {
-            Step::Operation(_, _, operands) => operands,
-            Step::RealStore(..) | Step::Selection | Step::Operand(..) => [true, false],
-            Step::Join | Step::Input(_) | Step::Statement(_) | Step::UnmatchedCall(_) => [false; 2],
+            Step::Operation(_, _, slopes) => slopes.map(|slope| slope.0 != 0.0),
+            Step::Real(_) | Step::RealStore(..) | Step::Selection | Step::Operand(..) => [true, false],
+            Step::Join | Step::Input(_) | Step::Statement(_) | Step::Comparison(_) | Step::Call(..) => [false; 2],
         }
     }
 }
@@ -93,6 +125,56 @@ impl Traces {
     /// Returns the origin of a value that depends on reals, but keeps its value when these change a little.
     pub(crate) fn discretise(&mut self, operands: [Trace; 2]) -> Trace {
         if operands.iter().all(|&own| self.is_constant(own)) { Trace::NONE } else { self.add(Step::Join, operands) }
+    }
+
+    /// Returns the origin of the outcome of a comparison of reals. See [`Step::Comparison`] for `change`.
+    pub(crate) fn compare(&mut self, operands: [Trace; 2], change: f64) -> Trace {
+        if operands.iter().all(|&own| self.is_constant(own)) {
+            Trace::NONE
+        } else {
+            self.add(Step::Comparison(change), operands)
+        }
+    }
+
+    pub(crate) fn bytes(&self) -> usize {
+        size_of_val(&self.nodes[..])
+    }
+
+    pub(crate) fn node(&self, trace: Trace) -> &(Step, [Trace; 2]) {
+        &self.nodes[trace.0 as usize]
+    }
+
+    /// Returns the first `limit` comparisons of reals that depend on the values of the steps that `is_source` accepts.
+    pub fn dependent_comparisons(&self, is_source: &dyn Fn(&Step) -> bool, limit: usize) -> Vec<Trace> {
+        let (mut depends, mut comparisons) = (vec![false; self.nodes.len()], Vec::new());
+        for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1) {
+            let count = if step.site().is_some() { 1 } else { 2 };
+            let is_dependent = is_source(step) || operands[..count].iter().any(|own| depends[own.0 as usize]);
+            match step {
+                Step::Comparison(_) if is_dependent && comparisons.len() < limit => {
+                    comparisons.push(Trace(index as u32))
+                }
+                _ => depends[index] = is_dependent,
+            }
+        }
+        comparisons
+    }
+
+    /// Returns whether a value is computed from constants alone, apart from the branches that led to it. Returns false
+    /// if that takes more than `limit` nodes.
+    pub fn comes_from_constants(&self, root: Trace, limit: usize) -> bool {
+        let mut pending = vec![root];
+        for _ in 0..limit {
+            let Some(trace) = pending.pop() else { return true };
+            match *self.node(trace) {
+                (Step::Input(_) | Step::Call(..), _) => return false,
+                (Step::RealStore(..) | Step::Statement(_), [value, _]) => {
+                    pending.extend((value != Trace::NONE).then_some(value))
+                }
+                (_, operands) => pending.extend(operands.into_iter().filter(|&own| own != Trace::NONE)),
+            }
+        }
+        false
     }
 
     /// Returns whether a value is a constant, which may be a watched operand.

@@ -23,7 +23,7 @@ define_index_type! {
 }
 
 /// A type. Kinds are numbers of bytes; the kinds of LOGICAL are not distinguished.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its type")]
 pub enum Type {
     Integer(u8),
@@ -172,6 +172,15 @@ impl Data {
             Data::Logical(value) => Fingerprint::uniform(mix(2, u64::from(*value))),
             Data::Text(text) => Fingerprint::uniform(hash_text(text.trim_ascii_end())),
             Data::Token(hash) => Fingerprint::uniform(*hash),
+        }
+    }
+
+    /// Returns the value of a real or an integer.
+    pub fn to_float(&self) -> Option<f64> {
+        match self {
+            Data::Integer(integer, _) => Some(integer.value as f64),
+            Data::Real(number, _) => Some(number.float),
+            _ => None,
         }
     }
 

@@ -26,6 +26,7 @@ mod requires_oracle;
 mod requires_running;
 mod results_mutants;
 mod results_oracle;
+mod results_self;
 mod round_trip;
 mod shapes_oracle;
 mod stencil_oracle;
@@ -123,6 +124,8 @@ fn main() -> ExitCode {
         trial!(round_trip::grammar_round_trips, Needs::Nothing),
         trial!(round_trip::a_quote_in_a_hollerith_constant_begins_no_text, Needs::Nothing),
         trial!(round_trip::a_keyword_is_no_macro_in_front_of_a_subprogram, Needs::Nothing),
+        trial!(results_self::cdftools_is_the_same_as_itself, Needs::Package("cdftools")),
+        trial!(results_self::the_blas_is_the_same_as_itself, Needs::Package("lapack")),
         trial!(round_trip::lapack_round_trips, Needs::Package("lapack")),
         trial!(round_trip::another_folder_round_trips, Needs::Variable("CAMFORT_ROUND_TRIP")),
         trial!(round_trip::a_macro_may_follow_the_prefix_module, Needs::Nothing),

@@ -155,15 +155,107 @@ fn a_witness_has_the_line_the_inputs_and_the_values_in_every_format() {
         versions(&kernel("do i = 2, n\nb(i) = c*b(i-1) + a(i)\nend do"), &kernel("b(2:n) = c*b(1:n-1) + a(2:n)"));
     let result = guard(&folder, &["--same-results"]);
     assert_eq!(result.status, 1);
-    assert!(result.output.contains("^^^^^^ the old version never computes this value"), "{}", result.output);
+    assert!(result.output.contains("^^^^^^ this edit causes the difference"), "{}", result.output);
     assert!(result.notes.contains("1 procedure changed: 1 differs\n"), "{}", result.notes);
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit", "html"] {
         let output = guard(&folder, &["--same-results", "--format", format]).output;
-        assert!(output.contains("G012") && (format == "concise" || output.contains("b(3) was")), "{format}: {output}");
+        let parts = ["G012", "b(3) was", "Line 5 of the old version", "b(i) = c*b(i-1) + a(i)"];
+        assert!(parts.iter().all(|part| output.contains(part)), "{format}: {output}");
     }
     let lines = guard(&folder, &["--same-results", "--format", "jsonl"]).output;
     assert!(lines.lines().last().unwrap().starts_with(r#"{"type":"result","path":"#), "{lines}");
     assert!(!guard(&folder, &["--format", "json"]).output.contains("results"));
+}
+
+#[test]
+fn one_edit_gives_one_error_with_its_callers_under_it() {
+    let program = |value: &str| {
+        let callers = ["first", "second"].map(|name| format!("subroutine {name}(x)\ncall scale(x)\nprint *, x\nend\n"));
+        format!("{}subroutine scale(x)\nx = {value}\nend\n", callers.concat())
+    };
+    let result = guard(&versions(&program("2*x"), &program("3*x")), &["--same-results"]);
+    assert_eq!(result.output.matches("error[").count(), 1, "{}", result.output);
+    assert!(
+        result.output.contains("'scale' gives other") && result.output.contains("also affects 'first' and 'second'"),
+        "{}",
+        result.output
+    );
+}
+
+#[test]
+fn a_witness_lists_at_most_six_inputs() {
+    let program = |sign: &str| {
+        format!("subroutine step(i, j, k, l, m, n, i1, i2, x)\nx = x {sign} (i + j + k + l + m + n + i1 + i2)\nend\n")
+    };
+    let document = document(&versions(&program("+"), &program("-")));
+    let finding = document["findings"].as_array().unwrap().iter().find(|own| own["code"] == "G012").unwrap();
+    let sentence = finding["notes"][1].as_str().unwrap();
+    assert!(sentence.matches(" = ").count() == 6 && sentence.contains("further inputs"), "{sentence}");
+    assert_eq!(finding["difference"]["inputs"].as_object().unwrap().len(), 9);
+}
+
+#[test]
+fn a_missing_module_is_named_with_the_step_that_would_decide() {
+    let with = |body: &str| kernel(body).replacen('\n', "\nuse thermodynamics\n", 1);
+    for (old, new) in [
+        ("b(1) = saturation(c)", "b(1) = lookup(c)"),
+        ("b = a", "b = gravity*a"),
+        ("b = table(:)", "b = -table(:)"),
+        ("field(1) = c", "field(1) = -c"),
+    ] {
+        let result = guard(&versions(&with(old), &with(new)), &["--same-results"]);
+        let has_advice = result.output.contains("help: add the source of module 'thermodynamics' to the paths");
+        assert!(result.status == 1 && result.output.contains("error[G015]") && has_advice, "{}", result.output);
+    }
+}
+
+#[test]
+fn a_difference_that_is_not_credible_is_still_shown() {
+    let result = guard(&versions(&kernel("b = b + c*a"), &kernel("call daxpy(n, c, a, 1, b, 1)")), &["--same-results"]);
+    for part in ["error[G015]", "calls 'daxpy', whose source is missing", "`b = b + c*a`", "add the source of 'daxpy'"]
+    {
+        assert!(result.output.contains(part), "{}", result.output);
+    }
+}
+
+#[test]
+fn a_renamed_macro_is_not_compared_until_both_names_are_set() {
+    let with = |name: &str| kernel(&format!("b = a\n#ifdef {name}\nb = c*b\n#endif"));
+    let folder = versions(&with("GRASS"), &with("_GRASS_"));
+    assert_eq!(verdict(&document(&folder)), "not-compared");
+    assert_eq!(guard(&folder, &["--same-results", "-DGRASS", "-D_GRASS_"]).status, 0);
+    assert_eq!(verdict(&document(&versions(&kernel("b = a"), &with("GRASS")))), "differs");
+}
+
+#[test]
+fn a_variable_that_is_set_between_two_calls_is_observed_alike() {
+    let tests = Vec::from_iter((1..=80).map(|index| format!("if (len_trim(text) > {index}) print *, code\n"))).concat();
+    let program = |product: &str| {
+        let body = format!(
+            "call report('start')\nif (m > 2) then\ntext = 'twice'\ncall report('twice')\nend if\nb = {product}\ncall report('stop')"
+        );
+        let report = format!("subroutine report(code)\nuse notes\ncharacter(*) :: code\n{tests}text = ' '\nend\n");
+        format!(
+            "module notes\ncharacter(200) :: text\nend\n{report}{}",
+            kernel(&body).replacen('\n', "\nuse notes\n", 1)
+        )
+    };
+    assert_eq!(verdict(&document(&versions(&program("c*a"), &program("a*c")))), "same");
+}
+
+#[test]
+fn a_shortcut_is_reported() {
+    let program = |product: &str| {
+        format!(
+            "subroutine step(a, c)\ninteger, parameter :: nx = 900000\nreal :: a(nx)\na = {product}\nc = fraction(c)\nend\n"
+        )
+    };
+    let folder = versions(&program("c*a"), &program("a*c"));
+    assert_eq!(
+        document(&folder)["results"][0]["reason"],
+        "named sizes were reduced and unchanged code was skipped in line 5"
+    );
+    assert!(guard(&folder, &["--same-results"]).notes.contains("1 took a shortcut"));
 }
 
 #[test]

@@ -16,7 +16,7 @@ use camfort_guard::results::{self, ProcedureResult, ResultComparer, ResultProgre
 use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
 use camfort_project::workspace::discovery::{self, Exclusions};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
-use camfort_project::workspace::{Driver, SourceOptions};
+use camfort_project::workspace::{Driver, SourceOptions, SummaryCache};
 use camfort_stencil::CheckOptions;
 use clap::{Args, ValueEnum};
 
@@ -72,6 +72,9 @@ pub(super) struct GuardArguments {
     /// Run both versions of each changed procedure on invented inputs, and fail unless their results are the same
     #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]
     same_results: Option<Sameness>,
+    /// Also run the unchanged procedures of the edited files, to test the comparison itself
+    #[arg(long, requires = "same_results", hide = true)]
+    debug_unchanged: bool,
     /// Apply fixes; by default, only update specification comments to the new layouts
     #[arg(long, group = "mode")]
     pub fix: bool,
@@ -138,8 +141,11 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     let source_options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
     let mut named =
         base::open_base(&arguments.base, &paths.paths, discovery.files, current, source_options, &exclusions)?;
-    named.old.options.fix_position_macros(1);
-    named.new.options.fix_position_macros(1);
+    let summary_cache = SummaryCache::default();
+    for program in [&mut named.old, &mut named.new] {
+        program.options.fix_position_macros(1);
+        program.options.summary_cache = Some(summary_cache.clone());
+    }
     if let Some(note) = named.old.revision.as_ref().and_then(|base| base.note.as_ref()).filter(|_| !options.quiet) {
         terminal.note(&format!("note: {note}"));
     }
@@ -250,6 +256,7 @@ impl GuardRun<'_> {
             projects: &|| &projects,
             comparison: &outcome.comparison,
             assumptions: &self.settings.assumptions()?,
+            runs_unchanged: self.arguments.debug_unchanged,
         };
         let mut results = run_procedures(&comparer, self.arguments.output_options.quiet)?;
         if !results.is_empty() {

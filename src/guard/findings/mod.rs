@@ -114,11 +114,7 @@ impl GuardOutcome {
             let is_accepted =
                 |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS && accepted >= Verdict::SameUpToRounding;
             for finding in result.findings.iter().filter(|finding| !is_accepted(finding)) {
-                // A slip in a callee is found again through each of its callers.
-                let is_known =
-                    self.results.iter().any(|known| (known.rule, &known.location) == (finding.rule, &finding.location));
-                if !suppressions.suppress(finding, None) && (!is_known || finding.rule == &rules::RESULTS_NOT_COMPARED)
-                {
+                if !suppressions.suppress(finding, None) {
                     self.results.push(finding.clone());
                 }
             }

@@ -20,6 +20,9 @@ pub enum Relevance {
     None,
     /// Only the modules that the file defines are needed.
     ModulesOnly,
+    /// A changed file mentions the file, but no edited statement does, and the file depends on no changed file. Its
+    /// primary configuration is recorded once for both versions.
+    Mentioned,
     /// The file shares a name with a changed file, so its uses of the changed entities must be compared.
     SharesNames,
     /// The file changed, or a file that it includes did, so all its uses must be compared.
@@ -36,16 +39,16 @@ pub enum Reach {
 }
 
 /// Decides how much analysis each unchanged file needs. `changed_words` contains the words of both versions of all
-/// changed files.
+/// changed files, and `edited_words` those of the statements that only one version has.
 pub(crate) fn relevance_of_files(
-    changed_words: &FileWords,
+    [changed_words, edited_words]: [&FileWords; 2],
     unchanged_files: &[FileWords],
     reach: Reach,
 ) -> Vec<Relevance> {
     let mut relevances = vec![Relevance::None; unchanged_files.len()];
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
     let mut defined_names = changed_words.defined.clone();
-    let mut has_grown = reach == Reach::Users;
+    let mut has_grown = true;
     while has_grown {
         has_grown = false;
         for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
@@ -58,13 +61,19 @@ pub(crate) fn relevance_of_files(
         }
     }
     for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
-        if !words.defined.is_disjoint(&changed_words.all) {
-            *relevance = Relevance::SharesNames;
-        }
+        let is_user = *relevance == Relevance::SharesNames;
+        *relevance = match (!words.defined.is_disjoint(&changed_words.all), reach) {
+            (true, Reach::Definitions) if !is_user && words.defined.is_disjoint(&edited_words.all) => {
+                Relevance::Mentioned
+            }
+            (true, _) => Relevance::SharesNames,
+            (false, Reach::Definitions) => Relevance::None,
+            (false, Reach::Users) => *relevance,
+        };
     }
     let mut mentioned_names = changed_words.all.clone();
     let compared_files =
-        relevances.iter().zip(unchanged_files).filter(|(relevance, _)| **relevance == Relevance::SharesNames);
+        relevances.iter().zip(unchanged_files).filter(|(relevance, _)| **relevance >= Relevance::Mentioned);
     compared_files.for_each(|(_, words)| mentioned_names.extend(&words.all));
     let mut has_grown = true;
     while has_grown {
@@ -114,7 +123,16 @@ mod tests {
     fn relevances(changed_file: &str, unchanged_files: &[&str]) -> Vec<Relevance> {
         let words = |text: &str| FileWords::new(text.lines().map(str::as_bytes));
         let unchanged_words: Vec<FileWords> = unchanged_files.iter().copied().map(words).collect();
-        relevance_of_files(&words(changed_file), &unchanged_words, Reach::Users)
+        relevance_of_files([&words(changed_file); 2], &unchanged_words, Reach::Users)
+    }
+
+    #[test]
+    fn a_callee_is_compared_only_if_an_edit_names_it_or_it_uses_a_changed_module() {
+        let words = |text: &str| FileWords::new(text.lines().map(str::as_bytes));
+        let changed = words("module grid\n call paint(t)\n call mix(t)\n call dry(t)\nend module");
+        let callees = ["subroutine paint(x)", "subroutine mix(x)\n use grid", "subroutine dry(x)"].map(words);
+        let relevances = relevance_of_files([&changed, &words("call dry(t)")], &callees, Reach::Definitions);
+        assert_eq!(relevances, [Relevance::Mentioned, Relevance::SharesNames, Relevance::SharesNames]);
     }
 
     #[test]

@@ -17,8 +17,9 @@ pub(super) fn file_relevance(
     let programs = [&versions.old, &versions.new];
     let projects = programs.map(|program| Project::new(&program.paths(), Vec::new(), program.options.clone()));
     let scanners = projects.each_ref().map(|project| WordScanner::new(project.options()));
+    let includes = versions.old.changed_includes(&versions.new);
     let (names, words): (Vec<String>, Vec<FileWords>) =
-        unchanged_files(driver, versions, &projects, &scanners[1]).unzip();
+        unchanged_files(driver, versions, &includes, &projects, &scanners[1]).unzip();
     let unchanged_names = FxHashSet::from_iter(&names);
     let changed_texts = programs.map(|program| {
         let changed_files = program.files.iter().filter(|file| !unchanged_names.contains(&file.name));
@@ -28,19 +29,26 @@ pub(super) fn file_relevance(
     for (texts, scanner) in changed_texts.iter().zip(&scanners) {
         driver.map(texts, |own| scanner.words(own)).iter().for_each(|own| changed_words.add(own));
     }
-    (names.into_iter().zip(relevance_of_files(&changed_words, &words, reach)).collect(), changed_words)
+    let [old_statements, new_statements] = changed_texts
+        .each_ref()
+        .map(|texts| FxHashSet::from_iter(texts.iter().flat_map(|text| text.plain().statements())));
+    let edited_words = FileWords::new(old_statements.symmetric_difference(&new_statements).copied());
+    let edited_words = if includes.is_empty() { &edited_words } else { &changed_words };
+    let relevances = relevance_of_files([&changed_words, edited_words], &words, reach);
+    (names.into_iter().zip(relevances).collect(), changed_words)
 }
 
 /// Returns the name and the words of each file in which at most the comments changed, or parts of its included files
-/// that it does not use. `projects` has the old and the new version, and `scanner` reads the new one.
+/// that it does not use. `includes` has a word for each changed included file, `projects` has the old and the new
+/// version, and `scanner` reads the new one.
 fn unchanged_files(
     driver: &Driver,
     Versions { old, new }: &Versions,
+    includes: &[String],
     projects: &[Project; 2],
     scanner: &WordScanner<'_>,
 ) -> impl Iterator<Item = (String, FileWords)> {
     let old_files: FxHashMap<&String, &SourceFile> = old.files.iter().map(|file| (&file.name, file)).collect();
-    let includes = old.changed_includes(new);
     let scan = |file: &SourceFile| {
         let (old_text, new_text) = (&old.read(old_files.get(&file.name)?)?, &new.read(file)?);
         let is_identical = old_text.bytes == new_text.bytes;

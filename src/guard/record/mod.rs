@@ -121,6 +121,8 @@ pub struct RecordedProgram {
     pub failures: Vec<String>,
     /// How much of the program was analysed.
     pub coverage: Coverage,
+    /// The part of the snapshot that is the same in both versions, and is recorded only for the new one.
+    shared: Snapshot,
     /// The further configurations of the preprocessor for each file, by its name.
     configurations: FxHashMap<String, Vec<Configuration>>,
 }
@@ -179,7 +181,8 @@ impl ProgramRecorder<'_> {
     ) -> (RecordedProgram, Project) {
         let files_from = |least: Relevance| program.files.iter().filter(move |file| relevance(file) >= least);
         let indexed_paths: Vec<PathBuf> = files_from(Relevance::ModulesOnly).map(|file| file.path.clone()).collect();
-        let compared_files: Vec<SourceFile> = files_from(Relevance::SharesNames).cloned().collect();
+        let least_recorded = if new_version.is_some() { Relevance::SharesNames } else { Relevance::Mentioned };
+        let compared_files: Vec<SourceFile> = files_from(least_recorded).cloned().collect();
         let project = self.driver.build_project(
             &program.paths(),
             &indexed_paths,
@@ -189,10 +192,15 @@ impl ProgramRecorder<'_> {
             || (self.progress)(1),
         );
         let session: Session<'_, Guard> = Session::new(&project, self.options);
-        let mut recording = RecordedProgram::default();
+        let snapshot = new_version.map(|new_version| new_version.shared.clone()).unwrap_or_default();
+        let mut recording = RecordedProgram { snapshot, ..RecordedProgram::default() };
         let mut all_spellings = Vec::new();
         let record = |file: &SourceFile, view: &FileView<'_>| {
-            let view = &new_version.map_or_else(|| view.clone(), |new_version| new_version.counterpart(file, view));
+            let view = &match new_version {
+                Some(new_version) => new_version.counterpart(file, view),
+                None if relevance(file) == Relevance::Mentioned => view.with_configurations(&[], &|_| true),
+                None => view.clone(),
+            };
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
@@ -219,6 +227,10 @@ impl ProgramRecorder<'_> {
                         recording.syntax_errors.extend(syntax_errors);
                         recording.coverage.add(&coverage);
                         all_spellings.extend(spellings);
+                        if relevance(file) == Relevance::Mentioned {
+                            recording.shared.units.extend_from_slice(&units);
+                            recording.shared.source.merge(source.clone());
+                        }
                         recording.snapshot.units.extend(units);
                         recording.snapshot.source.merge(source);
                         recording.suppressions.merge(suppressions);
@@ -242,7 +254,7 @@ impl ProgramRecorder<'_> {
         let adapt =
             |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
                 units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
-                if relevance(file) == Relevance::SharesNames {
+                if relevance(file) < Relevance::Changed {
                     retain_affected_uses(units, &changed_words);
                 } else {
                     footprints::record_footprints(view, library, units);
@@ -261,7 +273,7 @@ impl ProgramRecorder<'_> {
         drop(units_now);
         let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(failure.map(|error| error.to_string()));
-        let unaffected_count = new_program.files.iter().filter(|file| relevance(file) < Relevance::SharesNames).count();
+        let unaffected_count = new_program.files.iter().filter(|file| relevance(file) < Relevance::Mentioned).count();
         let has_changed_file =
             old_program.files.iter().chain(&new_program.files).any(|file| relevance(file) == Relevance::Changed);
         RecordedVersions {

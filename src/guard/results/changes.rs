@@ -1,27 +1,28 @@
-//! Finds the procedures and statements that changed.
+//! Finds the statements that changed.
 
-use std::cell::LazyCell;
-use std::ops::Range;
-use std::sync::Arc;
+use std::ops::{Range, RangeInclusive};
 
 use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
-use camfort_project::workspace::program::SourceFile;
+use camfort_syntax::print::{Style, statement_text};
+
 use camfort_semantics::names::SymbolKind;
-use camfort_syntax::directives::Directives;
+
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices};
 
-use super::directives::{ParallelCode, removed_safeguard};
-use super::liveness::Liveness;
 use super::meaning::Meanings;
 use super::operands::{ChangedOperand, OperandCounts, changed_operands};
-use super::versions::{NEW, OLD, ProgramPair, Surroundings, is_procedure, units, with_internal_procedures};
+use super::versions::{NEW, OLD, Surroundings, with_internal_procedures};
 
 /// The maximum number of statements that are tested because one moved statement has crossed them.
 const MAX_CROSSED: usize = 4;
+/// The number of statements in which the other version of a changed one is looked for.
+const MAX_PARTNERS: usize = 60;
+/// The percentage of their words that two statements must share to be taken for versions of each other.
+const MIN_RESEMBLANCE: usize = 30;
 
 /// A statement that was edited, moved, added or removed.
 #[derive(Clone, Debug)]
@@ -29,6 +30,10 @@ pub(super) struct ChangedStatement {
     pub(super) id: StatementId,
     /// The statement at the same place in the other version, if the two differ only in their values and conditions.
     pub(super) counterpart: Option<StatementId>,
+    /// The statement of the other version that this one is a copy of, or that it replaces and resembles most.
+    pub(super) partner: Option<StatementId>,
+    /// The statement of the other version that is now at this one's place, or follows that place.
+    pub(super) place: Option<StatementId>,
     pub(super) operands: Vec<ChangedOperand>,
     /// The statements that have changed their order with this one, and that jump or share a variable with it.
     pub(super) crossed: Vec<StatementId>,
@@ -36,10 +41,14 @@ pub(super) struct ChangedStatement {
 
 impl ChangedStatement {
     /// Describes some statements of a unit, given the operands of its changed statements and of the other version's.
-    fn all(meanings: &Meanings<'_>, ids: &[StatementId], counts: [&OperandCounts; 2]) -> Vec<ChangedStatement> {
+    pub(super) fn all(
+        meanings: &Meanings<'_>,
+        ids: &[StatementId],
+        counts: [&OperandCounts; 2],
+    ) -> Vec<ChangedStatement> {
         let describe = |&id: &StatementId| {
             let operands = changed_operands(meanings, id, counts);
-            ChangedStatement { id, counterpart: None, operands, crossed: Vec::new() }
+            ChangedStatement { id, counterpart: None, partner: None, place: None, operands, crossed: Vec::new() }
         };
         ids.iter().map(describe).collect()
     }
@@ -50,17 +59,25 @@ impl ChangedStatement {
 pub(super) struct UnitChanges {
     /// The changed statements of each version, in order.
     pub(super) statements: [Vec<ChangedStatement>; 2],
+    /// The statements that both versions have, in order.
+    matches: Vec<[StatementId; 2]>,
     /// Whether the arguments differ in more than their names, kinds and bounds.
     pub(super) has_new_arguments: bool,
 }
 
 impl UnitChanges {
-    pub(super) fn new(units: [ProgramUnit<'_>; 2], surroundings: &Surroundings) -> Self {
+    /// Compares two units, whose arguments are declared by `signatures`.
+    pub(super) fn new(
+        units: [ProgramUnit<'_>; 2],
+        signatures: [ProgramUnit<'_>; 2],
+        surroundings: &Surroundings,
+    ) -> Self {
         let meanings = [OLD, NEW].map(|side| Meanings::new(units[side], side, surroundings));
         let diff = StatementDiff::new(&meanings);
         let ids = [OLD, NEW].map(|side| {
             let changed = diff.changed_positions(side).map(|(position, _)| diff.ids[side][position]);
             let mut ids = Vec::from_iter(changed.filter_map(|id| responsible_statement(units[side], id)));
+            ids.extend(diff.regrouping_headers(&meanings, side));
             ids.sort_unstable();
             ids.dedup();
             ids
@@ -68,7 +85,7 @@ impl UnitChanges {
         let counts = [OLD, NEW].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
         let statements = [OLD, NEW]
             .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[1 - side]]));
-        let [old, new] = units.map(|unit| Vec::from_iter(unit.dummies().into_iter().chain([unit.result()])));
+        let [old, new] = signatures.map(|unit| Vec::from_iter(unit.dummies().into_iter().chain([unit.result()])));
         let is_reordered = |(position, dummy): (usize, &Option<Entity<'_>>)| {
             let namesake =
                 old.iter().position(|own| own.zip(*dummy).is_some_and(|(own, dummy)| own.name() == dummy.name()));
@@ -79,7 +96,17 @@ impl UnitChanges {
             .map(|dummy| dummy.map(kind_of_argument))
             .eq(new.iter().map(|dummy| dummy.map(kind_of_argument)))
             || new.iter().enumerate().any(is_reordered);
-        UnitChanges { statements, has_new_arguments }
+        UnitChanges { statements, matches: diff.matches, has_new_arguments }
+    }
+
+    /// Returns the other version of a statement of `side` that has not changed.
+    pub(super) fn twin(&self, side: usize, id: StatementId) -> Option<StatementId> {
+        twin(&self.matches, side, id)
+    }
+
+    /// Returns the changed statements of `side` in a range.
+    pub(super) fn within(&self, side: usize, range: RangeInclusive<StatementId>) -> impl Iterator<Item = StatementId> {
+        self.statements[side].iter().map(|own| own.id).filter(move |id| range.contains(id))
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -94,6 +121,7 @@ struct StatementDiff {
     hashes: [Vec<u64>; 2],
     /// The ranges of positions in each version that replace each other.
     hunks: Vec<[Range<usize>; 2]>,
+    matches: Vec<[StatementId; 2]>,
 }
 
 impl StatementDiff {
@@ -103,11 +131,50 @@ impl StatementDiff {
         let operations = capture_diff_slices(Algorithm::Myers, &hashes[OLD], &hashes[NEW]);
         let changes = operations.iter().filter(|operation| operation.tag() != DiffTag::Equal);
         let hunks = changes.map(|change: &DiffOp| [change.old_range(), change.new_range()]).collect();
-        StatementDiff { ids, hashes, hunks }
+        let equal = operations.iter().filter(|operation| operation.tag() == DiffTag::Equal);
+        let positions = equal.flat_map(|operation| operation.old_range().zip(operation.new_range()));
+        let matches = positions.map(|(old, new)| [ids[OLD][old], ids[NEW][new]]).collect();
+        StatementDiff { ids, hashes, hunks, matches }
     }
 
     fn changed_positions(&self, side: usize) -> impl Iterator<Item = (usize, &[Range<usize>; 2])> {
         self.hunks.iter().flat_map(move |hunk| hunk[side].clone().map(move |position| (position, hunk)))
+    }
+
+    /// Returns the unchanged conditions of one version that control other statements than in the other: those before
+    /// an ELSE that is added or removed, and those of a branch that a statement has left or entered.
+    fn regrouping_headers(&self, meanings: &[Meanings<'_>; 2], side: usize) -> Vec<StatementId> {
+        let ([tree, other_tree], mut headers) =
+            ([side, 1 - side].map(|own| &*meanings[own].unit.file.tree), Vec::new());
+        for (position, hunk) in self.changed_positions(side) {
+            let id = self.ids[side][position];
+            let is_copy = |&other: &usize| self.hashes[1 - side][other] == self.hashes[side][position];
+            let copies = Vec::from_iter(
+                self.changed_positions(1 - side).map(|own| own.0).filter(is_copy).map(|own| self.ids[1 - side][own]),
+            );
+            if self.counterpart(meanings, side, position, hunk).is_some() {
+                continue;
+            }
+            for construct in tree.constructs_around(id).filter(|own| own.kind == ConstructKind::If && own.last != id) {
+                let Some(branch) = construct.branch_header(id) else { continue };
+                let keeps = |&copy: &StatementId| {
+                    let mut branches = other_tree.constructs_around(copy).filter_map(|own| own.branch_header(copy));
+                    twin(&self.matches, side, branch).is_none_or(|twin| branches.any(|own| own == twin))
+                };
+                let has_moved = matches!(
+                    tree.statements[id].kind.executed_statement(),
+                    StatementKind::Assignment { .. } | StatementKind::Call { .. }
+                ) && !copies.is_empty()
+                    && !copies.iter().any(keeps);
+                if branch == id || has_moved {
+                    let is_test = |own: &&StatementId| {
+                        **own <= branch && !matches!(tree.statements[**own].kind, StatementKind::Else(_))
+                    };
+                    headers.extend(construct.headers.iter().rfind(|own| is_test(own) && **own != id));
+                }
+            }
+        }
+        headers
     }
 
     /// Describes the statements `ids` of one version, which are responsible for its changed positions.
@@ -125,12 +192,17 @@ impl StatementDiff {
             let Some(index) = responsible_statement(unit, id).and_then(|own| ids.binary_search(&own).ok()) else {
                 continue;
             };
+            statements[index].place = Some(self.place(meanings[1 - side].unit, 1 - side, hunk));
             if ids[index] == id {
+                statements[index].partner = self.partner(meanings, side, position, hunk);
                 statements[index].counterpart = self.counterpart(meanings, side, position, hunk);
                 statements[index].crossed = self.crossed(unit, side, position);
             } else {
                 displaced.push(index);
             }
+        }
+        for statement in statements.iter_mut().filter(|own| own.partner.is_none()) {
+            statement.partner = twin(&self.matches, side, statement.id);
         }
         // A statement is not in its old place if its END or a label before it has moved.
         displaced.into_iter().for_each(|index| statements[index].counterpart = None);
@@ -156,6 +228,53 @@ impl StatementDiff {
         frames(OLD).eq(frames(NEW)).then(|| ids(1 - side)[position - hunk[side].start])
     }
 
+    /// See [`ChangedStatement::partner`].
+    fn partner(
+        &self,
+        meanings: &[Meanings<'_>; 2],
+        side: usize,
+        position: usize,
+        hunk: &[Range<usize>; 2],
+    ) -> Option<StatementId> {
+        let mut others = self.changed_positions(1 - side).map(|(other, _)| other);
+        let words =
+            |side: usize, position: usize| statement_words(meanings[side].unit.file, [self.ids[side][position]]);
+        let own_words = words(side, position);
+        let resemblance = |&other: &usize| {
+            let other_words = words(1 - side, other);
+            100 * own_words.intersection(&other_words).count() / own_words.union(&other_words).count().max(1)
+        };
+        let closest = || {
+            hunk[1 - side]
+                .clone()
+                .take(MAX_PARTNERS)
+                .rev()
+                .max_by_key(resemblance)
+                .filter(|own| hunk[side].len() == 1 || resemblance(own) >= MIN_RESEMBLANCE)
+        };
+        let mut copy = || others.find(|&other| self.hashes[1 - side][other] == self.hashes[side][position]);
+        self.counterpart(meanings, side, position, hunk).or_else(|| Some(self.ids[1 - side][copy().or_else(closest)?]))
+    }
+
+    /// Returns the first statement of a hunk in one version. If it has none, returns a CONTINUE at its place, or else
+    /// the next statement.
+    fn place(&self, unit: ProgramUnit<'_>, side: usize, hunk: &[Range<usize>; 2]) -> StatementId {
+        let (tree, start) = (&unit.file.tree, hunk[side].start);
+        let next = self.ids[side]
+            .get(start)
+            .copied()
+            .unwrap_or(tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last));
+        let is_filler = |id: &StatementId| {
+            matches!(tree.statements[*id].kind, StatementKind::Continue)
+                && (start == 0 || self.ids[side][start - 1] < *id)
+        };
+        next.index()
+            .checked_sub(1)
+            .map(StatementId::new)
+            .filter(|id| hunk[side].is_empty() && is_filler(id))
+            .unwrap_or(next)
+    }
+
     /// See [`ChangedStatement::crossed`].
     fn crossed(&self, unit: ProgramUnit<'_>, side: usize, position: usize) -> Vec<StatementId> {
         let (file, id) = (unit.file, self.ids[side][position]);
@@ -178,6 +297,11 @@ impl StatementDiff {
             .take(MAX_CROSSED)
             .collect()
     }
+}
+
+/// Returns the other version of a statement of `side`, given the pairs of unchanged statements in their order.
+fn twin(matches: &[[StatementId; 2]], side: usize, id: StatementId) -> Option<StatementId> {
+    Some(matches[matches.binary_search_by_key(&id, |ids| ids[side]).ok()?][1 - side])
 }
 
 /// Returns whether two statements are in different branches of one construct.
@@ -233,7 +357,7 @@ fn responsible_statement(unit: ProgramUnit<'_>, id: StatementId) -> Option<State
 }
 
 /// Returns the statements that make up the control flow of a unit.
-fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
+pub(super) fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
     let (file, tree) = (unit.file, &unit.file.tree);
     let is_relevant = |&id: &StatementId| {
         let ends_construct = tree
@@ -248,245 +372,56 @@ fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
     unit.statements().iter().copied().filter(is_relevant).collect()
 }
 
+/// Returns the names, keywords and numbers in some statements, in lower case.
+pub(super) fn statement_words(file: &File, ids: impl IntoIterator<Item = StatementId>) -> FxHashSet<String> {
+    let mut words = FxHashSet::default();
+    for id in ids {
+        let text = statement_text(&file.tree.statements[id].kind, &file.tree.names, Style::Fortran).to_lowercase();
+        words.extend(camfort_source::words(text.as_bytes()).map(|word| String::from_utf8_lossy(word).into_owned()));
+    }
+    words
+}
+
 /// Returns the names that a procedure and its internal procedures call, or may call.
 pub(super) fn called_names(procedure: ProgramUnit<'_>) -> FxHashSet<&str> {
-    let (file, mut names) = (procedure.file, FxHashSet::default());
-    for &id in with_internal_procedures(procedure).flat_map(ProgramUnit::statements) {
-        walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
-            let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
-            match &file.names.symbol(symbol).kind {
-                SymbolKind::Generic { specifics, .. } => names.extend(specifics.iter().map(String::as_str)),
-                SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
-                    if access != Access::Declared =>
-                {
-                    names.insert(
-                        file.names
-                            .origin(&file.tree, symbol)
-                            .map_or(Entity { file, id: symbol }.name(), |origin| origin.name),
-                    );
-                }
-                _ => {}
+    let statements = running_units(procedure).into_iter().flat_map(ProgramUnit::statements);
+    statements.flat_map(|&id| callees_at(procedure.file, id)).collect()
+}
+
+/// Returns the names that a statement calls, or may call.
+pub(super) fn callees_at(file: &File, id: StatementId) -> Vec<&str> {
+    let mut names = Vec::new();
+    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+        let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
+        let bound = file.names.binding_of(&file.tree, id, reference).and_then(|binding| binding.procedure);
+        names.extend(bound.map(|(_, name)| name));
+        match &file.names.symbol(symbol).kind {
+            SymbolKind::Generic { specifics, .. } => names.extend(specifics.iter().map(String::as_str)),
+            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
+                if access != Access::Declared =>
+            {
+                let origin = file.names.origin(&file.tree, symbol);
+                names.push(origin.map_or(Entity { file, id: symbol }.name(), |origin| origin.name));
             }
-        });
-    }
+            _ => {}
+        }
+    });
     names
 }
 
-/// Both versions of a procedure in one configuration.
-#[derive(Clone, Copy)]
-pub(super) struct Variant<'p> {
-    pub(super) pair: &'p ProgramPair<'p>,
-    pub(super) units: [ProgramUnit<'p>; 2],
-}
-
-impl<'p> Variant<'p> {
-    /// Returns the statements of a unit of `side` that differ from the other version. All do if that lacks the unit.
-    pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Vec<ChangedStatement> {
-        if let Some(changes) = self.changes(side, unit) {
-            return changes.statements[side].clone();
-        }
-        let (meanings, mut ids) = (Meanings::new(unit, side, self.pair.surroundings), control_statements(unit));
-        ids.retain(|&id| unit.file.is_executable(id));
-        ChangedStatement::all(&meanings, &ids, [&OperandCounts::new(&meanings, &ids), &OperandCounts::default()])
+/// Returns a procedure followed by the internal procedures that it names, directly or through others.
+pub(super) fn running_units(procedure: ProgramUnit<'_>) -> Vec<ProgramUnit<'_>> {
+    let (mut units, mut unnamed, mut next) =
+        (vec![procedure], Vec::from_iter(with_internal_procedures(procedure).skip(1)), 0);
+    while let Some(unit) = units.get(next).filter(|_| !unnamed.is_empty()) {
+        let words = statement_words(unit.file, unit.statements().iter().copied());
+        units.extend(unnamed.extract_if(.., |inner| words.contains(inner.name())));
+        next += 1;
     }
-
-    /// Returns the changes of a unit of `side`, or `None` if the other version lacks the unit.
-    pub(super) fn changes(&self, side: usize, unit: ProgramUnit<'_>) -> Option<Arc<UnitChanges>> {
-        let other = self.counterpart(side, unit)?;
-        Some(self.pair.changes(if side == OLD { [unit, other] } else { [other, unit] }))
-    }
-
-    pub(super) fn counterpart(&self, side: usize, unit: ProgramUnit<'_>) -> Option<ProgramUnit<'_>> {
-        let (own, other) = (self.units[side], self.units[1 - side]);
-        match unit.host_procedure() {
-            _ if unit.key() == own.key() => Some(other),
-            Some(host) if host.key() == own.key() => {
-                with_internal_procedures(other).skip(1).find(|inner| inner.name() == unit.name())
-            }
-            _ => self.pair.counterpart(side, unit, Some(other.file)),
-        }
-    }
-
-    /// Returns whether a statement only allocates or deallocates variables that the other version lacks or does not
-    /// allocate. All their uses have changed then, and the runs that test those take the bounds from this statement.
-    pub(super) fn allocates_own_variables(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId) -> bool {
-        let (StatementKind::Allocate { objects, .. } | StatementKind::Deallocate { objects, .. }) =
-            unit.file.tree.statements[id].kind.executed_statement()
-        else {
-            return false;
-        };
-        let is_own = |object: &Reference| {
-            let symbol = unit.file.names.symbol_at(id, object.parts[0].name.name)?;
-            let variable = self.pair.programs[side].home(Entity { file: unit.file, id: symbol });
-            let other = self.counterpart(side, variable.owner()?)?.declared(variable.name()).map(Entity::symbol);
-            Some(object.parts.len() == 1 && other.is_none_or(|other| !other.is_allocatable && !other.is_pointer))
-        };
-        objects.iter().all(|object| is_own(object) == Some(true))
-    }
-
-    /// Returns the changed statements of the procedure and its internal procedures in one version.
-    pub(super) fn own_changes(&self, side: usize) -> impl Iterator<Item = StatementId> {
-        let units = with_internal_procedures(self.units[side]);
-        units.flat_map(move |unit| self.changed_statements(side, unit)).map(|statement| statement.id)
-    }
-
-    /// Returns the words in the changed statements of each version.
-    pub(super) fn changed_words(&self) -> [FxHashSet<&'p [u8]>; 2] {
-        [OLD, NEW].map(|side| {
-            let texts = self.own_changes(side).map(|id| self.units[side].file.source_text(id));
-            texts.flat_map(camfort_source::words).collect()
-        })
-    }
-}
-
-/// A procedure that both versions have, and that changed itself or calls one in its file that did.
-pub(super) struct ChangedProcedure<'p> {
-    /// The procedure in each configuration in which it has changed statements. If there is none, the first in which it
-    /// exists.
-    pub(super) variants: Vec<Variant<'p>>,
-    pub(super) has_new_arguments: bool,
-    /// A change that no run can test, as a clause.
-    pub(super) untestable_change: Option<String>,
-    pub(super) has_changed_statements: bool,
-    pub(super) has_changed_directives: bool,
-    /// The edited procedures of the same file that this one calls directly, unless its own statements changed.
-    pub(super) edited_callees: Vec<ProgramUnit<'p>>,
-}
-
-impl ChangedProcedure<'_> {
-    fn is_edited(&self) -> bool {
-        self.has_changed_statements || self.has_new_arguments || self.untestable_change.is_some()
-    }
-
-    /// Returns the procedure in the new version.
-    pub(super) fn unit(&self) -> ProgramUnit<'_> {
-        self.variants[0].units[NEW]
-    }
+    units
 }
 
 /// Returns the location of a statement of a file.
 pub(super) fn location(file: &File, id: StatementId) -> Location {
     Location::from_span(&file.tree.source.texts, file.tree.statements[id].span)
-}
-
-/// Returns the changed procedures of a file of the new version, given its configurations.
-pub(super) fn changed_procedures<'p>(source: &SourceFile, pairs: &[&'p ProgramPair<'p>]) -> Vec<ChangedProcedure<'p>> {
-    let is_compared = |unit: ProgramUnit<'_>| {
-        is_procedure(unit) && unit.host_procedure().is_none()
-            || unit.file.tree.units[unit.id].kind == UnitKind::BlockData
-    };
-    let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
-    for &pair in pairs {
-        let paths = pair.surroundings.paths_of(source);
-        let [old_file, new_file] = [OLD, NEW].map(|side| pair.programs[side].file_at(paths[side]?));
-        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit)) {
-            let Some(old) = pair.counterpart(NEW, unit, old_file) else { continue };
-            let variant = Variant { pair, units: [old, unit] };
-            match all_variants.iter_mut().find(|variants| variants[0].units[NEW].path() == unit.path()) {
-                Some(variants) => variants.push(variant),
-                None => all_variants.push(vec![variant]),
-            }
-        }
-    }
-    let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
-    let mut parallel_code = |unit: ProgramUnit<'_>| {
-        ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
-    };
-    let describe = |mut variants: Vec<Variant<'p>>| {
-        let initial_values =
-            |unit: ProgramUnit<'p>| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id)));
-        let untestable_change = match variants[0].units {
-            [old, new] if !is_procedure(new) => {
-                (initial_values(old) != initial_values(new)).then_some("the initial values in COMMON may have changed")
-            }
-            _ => (uncompiled_lines(&variants, OLD) != uncompiled_lines(&variants, NEW))
-                .then_some("lines changed that no preprocessor configuration compiles"),
-        };
-        let (mut untestable_change, mut has_changed_directives) = (untestable_change.map(str::to_owned), false);
-        for &Variant { pair, units } in &variants {
-            untestable_change = untestable_change.or_else(|| unassigned_result(units));
-            let code = units.map(&mut parallel_code);
-            has_changed_directives |= code[OLD].differs_from(&code[NEW]);
-            let whole_change = || [OLD, NEW].map(|side| ParallelCode::in_files(pair.edited_files(side)));
-            untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
-        }
-        let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
-        let is_changed =
-            |variant: &Variant<'p>| variant.own_changes(OLD).chain(variant.own_changes(NEW)).next().is_some();
-        let has_changed_statements = variants.iter().any(is_changed);
-        if has_changed_statements {
-            variants.retain(is_changed)
-        } else {
-            variants.truncate(1)
-        }
-        ChangedProcedure {
-            variants,
-            has_new_arguments,
-            untestable_change,
-            has_changed_statements,
-            has_changed_directives,
-            edited_callees: Vec::new(),
-        }
-    };
-    let mut procedures = Vec::from_iter(all_variants.into_iter().map(describe));
-    let edited_units =
-        Vec::from_iter(procedures.iter().filter(|own| own.is_edited()).map(|own| own.variants[0].units[NEW]));
-    for caller in procedures.iter_mut().filter(|own| !own.has_changed_statements) {
-        let unit = caller.variants[0].units[NEW];
-        let names = called_names(unit);
-        let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
-        let callees = edited_units.iter().filter(|_| unit.file.tree.subprogram(unit.id).is_some()).filter(is_called);
-        caller.edited_callees = callees.copied().collect();
-    }
-    procedures.retain(|own| own.is_edited() || own.has_changed_directives || !own.edited_callees.is_empty());
-    procedures
-}
-
-/// Returns a clause about a scalar argument that has become INTENT(OUT), although a path does not assign it.
-fn unassigned_result([old, new]: [ProgramUnit<'_>; 2]) -> Option<String> {
-    let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
-    let pairs = old.dummies().into_iter().zip(new.dummies()).filter_map(|(old, new)| old.zip(new));
-    let mut results = pairs.filter_map(|(old, new)| (is_out(new) && !is_out(old)).then_some(new));
-    let liveness = LazyCell::new(|| Liveness::new(new));
-    let result = results.find(|own| own.symbol().shape.is_none() && liveness.may_stay_unassigned(own.id))?;
-    Some(format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()))
-}
-
-/// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.
-fn uncompiled_lines(variants: &[Variant<'_>], side: usize) -> Vec<Vec<u8>> {
-    let unit = variants[0].units[side];
-    let (tree, text) = (&unit.file.tree, unit.file.tree.source.texts.root());
-    let [first, last] = [tree.units[unit.id].first, tree.units[unit.id].last].map(|id| tree.statements[id].span);
-    if !tree.source.texts.is_in_root(first) || !tree.source.texts.is_in_root(last) {
-        return Vec::new();
-    }
-    let is_inactive = |&line: &u32| {
-        let offset = text.line_start(line);
-        variants.iter().all(|variant| {
-            variant.units[side]
-                .file
-                .tree
-                .source
-                .inactive_spans
-                .iter()
-                .any(|span| (span.start..span.end).contains(&offset))
-        })
-    };
-    let is_comment = |line: &[u8]| {
-        tree.source.form == camfort_source::SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*'))
-    };
-    let code = |line: &[u8]| {
-        Vec::from_iter(
-            line.iter()
-                .take_while(|&&byte| byte != b'!')
-                .filter(|byte| !byte.is_ascii_whitespace())
-                .map(u8::to_ascii_lowercase),
-        )
-    };
-    let lines = (text.line_at(first.start)..text.line_at(last.start)).filter(is_inactive).map(|line| text.line(line));
-    lines
-        .filter(|line| !is_comment(line))
-        .map(code)
-        .filter(|line| !line.is_empty() && !line.starts_with(b"#"))
-        .collect()
 }

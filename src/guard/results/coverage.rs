@@ -13,10 +13,11 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::changes::{Variant, is_jump};
+use super::changes::is_jump;
 use super::goal::{Check, Gap, Goal, Lead, Target};
 use super::liveness::Liveness;
 use super::slips::Influences;
+use super::variant::Variant;
 use super::versions::{NEW, with_internal_procedures};
 
 /// The number of nodes before a condition that are searched for inputs that can change it.
@@ -39,7 +40,8 @@ impl Coverage {
         if statements.is_empty() {
             return;
         }
-        let (liveness, other_unit) = (Liveness::new(unit), variant.counterpart(side, unit));
+        let (liveness, other_unit) =
+            (Liveness::new(&variant.pair.programs[side], unit), variant.counterpart(side, unit));
         let other = variant.units[1 - side];
         let other_texts = FxHashSet::from_iter(
             with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
@@ -61,7 +63,10 @@ impl Coverage {
             let goal = self.goals.entry(file.site(id)).or_default();
             goal.counterpart = other_unit.zip(statement.counterpart).map(|(unit, id)| unit.file.site(id));
             (goal.is_moved, goal.untested_readers) = (other_texts.contains(file.source_text(id)), readers(unit, id));
-            goal.add_checks(file, statement);
+            // The runs of the procedures that use such a variable test its allocation.
+            if !variant.prepares_own_variables(side, unit, id) {
+                goal.add_checks(file, statement);
+            }
             for &crossed in statement.crossed.iter().filter(|&&crossed| !liveness.is_dead(crossed)) {
                 // The order shows only if both statements act, which a jump prevents.
                 let companion = Some(id).filter(|_| !is_jump(file, id) && !is_jump(file, crossed));
@@ -107,23 +112,11 @@ impl Coverage {
         for (site, gap) in self.open_goals(program) {
             let (Some(file), Some(goal)) = (program.file(site.file), self.goals.get_mut(&site)) else { continue };
             let has_run = execution.executed.contains_key(&site);
-            let obstacle = match gap {
-                _ if !has_run => obstacle(file, site.statement, execution),
-                // The run must have failed later.
-                Gap::NeverRan => {
-                    execution.last_decision.filter(|last| last.file == site.file).map(|last| last.statement)
-                }
-                Gap::NoInfluence(_) => {
-                    let hindrance = goal.idle_companion(execution, site).or(goal.untested_readers.first().copied());
-                    hindrance.and_then(|id| obstacle_to_action(file, id, execution)).or(Some(site.statement))
-                }
-                Gap::NeverWas(..) | Gap::Tie(_) | Gap::DynamicType | Gap::OtherValues => Some(site.statement),
+            let Some((obstacle, Decision { trace, boundary, .. })) =
+                decision_in_the_way(goal, gap, (file, site), execution)
+            else {
+                continue;
             };
-            let Some(obstacle) = obstacle else { continue };
-            let clause = goal.open_check().and_then(|check| clause_decision(check, execution));
-            let decision = clause.filter(|_| obstacle == site.statement);
-            let Decision { trace, boundary, .. } =
-                decision.or_else(|| execution.decisions.get(&file.site(obstacle)).copied()).unwrap_or_default();
             goal.is_unreachable = Some(
                 goal.is_unreachable != Some(false) && !has_run && trace == Trace::NONE && execution.halt.is_none(),
             );
@@ -136,6 +129,10 @@ impl Coverage {
                     obstacle,
                     scenario: scenario.clone(),
                     inputs: deciding_inputs(execution, inputs, trace),
+                    is_fixed: !has_run
+                        && trace != Trace::NONE
+                        && execution.traces.comes_from_constants(trace, CONDITION_SEARCH)
+                        && !matches!(file.tree.statements[obstacle].kind, StatementKind::Do { .. }),
                     boundary,
                 });
             }
@@ -147,6 +144,27 @@ impl Coverage {
         let unreached = self.goals.iter().filter(|(_, goal)| !goal.has_run && goal.is_unreachable == Some(true));
         unreached.map(|(&site, _)| (site, Gap::NeverRan)).chain(self.gaps(program)).collect()
     }
+}
+
+/// Returns the statement whose decision kept a run from closing a gap of a goal, and that decision.
+pub(super) fn decision_in_the_way(
+    goal: &Goal,
+    gap: Gap,
+    (file, site): (&File, Site),
+    run: &Execution,
+) -> Option<(StatementId, Decision)> {
+    let obstacle = match gap {
+        _ if !run.executed.contains_key(&site) => obstacle(file, site.statement, run)?,
+        // The run must have failed later.
+        Gap::NeverRan => run.last_decision.filter(|(last, _)| last.file == site.file)?.0.statement,
+        Gap::NoInfluence(_) => {
+            let hindrance = goal.idle_companion(run, site).or(goal.untested_readers.first().copied());
+            hindrance.and_then(|id| obstacle_to_action(file, id, run)).unwrap_or(site.statement)
+        }
+        Gap::NeverWas(..) | Gap::Tie(_) | Gap::DynamicType | Gap::OtherValues => site.statement,
+    };
+    let clause = goal.open_check().and_then(|check| clause_decision(check, run)).filter(|_| obstacle == site.statement);
+    Some((obstacle, clause.or_else(|| run.decisions.get(&file.site(obstacle)).copied()).unwrap_or_default()))
 }
 
 /// Returns the outcomes in a run of the clause that a check concerns, unless they are constant.
@@ -173,7 +191,7 @@ pub(super) fn deciding_inputs(execution: &Execution, inputs: &Inputs, condition:
 }
 
 /// Returns the decision that kept a run from reaching a statement.
-fn obstacle(file: &File, id: StatementId, execution: &Execution) -> Option<StatementId> {
+pub(super) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> Option<StatementId> {
     let (tree, has_run) = (&file.tree, |id: StatementId| execution.executed.contains_key(&file.site(id)));
     let is_decided = |id: &StatementId| execution.decisions.contains_key(&file.site(*id));
     for construct in
@@ -195,7 +213,8 @@ fn obstacle(file: &File, id: StatementId, execution: &Execution) -> Option<State
     let headers = tree
         .constructs_around(latest)
         .flat_map(|construct| construct.headers.iter().copied().rev().filter(|&header| header <= latest));
-    let last_decision = execution.last_decision.filter(|last| last.file == file.id).map(|last| last.statement);
+    let last_decision =
+        execution.last_decision.filter(|(last, _)| last.file == file.id).map(|(last, _)| last.statement);
     [latest].into_iter().chain(headers).find(is_decided).or(last_decision)
 }
 

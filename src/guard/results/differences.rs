@@ -1,11 +1,13 @@
 //! Compares the two runs of one scenario.
 
-use camfort_interpreter::execution::{Agreement, Call, Output, OutputPair, SideEffects};
+use camfort_interpreter::execution::{Agreement, Call, CallKind, Output, OutputPair, SideEffects};
 use camfort_interpreter::program::Site;
-use camfort_interpreter::trace::{Step, Trace};
+use camfort_interpreter::trace::Trace;
+use camfort_interpreter::value::Data;
 use camfort_interpreter::{Execution, Halt, HaltKind};
 use rustc_hash::FxHashSet;
 
+use super::obstacle::Obstacle;
 use super::versions::{NEW, OLD};
 
 /// The maximum number of differences of each kind that are taken from one run.
@@ -24,6 +26,38 @@ pub(super) enum Difference<'e> {
     Call(usize, &'e Call, Option<&'e Call>),
     /// A statement of the new version prints or reads before one that it used to follow.
     Order(&'e Call),
+    /// Only the new version has a fault: its statement, a clause that describes it, and its origin.
+    Fault(Site, &'e str, Trace),
+}
+
+impl Difference<'_> {
+    /// Returns the origin of the difference in each run.
+    pub(super) fn traces(&self) -> [Trace; 2] {
+        let on = |side: usize, trace: Trace| [OLD, NEW].map(|own| if own == side { trace } else { Trace::NONE });
+        match *self {
+            Difference::Value(old, new) | Difference::Rounding(old, new) => [old.value.trace, new.value.trace],
+            Difference::Assigned(side, output) => on(side, output.value.trace),
+            Difference::Call(_, new, Some(old)) => match changed_argument(old, new) {
+                Some(OutputPair { old: Some(old), new: Some(new) }) if new.value.trace != Trace::NONE => {
+                    [old.value.trace, new.value.trace]
+                }
+                _ => [old.trace, new.trace],
+            },
+            Difference::Call(side, call, None) => on(side, call.trace),
+            Difference::Order(call) => on(NEW, call.trace),
+            Difference::Fault(.., trace) => on(NEW, trace),
+        }
+    }
+}
+
+/// Returns the first argument in which two calls differ, preferring one that both have and that has a known type.
+pub(super) fn changed_argument<'e>(old: &'e Call, new: &'e Call) -> Option<OutputPair<'e>> {
+    let pairs = OutputPair::all(&old.arguments, &new.arguments)
+        .into_iter()
+        .filter(|pair| pair.agreement() > Agreement::Rounding);
+    pairs.min_by_key(|pair| {
+        pair.old.zip(pair.new).map_or(2, |(_, new)| u8::from(matches!(new.value.data, Data::Token(_))))
+    })
 }
 
 /// The origins of one run's outputs that were compared.
@@ -40,18 +74,29 @@ pub(super) struct Roots {
 pub(super) struct RunComparison<'e> {
     pub(super) differences: Vec<Difference<'e>>,
     /// Why the runs do not show that the versions agree, although no difference could be blamed on the code.
-    pub(super) doubt: Option<String>,
+    pub(super) doubt: Option<Obstacle>,
     /// For each side, the origins of the outputs that were compared.
     pub(super) roots: [Roots; 2],
-    /// See [`compare_runs`].
-    has_new_words: [bool; 2],
 }
 
-/// Returns the first fault of a run, with its statement and its origin.
-pub(super) fn fault(run: &Execution) -> Option<(Site, &str, Trace)> {
+/// Returns a noun phrase for a call.
+pub(super) fn subject(call: &Call) -> String {
+    match call.kind {
+        CallKind::Skipped => "unchanged code that cannot be run".to_owned(),
+        CallKind::Transfer | CallKind::Stop => format!("a {} statement", call.name),
+        CallKind::Known(_) | CallKind::Missing | CallKind::Intrinsic | CallKind::Operation => {
+            format!("a call of '{}'", call.name)
+        }
+    }
+}
+
+/// Returns the first fault of a run.
+pub(super) fn fault(run: &Execution) -> Option<Difference<'_>> {
     match (run.violations.first(), &run.halt) {
-        (Some(violation), _) => Some((violation.site, &violation.message, violation.trace)),
-        (None, Some(Halt { kind: HaltKind::Fault(message), site, trace, .. })) => Some((*site, message, *trace)),
+        (Some(violation), _) => Some(Difference::Fault(violation.site, &violation.message, violation.trace)),
+        (None, Some(Halt { kind: HaltKind::Fault(message), site, trace, .. })) => {
+            Some(Difference::Fault(*site, message, *trace))
+        }
         _ => None,
     }
 }
@@ -68,16 +113,19 @@ pub(super) fn have_other_scalars(runs: [&Execution; 2]) -> bool {
     comparison.has_exact_difference() || OutputPair::all(&runs[OLD].outputs, &runs[NEW].outputs).iter().any(differs)
 }
 
-/// Compares two runs. `has_new_words` says for each side whether its changed statements have a name or a number that
-/// those of the other side lack. It may be the value of a constant there whose declaration is missing.
-pub(super) fn compare_runs(runs: [&Execution; 2], has_new_words: [bool; 2]) -> RunComparison<'_> {
-    let mut comparison = RunComparison { has_new_words, ..RunComparison::default() };
+/// Compares two runs.
+pub(super) fn compare_runs(runs: [&Execution; 2]) -> RunComparison<'_> {
+    let mut comparison = RunComparison::default();
     comparison.compare_calls(runs);
     for (name, length, hash) in &runs[NEW].tables {
         if runs[OLD].tables.iter().any(|old| (&old.0, &old.1) == (name, length) && old.2 != *hash) {
-            comparison.doubt =
-                Some(format!("the array '{name}' has other initial values, but no run showed their effect"));
+            comparison.doubt = Some(Obstacle::new(format!(
+                "the array '{name}' has other initial values, but no run showed their effect"
+            )));
         }
+    }
+    if runs[OLD].full_lengths != runs[NEW].full_lengths {
+        comparison.doubt = Some(Obstacle::new("a loop that is too long to run has another number of iterations"));
     }
     // The variables do not matter once the program has stopped.
     if !runs.iter().any(|run| run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_)))) {
@@ -112,10 +160,10 @@ impl<'e> RunComparison<'e> {
             let difference = match (pair.agreement(), pair.old, pair.new) {
                 (Agreement::Same, ..) => continue,
                 (Agreement::Hidden, ..) => {
-                    self.doubt = Some(format!(
+                    self.doubt = Some(Obstacle::new(format!(
                         "'{}' has another formula, but no run made its bits differ",
                         output.element.variable
-                    ));
+                    )));
                     continue;
                 }
                 (Agreement::Rounding, Some(old), Some(new)) => Difference::Rounding(old, new),
@@ -128,14 +176,14 @@ impl<'e> RunComparison<'e> {
                 && self.differences.iter().filter(|known| std::mem::discriminant(*known) == kind).count()
                     < MAX_DIFFERENCES
             {
-                self.add_unless_explained(difference, [pair.old, pair.new], runs);
+                self.differences.push(difference);
             }
         }
         if let [Some(old), Some(new)] = foreign {
-            self.doubt = Some(format!(
+            self.doubt = Some(Obstacle::new(format!(
                 "the old version assigns '{}' and the new one '{}', which are not declared alike",
                 old.element.variable, new.element.variable
-            ));
+            )));
         }
     }
 
@@ -147,64 +195,6 @@ impl<'e> RunComparison<'e> {
                 if value.data.type_().is_floating() { &mut roots.reals } else { &mut roots.others }.push(value.trace);
             }
         }
-    }
-
-    /// Adds a difference, unless the values come from something that only one version has.
-    fn add_unless_explained(
-        &mut self,
-        difference: Difference<'e>,
-        outputs: [Option<&Output>; 2],
-        runs: [&Execution; 2],
-    ) {
-        for (side, output) in [OLD, NEW].into_iter().filter_map(|side| Some((side, outputs[side]?))) {
-            let run = &runs[side];
-            let lost_calls = FxHashSet::from_iter(
-                run.calls
-                    .iter()
-                    .filter(|call| side == OLD && runs[NEW].calls.iter().all(|other| other.name != call.name))
-                    .map(|call| call.trace),
-            );
-            for trace in run.traces.slice([output.value.trace]) {
-                let reason = match *run.traces.step(trace) {
-                    Step::Input(input) => {
-                        let element = &run.inputs[input as usize].element;
-                        let is_foreign = element.unshared.is_some_and(|key| !runs[1 - side].unshared.contains(&key));
-                        let [is_undeclared, is_shared] =
-                            [side, 1 - side].map(|own| runs[own].undeclared.contains(&element.variable));
-                        if is_undeclared && !is_shared && self.has_new_words[1 - side] {
-                            Some(format!(
-                                "the result depends on the value of '{}', whose declaration is missing",
-                                element.variable
-                            ))
-                        } else {
-                            let version = ["old", "new"][side];
-                            is_foreign.then(|| {
-                                format!(
-                                    "the result depends on '{}', which only the {version} version has",
-                                    element.variable
-                                )
-                            })
-                        }
-                    }
-                    step if matches!(step, Step::UnmatchedCall(_)) || lost_calls.contains(&trace) => {
-                        let call = run.calls.iter().find(|call| call.trace == trace);
-                        call.map(|call| {
-                            format!(
-                                "the result depends on a call of '{}' that only the {} version makes",
-                                call.name,
-                                ["old", "new"][side]
-                            )
-                        })
-                    }
-                    _ => None,
-                };
-                if reason.is_some() {
-                    self.doubt = reason;
-                    return;
-                }
-            }
-        }
-        self.differences.push(difference);
     }
 
     fn compare_calls(&mut self, runs: [&'e Execution; 2]) {
@@ -235,22 +225,29 @@ impl<'e> RunComparison<'e> {
             }
             self.roots[OLD].others.push(old.trace);
             self.roots[NEW].others.push(call.trace);
-            if call.is_input_output() && latest_transfer.replace(index) > Some(index) {
+            if call.kind == CallKind::Transfer && latest_transfer.replace(index) > Some(index) {
                 differences.push(Difference::Order(call));
             }
             if call.side_effects == SideEffects::Ordered
                 && let Some(previous) = latest_call.replace(index).filter(|&previous| previous > index)
             {
-                self.doubt = Some(format!(
-                    "'{}' now runs after '{}', and both may have side effects",
-                    call.name, runs[OLD].calls[previous].name
-                ));
+                self.doubt = Some(
+                    Obstacle::new(format!(
+                        "{} now runs after {}, and both may have side effects",
+                        subject(call),
+                        subject(&runs[OLD].calls[previous])
+                    ))
+                    .at(NEW, call.site),
+                );
             }
             if old.context != call.context {
-                self.doubt = Some(format!(
-                    "module or COMMON variables have other values at the call of '{}', which may read them",
-                    call.name
-                ));
+                self.doubt = Some(
+                    Obstacle::new(format!(
+                        "the edit changes module or COMMON variables before {}, which may read them",
+                        subject(call)
+                    ))
+                    .at(NEW, call.site),
+                );
             }
         }
         differences.extend(unpaired.into_iter().map(|call| Difference::Call(OLD, call, None)));

@@ -1,15 +1,18 @@
 //! Answers the interpreter's questions about the other version, and decides which callees are inlined.
 
 use std::cell::RefCell;
+use std::ops::RangeInclusive;
 
-use camfort_interpreter::program::{Component, Entity, Program, ProgramUnit, UnitKey};
+use camfort_interpreter::program::{Component, Entity, Program, ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{Environment, Layout};
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::print::{Style, expression_text, statement_text};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::changes::{Variant, called_names};
+use super::changes::{called_names, callees_at};
+use super::shortcuts::Shortcuts;
+use super::variant::Variant;
 use super::versions::{NEW, OLD};
 
 /// The maximum number of executable statements in an unchanged callee that is inlined.
@@ -32,27 +35,42 @@ pub(super) enum Inlining {
 pub(super) struct OtherVersion<'p> {
     variant: Variant<'p>,
     side: usize,
-    /// The names that only this version calls.
-    own_callees: FxHashSet<&'p str>,
+    /// The names that only one version calls, and the subroutines that one calls more often than the other.
+    one_sided_callees: FxHashSet<&'p str>,
+    recounted_callees: FxHashSet<&'p str>,
     /// The words that the changed statements of only one version have.
-    one_sided_words: FxHashSet<&'p [u8]>,
-    /// The unchanged callees that the interpreter could not execute, by their paths.
-    pub(super) opaque: FxHashSet<String>,
+    pub(super) one_sided_words: FxHashSet<String>,
+    pub(super) shortcuts: Shortcuts,
+    /// The unchanged callees that the interpreter could not execute, by their paths, each with a clause that says why.
+    pub(super) opaque: FxHashMap<String, String>,
     /// The decision for each callee that a run has reached.
     pub(super) decisions: RefCell<FxHashMap<UnitKey, Inlining>>,
     shared_variables: RefCell<FxHashMap<String, bool>>,
+    /// The answers of [`Environment::may_skip`], by the first and the last statement.
+    skippable: RefCell<FxHashMap<(Site, StatementId), bool>>,
 }
 
 impl<'p> OtherVersion<'p> {
     pub(super) fn new(variant: Variant<'p>, side: usize) -> Self {
-        let own_callees = &called_names(variant.units[side]) - &called_names(variant.units[1 - side]);
         let [old_words, new_words] = variant.changed_words();
+        let mut surplus: FxHashMap<&str, i64> = FxHashMap::default();
+        for (side, sign) in [(OLD, -1), (NEW, 1)] {
+            let file = variant.units[side].file;
+            let is_call = |&id: &StatementId| {
+                matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Call { .. })
+            };
+            let names = variant.own_changes(side).filter(is_call).flat_map(|id| callees_at(file, id));
+            names.for_each(|name| *surplus.entry(name).or_default() += sign);
+        }
         OtherVersion {
             variant,
             side,
-            own_callees,
+            one_sided_callees: &called_names(variant.units[OLD]) ^ &called_names(variant.units[NEW]),
+            recounted_callees: surplus.into_iter().filter_map(|(name, count)| (count != 0).then_some(name)).collect(),
             one_sided_words: &old_words ^ &new_words,
-            opaque: FxHashSet::default(),
+            shortcuts: Shortcuts::default(),
+            skippable: RefCell::default(),
+            opaque: FxHashMap::default(),
             decisions: RefCell::default(),
             shared_variables: RefCell::default(),
         }
@@ -78,15 +96,35 @@ impl<'p> OtherVersion<'p> {
             let path = &callee.file.tree.source.texts.root().path;
             let is_named = self.variant.pair.surroundings.named_paths[self.side].contains(path);
             if is_named { Inlining::Changed } else { Inlining::Dependent }
-        } else if self.opaque.contains(&callee.path()) {
+        } else if self.opaque.contains_key(&callee.path()) {
             Inlining::Never
-        } else if self.own_callees.contains(callee.name()) && !is_message
-            || statements().count() <= MAX_SHORT_STATEMENTS && statements().all(is_plain)
+        } else if self.one_sided_callees.contains(callee.name()) && !is_message
+            || statements().count() <= MAX_SHORT_STATEMENTS
+                && (statements().all(is_plain) || self.recounted_callees.contains(callee.name()) && !is_message)
         {
             Inlining::Optional
         } else {
             Inlining::Never
         }
+    }
+
+    /// Returns whether the other version has the same statements, with the same callees.
+    fn are_unchanged(&self, unit: ProgramUnit<'_>, statements: &RangeInclusive<StatementId>) -> Option<bool> {
+        let (side, changes) = (self.side, self.variant.changes(self.side, unit)?);
+        let first = changes.twin(side, *statements.start())?;
+        let others = if statements.start() == statements.end() {
+            first..=first
+        } else {
+            self.variant.counterpart(side, unit)?.file.extent(first)
+        };
+        let ids = unit.statements().iter().filter(|&id| statements.contains(id));
+        let mut callees = ids
+            .flat_map(|&id| callees_at(unit.file, id))
+            .filter_map(|name| self.variant.pair.programs[side].procedure(unit.file, unit.scope(), name));
+        Some(
+            changes.within(side, statements.clone()).chain(changes.within(1 - side, others)).next().is_none()
+                && callees.all(|callee| matches!(self.inlining(callee), Inlining::Optional | Inlining::Never)),
+        )
     }
 
     fn has_counterpart(&self, variable: Entity<'_>) -> Option<bool> {
@@ -153,7 +191,7 @@ impl Environment for OtherVersion<'_> {
     }
 
     fn is_one_sided(&self, name: &str) -> bool {
-        self.one_sided_words.contains(name.as_bytes())
+        self.one_sided_words.contains(name)
     }
 
     fn other_program(&self) -> &Program<'_> {
@@ -161,10 +199,42 @@ impl Environment for OtherVersion<'_> {
     }
 
     fn old_dummy(&self, position: usize) -> Option<Entity<'_>> {
-        self.variant.units[OLD].dummies().get(position).copied().flatten().filter(|_| self.side == NEW)
+        self.variant.pair.programs[OLD]
+            .signature(self.variant.units[OLD])
+            .dummies()
+            .get(position)
+            .copied()
+            .flatten()
+            .filter(|_| self.side == NEW)
     }
 
     fn layout(&self, array: &str) -> Option<Layout> {
         self.variant.pair.surroundings.layout(self.side, array)
+    }
+
+    fn may_skip(&self, unit: ProgramUnit<'_>, statements: RangeInclusive<StatementId>) -> bool {
+        // It is better not to execute such a callee at all, because its results are then ordinary inputs.
+        self.decisions.borrow().get(&unit.key()) != Some(&Inlining::Optional)
+            && *self
+                .skippable
+                .borrow_mut()
+                .entry((unit.file.site(*statements.start()), *statements.end()))
+                .or_insert_with(|| self.are_unchanged(unit, &statements) == Some(true))
+    }
+
+    fn skips(&self, statement: Site) -> bool {
+        self.shortcuts.skipped.contains(&statement)
+    }
+
+    fn max_iterations(&self, header: Site) -> Option<u32> {
+        self.shortcuts.max_iterations(header)
+    }
+
+    fn may_shrink(&self, constant: Entity<'_>, value: i64) -> bool {
+        let other = || self.variant.counterpart(self.side, constant.owner()?)?.declared(constant.name());
+        self.shortcuts.may_shrink(value)
+            && matches!(constant.symbol().kind, SymbolKind::Parameter(_))
+            && other()
+                .is_none_or(|other| matches!(other.symbol().kind, SymbolKind::Parameter(Some(own)) if own == value))
     }
 }

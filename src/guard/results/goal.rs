@@ -13,7 +13,7 @@ use std::ops::AddAssign;
 
 use camfort_interpreter::Execution;
 use camfort_interpreter::inputs::{Comparisons, InputId, Reals, Scenario};
-use camfort_interpreter::probe::OperandRole;
+use camfort_interpreter::probe::{ExpressionId, OperandRole};
 use camfort_interpreter::program::{File, Site};
 use camfort_source::Span;
 use camfort_syntax::*;
@@ -124,6 +124,8 @@ pub(super) struct Lead {
     pub(super) obstacle: StatementId,
     pub(super) scenario: Scenario,
     pub(super) inputs: Vec<InputId>,
+    /// Whether the operands of the decision come from constants, so that only another path can change it.
+    pub(super) is_fixed: bool,
     pub(super) boundary: Option<(InputId, i64)>,
 }
 
@@ -236,6 +238,11 @@ impl Goal {
                 check.failures = 0;
             }
         }
+    }
+
+    /// Returns whether an expression is a changed operand of the statement.
+    pub(super) fn watches(&self, id: ExpressionId) -> bool {
+        self.checks.iter().any(|check| matches!(check.target, Target::Operand(operand, _) if operand.id == id))
     }
 
     /// Returns whether constants keep the statement or its action from running.

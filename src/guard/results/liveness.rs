@@ -2,7 +2,7 @@
 //!
 //! Such a statement needs no test. That no run used a value is not evidence, because a rare path may use it.
 
-use camfort_interpreter::program::ProgramUnit;
+use camfort_interpreter::program::{Program, ProgramUnit};
 use camfort_semantics::flow::{FlowPosition, UnitFlow, ends_program, unit_flow};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, OuterConstants};
@@ -19,6 +19,7 @@ const MAX_FOLLOWED: usize = 64;
 
 /// The data flow of one unit.
 pub(super) struct Liveness<'p> {
+    program: &'p Program<'p>,
     unit: ProgramUnit<'p>,
     accesses: FileAccesses<'p>,
     flow: UnitFlow,
@@ -26,11 +27,11 @@ pub(super) struct Liveness<'p> {
 }
 
 impl<'p> Liveness<'p> {
-    pub(super) fn new(unit: ProgramUnit<'p>) -> Self {
+    pub(super) fn new(program: &'p Program<'p>, unit: ProgramUnit<'p>) -> Self {
         let (tree, names) = (&*unit.file.tree, &unit.file.names);
         let accesses = FileAccesses::new(tree, names, OuterConstants::Symbolic);
         let flow = unit_flow(tree, names, unit.id, unit.statements().to_vec(), accesses.procedures.effects(unit.id));
-        Liveness { unit, accesses, flow, directives: Directives::parse(tree) }
+        Liveness { program, unit, accesses, flow, directives: Directives::parse(tree) }
     }
 
     /// Returns whether a statement, with the construct that it heads, only changes local variables whose values reach
@@ -115,7 +116,20 @@ impl<'p> Liveness<'p> {
         let (kind, mut has_call) = (&tree.statements[id].kind, false);
         walk_references(&tree.names, kind, &mut |reference, _| {
             let classes = names.classify(tree, id, reference);
-            has_call |= classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::Unknown));
+            let is_pure = || {
+                let name = self.unit.file.text(reference.parts[0].name.name);
+                let is_declared = names
+                    .symbol_at(id, reference.parts[0].name.name)
+                    .and_then(|own| names.symbol(own).kind.interface())
+                    .is_some_and(|own| own.is_pure);
+                is_declared
+                    || self
+                        .program
+                        .procedure(self.unit.file, names.scope_of(id), name)
+                        .is_some_and(|own| self.program.is_pure(own))
+            };
+            has_call |= classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::Unknown))
+                && !(classes.len() == 1 && is_pure());
         });
         let kind = kind.executed_statement();
         let changes = matches!(kind, Kind::Assignment { .. } | Kind::Allocate { .. } | Kind::Deallocate { .. });

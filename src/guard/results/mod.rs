@@ -5,26 +5,37 @@
 //!
 //! Entry point: [`ResultComparer::compare`]; result: one [`ProcedureResult`] for each changed procedure.
 //!
-//! 1. `versions` pairs the units and configurations. `changes` finds the changed statements by their `meaning`, with
-//!    their changed `operands`, and `directives` finds the changes that no run can test.
-//! 2. `search` chooses the scenarios, and `runner` runs them, with `environment` deciding which callees are executed.
-//! 3. `differences` compares two runs, and `witness` explains a difference.
+//! 1. `versions` pairs the units and configurations, and `procedures` finds those that changed, each as a `variant`.
+//!    `changes` finds the changed statements by their `meaning`, with their changed `operands`, and `directives` finds
+//!    the changes that no run can test.
+//! 2. `search` chooses the scenarios, with `pursuit` repairing their inputs. `runner` runs them, with `environment`
+//!    deciding which callees are executed, and with `shortcuts` if a run is too long.
+//! 3. `differences` compares two runs, and `credibility` asks whether the program can have their inputs. `blame` finds
+//!    the edit that causes a difference, `witness` explains it, and `report` weighs the evidence.
 //! 4. `coverage` has a `goal` for each changed statement that `liveness` does not show to be dead, and `slips` finds
 //!    out whether a run has tested it.
-//! 5. `verdict` sums up.
+//! 5. `verdict` sums up, with an `obstacle` if the procedure is not compared.
 
+mod blame;
 mod changes;
 mod coverage;
+mod credibility;
 mod differences;
 mod directives;
 mod environment;
 mod goal;
 mod liveness;
 mod meaning;
+mod obstacle;
 mod operands;
+mod procedures;
+mod pursuit;
+mod report;
 mod runner;
 mod search;
+mod shortcuts;
 mod slips;
+mod variant;
 mod verdict;
 mod versions;
 mod witness;
@@ -33,19 +44,28 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
+use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{Program, ProgramUnit};
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::{Driver, OtherFiles, Project};
 use rustc_hash::FxHashSet;
 
-use self::changes::ChangedProcedure;
+use self::procedures::ChangedProcedure;
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 use self::versions::{NEW, OLD, ProgramPair, Surroundings};
 #[cfg(all(test, feature = "schema"))]
 pub(crate) use self::witness::DifferenceRecord;
 use crate::compare::ProgramComparison;
 use crate::record::words::{FileWords, WordScanner};
+
+/// The number of steps for the whole command: a fixed part, and one for each changed procedure.
+const COMMAND_STEPS: u64 = 60_000_000;
+const STEPS_PER_PROCEDURE: u64 = 400_000;
+/// The maximum number of steps for one procedure.
+const MAX_PROCEDURE_STEPS: u64 = 50_000_000;
+/// The memory of one run while procedures run in parallel.
+const PARALLEL_RUN_BYTES: usize = 100 << 20;
 
 /// The events that a progress bar shows.
 #[derive(Clone, Copy, Debug)]
@@ -76,6 +96,8 @@ pub struct ResultComparer<'c> {
     pub comparison: &'c ProgramComparison,
     /// The relations between inputs that the user has stated.
     pub assumptions: &'c [Assumption],
+    /// Whether the unchanged procedures of the edited files are run too, which tests the comparison itself.
+    pub runs_unchanged: bool,
 }
 
 impl ResultComparer<'_> {
@@ -95,8 +117,10 @@ impl ResultComparer<'_> {
             self.driver.install(|| Surroundings::new(self.versions, &primary, &edited_files, self.comparison));
         let files = self.affected_files(&edited_files[NEW], &surroundings);
 
-        let configurations =
-            self.driver.map(&files, |file| versions::configurations(projects, surroundings.paths_of(file)));
+        let runs_unchanged = self.runs_unchanged;
+        let configurations = self.driver.map(&files, |file| {
+            if runs_unchanged { Vec::new() } else { versions::configurations(projects, surroundings.paths_of(file)) }
+        });
         let mut pairs: Vec<ProgramPair<'_>> = Vec::new();
         let mut further_programs = Vec::new();
         for wanted in configurations.iter().flatten() {
@@ -114,7 +138,7 @@ impl ResultComparer<'_> {
         }));
         let procedures: Vec<ChangedProcedure<'_>> = self
             .driver
-            .map(&work, |(file, pairs)| changes::changed_procedures(file, pairs))
+            .map(&work, |(file, pairs)| procedures::changed_procedures(file, pairs, runs_unchanged))
             .into_iter()
             .flatten()
             .collect();
@@ -142,8 +166,8 @@ impl ResultComparer<'_> {
             .collect()
     }
 
-    /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run if all their
-    /// changed callees are the same, and for the procedures with new arguments, which only their callers can test.
+    /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run unless a
+    /// changed callee differs, and for the procedures with new arguments, which only their callers can test.
     fn run_all(
         &self,
         procedures: &[ChangedProcedure<'_>],
@@ -153,7 +177,8 @@ impl ResultComparer<'_> {
         let indices = || (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
         let (edited, callers): (Vec<usize>, Vec<usize>) =
             indices().partition(|&index| procedures[index].has_changed_statements);
-        self.run_some(procedures, &edited, &mut results, progress)?;
+        let mut steps = COMMAND_STEPS + STEPS_PER_PROCEDURE * edited.len() as u64;
+        self.run_some(procedures, &edited, &mut steps, &mut results, progress)?;
         let mut doubtful_callers = Vec::new();
         for index in callers {
             let verdict = |callee: &ProgramUnit<'_>| {
@@ -169,7 +194,8 @@ impl ResultComparer<'_> {
                 results.insert(index, ProcedureResult::without_runs(&procedures[index]));
             }
         }
-        self.run_some(procedures, &doubtful_callers, &mut results, progress)?;
+        steps += STEPS_PER_PROCEDURE * doubtful_callers.len() as u64;
+        self.run_some(procedures, &doubtful_callers, &mut steps, &mut results, progress)?;
         let through_callers = Vec::from_iter(
             (0..procedures.len())
                 .filter(|&index| procedures[index].has_new_arguments)
@@ -178,26 +204,47 @@ impl ResultComparer<'_> {
         results.extend(through_callers);
         let mut results = Vec::from_iter(results.into_values());
         verdict::acquit_cleared_procedures(&mut results);
+        verdict::merge_causes(&mut results);
         verdict::inherit_from_callees(procedures, &mut results);
         Ok(results)
     }
 
+    /// Runs some procedures in parallel, each with an equal share of the remaining `steps`. Those that need more are
+    /// then run again one by one, with the steps that the others have left and with more memory. The shares do not
+    /// depend on the number of threads.
     fn run_some(
         &self,
         procedures: &[ChangedProcedure<'_>],
         indices: &[usize],
+        steps: &mut u64,
         results: &mut BTreeMap<usize, ProcedureResult>,
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<()> {
         progress(ResultProgress::Planned(indices.len()));
-        let run = |&index: &usize| (index, verdict::judge(&procedures[index], self.assumptions));
+        let share = |steps: u64, count: usize| MAX_PROCEDURE_STEPS.min(steps / count.max(1) as u64);
+        let first = Budget { steps: share(*steps, indices.len()), bytes: PARALLEL_RUN_BYTES };
+        let assumptions = self.assumptions;
+        let run = |&index: &usize| (index, verdict::judge(&procedures[index], assumptions, first));
         let error = self.driver.for_each(indices, run, |(index, result)| {
             progress(ResultProgress::Finished);
             result.map_or_else(ControlFlow::Break, |result| {
+                *steps = steps.saturating_sub(result.steps);
                 results.insert(index, result);
                 ControlFlow::Continue(())
             })
         });
-        error.map_or(Ok(()), Err)
+        error.map_or(Ok(()), Err)?;
+        let cut_short = Vec::from_iter(indices.iter().filter(|index| results[index].shortage.is_some()));
+        progress(ResultProgress::Planned(cut_short.len()));
+        for (position, &index) in cut_short.iter().copied().enumerate() {
+            let second = Budget { steps: share(*steps, cut_short.len() - position), bytes: runner::MAX_RUN_BYTES };
+            if second.steps >= 2 * first.steps || results[&index].shortage == Some(Resource::Memory) {
+                let result = self.driver.install(|| verdict::judge(&procedures[index], assumptions, second))?;
+                *steps = steps.saturating_sub(result.steps);
+                results.insert(index, result);
+            }
+            progress(ResultProgress::Finished);
+        }
+        Ok(())
     }
 }

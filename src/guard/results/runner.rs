@@ -1,41 +1,40 @@
 //! Runs both versions of a procedure in one scenario, and repairs the inputs until they are valid for the old one.
 
+use camfort_interpreter::execution::{Budget, CallKind, Resource};
 use camfort_interpreter::hash::mix;
-use camfort_interpreter::inputs::{Assumption, InputId, Inputs, Reals, Scenario};
+use camfort_interpreter::inputs::{Adjustments, Assumption, InputId, Inputs, Reals, Repair, Scenario};
 use camfort_interpreter::probe::Slip;
 use camfort_interpreter::program::{Program, ProgramUnit, Site, UnitKey};
+use camfort_interpreter::trace::Trace;
 use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};
 use camfort_source::limits;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::changes::{Variant, location};
+use super::changes::{location, running_units};
 use super::coverage::{Coverage, deciding_inputs};
 use super::environment::{Inlining, OtherVersion};
-use super::versions::{NEW, OLD, with_internal_procedures};
+use super::obstacle::Obstacle;
+use super::shortcuts;
+use super::variant::Variant;
+use super::versions::{NEW, OLD, VERSION_NAMES};
 
 /// The number of times that a scenario is repeated while its sizes are being learnt.
-const MAX_REPAIRS: usize = 16;
+const MAX_REPAIRS: usize = 24;
 /// The number of runs that may end in something that is not modelled, or in a budget, before the search ends.
 const MAX_FAILURES: usize = 3;
-/// The maximum number of steps in all runs with slips.
-const MAX_SLIP_STEPS: u64 = 60_000_000;
+/// The number of scenarios that a statement must reject before it is skipped.
+const MAX_REJECTIONS: usize = 3;
+/// The number of times that reals are moved to keep subscripts in bounds: in one scenario, and in vain in all.
+const MAX_RANGE_REPAIRS: usize = 6;
+const MAX_VAIN_REPAIRS: usize = 24;
+/// The number of steps after which a run is made shorter if that is possible, and the maximum number otherwise.
+/// The new version may always take [`step_limit`] of the old one's.
+const USUAL_RUN_STEPS: u64 = 400_000;
+const MAX_RUN_STEPS: u64 = 4_000_000;
+/// The maximum memory of a run. A procedure holds three runs at a time.
+pub(super) const MAX_RUN_BYTES: usize = 300 << 20;
 /// The cost of starting a run, in steps.
-const SET_UP_STEPS: u64 = 5000;
-
-/// A reason why a procedure is not compared.
-#[derive(Clone, Debug)]
-pub(super) struct Obstacle {
-    pub(super) reason: String,
-    /// The version and the statement that it concerns.
-    pub(super) place: Option<(usize, Site)>,
-}
-
-impl Obstacle {
-    /// Creates an obstacle that concerns no single statement.
-    pub(super) fn new(reason: String) -> Self {
-        Obstacle { reason, place: None }
-    }
-}
+const SET_UP_STEPS: u64 = 2000;
 
 /// Returns the budget for a variation of a run that took this number of steps.
 fn step_limit(steps: u64) -> u64 {
@@ -54,12 +53,23 @@ pub(super) struct Runner<'p> {
     /// Whether a run has made a call that was not executed.
     pub(super) has_opaque_calls: bool,
     seed: u64,
-    /// The numbers of steps in all ordinary runs, in the longest valid one, and in the runs with slips.
+    /// The steps for all runs together, and the memory for each.
+    pub(super) budget: Budget,
+    /// The numbers of steps in all runs, and in the longest valid one.
     pub(super) steps: u64,
     longest_run: u64,
-    slip_steps: u64,
-    /// See [`Trial::max_steps`].
-    max_steps: Option<u64>,
+    /// The present limit on the steps of a run.
+    max_steps: u64,
+    /// Whether the present scenario may be impossible, so that its failure is no reason for a shortcut.
+    is_optional: bool,
+    /// The resource of the budget that has run out, if one has.
+    pub(super) shortage: Option<Resource>,
+    /// The repairs of reals that keep subscripts in bounds, and the number of those that did not help.
+    ranges: Adjustments,
+    vain_repairs: usize,
+    /// The number of scenarios that each statement of the old version has rejected, or `None` once a valid run has
+    /// executed it.
+    rejections: FxHashMap<Site, Option<usize>>,
     failures: usize,
     /// The first reason that forbids the verdict "same".
     pub(super) obstacle: Option<Obstacle>,
@@ -73,10 +83,10 @@ pub(super) struct Runner<'p> {
 }
 
 impl<'p> Runner<'p> {
-    pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption]) -> Self {
+    pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption], budget: Budget) -> Self {
         let coverage = [OLD, NEW].map(|side| {
             let mut coverage = Coverage::default();
-            with_internal_procedures(variant.units[side]).for_each(|unit| coverage.add_unit(&variant, side, unit));
+            running_units(variant.units[side]).into_iter().for_each(|unit| coverage.add_unit(&variant, side, unit));
             coverage
         });
         Runner {
@@ -85,14 +95,19 @@ impl<'p> Runner<'p> {
             inputs: Inputs::default(),
             environments: [OLD, NEW].map(|side| OtherVersion::new(variant, side)),
             coverage,
-            tested_callees: variant.units.map(|unit| with_internal_procedures(unit).map(ProgramUnit::key).collect()),
+            tested_callees: variant.units.map(|unit| running_units(unit).into_iter().map(ProgramUnit::key).collect()),
             is_called_twice: false,
             has_opaque_calls: false,
             seed: 0,
+            budget,
             steps: 0,
             longest_run: 0,
-            slip_steps: 0,
-            max_steps: None,
+            max_steps: USUAL_RUN_STEPS,
+            is_optional: false,
+            shortage: None,
+            ranges: Adjustments::default(),
+            vain_repairs: 0,
+            rejections: FxHashMap::default(),
             failures: 0,
             obstacle: None,
             rejection: None,
@@ -108,7 +123,12 @@ impl<'p> Runner<'p> {
 
     /// Returns whether so many runs have failed that further ones are unlikely to succeed.
     pub(super) fn has_given_up(&self) -> bool {
-        self.failures >= MAX_FAILURES
+        limits::reached!(MAX_FAILURES, self.failures >= MAX_FAILURES) || self.shortage.is_some()
+    }
+
+    /// Returns whether the rest of the budget is needed for the runs without which no procedure is the same.
+    pub(super) fn is_spent(&self) -> bool {
+        self.steps > self.budget.steps / 3 * 2
     }
 
     pub(super) fn random(&mut self) -> u64 {
@@ -126,6 +146,15 @@ impl<'p> Runner<'p> {
 
     fn execute(&mut self, side: usize, earlier: Option<&Execution>) -> Execution {
         let program = self.program(side);
+        // An iteration need not converge for strange inputs.
+        let is_strange = self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive;
+        let limit = match earlier {
+            Some(old) => step_limit(old.steps).max(self.max_steps),
+            None if self.is_optional => step_limit(self.longest_run).max(USUAL_RUN_STEPS),
+            None if is_strange => step_limit(self.longest_run).max(USUAL_RUN_STEPS / 4),
+            None => self.max_steps,
+        };
+        let rest = self.budget.steps.saturating_sub(self.steps);
         let trial = Trial {
             environment: &self.environments[side],
             inputs: &mut self.inputs,
@@ -133,15 +162,19 @@ impl<'p> Runner<'p> {
             earlier_calls: earlier.map(|run| &run.calls[..]),
             probes: &self.coverage[side].probes,
             slip: None,
-            max_steps: self.max_steps,
+            budget: Budget { steps: limit.min(rest), ..self.budget },
         };
         let run = run_procedure(program, self.variant.units[side], trial);
-        self.steps += run.steps;
+        self.steps += run.steps.min(limit) + SET_UP_STEPS;
+        if limits::reached!(self.budget.steps, rest < limit && run.steps > rest) {
+            self.shortage = Some(Resource::Steps);
+        }
         self.has_opaque_calls |= !run.calls.is_empty();
         tracing::debug!(
-            "{} version of {}: {} steps, {:?}, {:?}",
-            ["old", "new"][side],
+            "{} version of {}, {:?} reals: {} steps, {:?}, {:?}",
+            VERSION_NAMES[side],
             self.variant.units[side].name(),
+            self.inputs.scenario().reals,
             run.steps,
             run.halt.as_ref().map(|halt| (halt.kind.to_string(), self.line(side, halt.site))),
             run.violations.first().map(|violation| (&violation.message, self.line(side, violation.site))),
@@ -162,24 +195,115 @@ impl<'p> Runner<'p> {
         Some(location(self.program(side).file(site.file)?, site.statement).start.line)
     }
 
-    /// Stops inlining the unchanged callee in which a run failed. Returns whether there was one.
-    fn make_opaque(&mut self, side: usize, halt: &Halt) -> bool {
+    /// Stops inlining the first unchanged callee among those in which a run failed. Returns whether there was one.
+    fn make_opaque(&mut self, side: usize, callees: &[UnitKey], reason: String) -> bool {
         let is_optional =
             |key: &&UnitKey| self.environments[side].decisions.borrow().get(key) == Some(&Inlining::Optional);
-        let Some(&(file, id)) = halt.callees.iter().find(is_optional) else { return false };
+        let Some(&(file, id)) = callees.iter().find(is_optional) else { return false };
         let path = self.program(side).file(file).map(|file| ProgramUnit { file, id }.path());
         for environment in &mut self.environments {
-            environment.opaque.extend(path.clone());
+            environment.opaque.extend(path.clone().zip(Some(reason.clone())));
             environment.decisions.get_mut().clear();
         }
         true
     }
 
+    /// Takes the next measure against the halt of a run. Returns false if there is none.
+    fn work_around(&mut self, side: usize, run: &Execution) -> bool {
+        let Some(halt) = run.halt.as_ref().filter(|_| self.shortage.is_none()) else { return false };
+        let is_long = matches!(halt.kind, HaltKind::Budget(Resource::Steps | Resource::Memory));
+        if is_long && (self.is_optional || self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive) {
+            return false;
+        }
+        let may_get_memory =
+            matches!(halt.kind, HaltKind::Budget(Resource::Memory)) && self.budget.bytes < MAX_RUN_BYTES;
+        let variant = self.variant;
+        is_long
+            && (shortcuts::shrink_constants(&variant, &mut self.environments)
+                || side == OLD && shortcuts::shorten_loop(&variant, &mut self.environments, run)
+                || std::mem::replace(&mut self.max_steps, MAX_RUN_STEPS) < MAX_RUN_STEPS)
+            || !may_get_memory
+                && (self.make_opaque(side, &halt.callees, halt.kind.to_string())
+                    || is_long && side == OLD && shortcuts::skip(&variant, &mut self.environments, halt.site))
+    }
+
+    /// Counts a scenario that a statement of the old version has rejected. Returns whether that statement, or the
+    /// callee that contains it, is no longer executed.
+    fn bypass(&mut self, site: Site, reason: &str) -> bool {
+        let is_needed = self.run_count == 0
+            || self.coverage.iter().flat_map(|own| own.goals.values()).any(|goal| !goal.has_run && !goal.is_disabled());
+        let Some(count) = self.rejections.entry(site).or_insert(Some(0)).as_mut().filter(|_| !self.is_optional) else {
+            return false;
+        };
+        *count += 1;
+        let (variant, is_due) = (self.variant, *count >= MAX_REJECTIONS && is_needed);
+        let callee = Vec::from_iter(variant.unit_at(OLD, site).map(ProgramUnit::key));
+        let is_bypassed = is_due
+            && (self.make_opaque(OLD, &callee, reason.to_owned())
+                || shortcuts::skip(&variant, &mut self.environments, site));
+        if is_bypassed {
+            self.inputs.forget_constraints();
+        }
+        is_bypassed
+    }
+
+    /// Runs one version without the other, with sizes that suit the old one.
+    pub(super) fn run_alone(&mut self, side: usize, scenario: &mut Scenario) -> Option<Execution> {
+        scenario.adjustments.complete(&self.ranges);
+        self.inputs.forget_scenario();
+        (0..MAX_REPAIRS).find_map(|_| {
+            let run = self.inputs.choose(scenario).then(|| self.execute(side, None));
+            run.iter().flat_map(|run| &run.violations).filter(|_| side == OLD).for_each(|own| self.inputs.avoid(own));
+            (run.is_none() || !self.inputs.is_outdated()).then_some(run)
+        })?
+    }
+
+    /// Returns a repair of the reals from which a subscript out of bounds was computed. `earlier` are those that the
+    /// scenario has already had.
+    fn range_repair(&mut self, run: &Execution, earlier: &[Repair]) -> Option<Repair> {
+        let is_allowed = earlier.len() < MAX_RANGE_REPAIRS
+            && self.vain_repairs < MAX_VAIN_REPAIRS
+            && self.inputs.scenario().reals == Reals::Positive;
+        let violation = run.violations.iter().find(|own| own.real_test != Trace::NONE && is_allowed)?;
+        let repairs = run.traces.repairs(violation.real_test);
+        let choice = if self.vain_repairs == 0 { 0 } else { self.random() as usize };
+        repairs.get(choice % repairs.len().max(1)).copied()
+    }
+
     /// Runs both versions, and repeats that until the inputs are valid for the old one.
     pub(super) fn valid_runs(&mut self, scenario: &mut Scenario) -> Option<[Execution; 2]> {
+        scenario.adjustments.complete(&self.ranges);
+        let mut repairs = Vec::new();
+        loop {
+            if let Some(runs) = self.try_runs(scenario, &mut repairs) {
+                if runs[OLD].violations.iter().any(|own| own.real_test != Trace::NONE) {
+                    self.vain_repairs += repairs.len();
+                } else {
+                    repairs.into_iter().for_each(|repair| self.ranges.add(repair));
+                }
+                self.rejections.extend(runs[OLD].executed.keys().map(|&site| (site, None)));
+                self.longest_run = self.longest_run.max(runs[OLD].steps);
+                return Some(runs);
+            }
+            self.vain_repairs += std::mem::take(&mut repairs).len();
+            // The tables from which subscripts are computed may need values that no repair finds.
+            let is_stuck = self.run_count == 0 && !self.is_optional && !self.inputs.choose(scenario);
+            if is_stuck && !std::mem::replace(&mut self.inputs.is_lenient, true) {
+                self.inputs.forget_scenario();
+                continue;
+            }
+            let Obstacle { place: Some((OLD, site)), reason, .. } = self.rejection.clone()? else { return None };
+            if self.has_given_up() || !self.bypass(site, &reason) {
+                return None;
+            }
+        }
+    }
+
+    /// Like [`Runner::valid_runs`], without bypassing any statement. Adds the repairs of reals to `repairs`.
+    fn try_runs(&mut self, scenario: &mut Scenario, repairs: &mut Vec<Repair>) -> Option<[Execution; 2]> {
         for _ in 0..MAX_REPAIRS {
             scenario.is_called_twice = self.is_called_twice;
-            if !self.inputs.choose(scenario) {
+            if self.shortage.is_some() || !self.inputs.choose(scenario) {
                 tracing::debug!("no sizes satisfy the constraints of {}", self.variant.units[NEW].name());
                 return None;
             }
@@ -187,8 +311,7 @@ impl<'p> Runner<'p> {
             let old = self.execute(OLD, None);
             old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
             if let Some(violation) = old.violations.first() {
-                self.rejection =
-                    Some(Obstacle { reason: violation.message.clone(), place: Some((OLD, violation.site)) });
+                self.rejection = Some(Obstacle::new(&violation.message).at(OLD, violation.site));
             }
             if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
                 self.failed_assumption = Some(index);
@@ -202,7 +325,15 @@ impl<'p> Runner<'p> {
             }
             self.has_passed_assumptions = true;
             let halt = old.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_)));
-            if self.inputs.is_outdated() || halt.is_some_and(|halt| self.make_opaque(OLD, halt)) {
+            if self.inputs.is_outdated() {
+                continue;
+            }
+            if let Some(repair) = self.range_repair(&old, repairs) {
+                scenario.adjustments.add(repair);
+                repairs.push(repair);
+                continue;
+            }
+            if halt.is_some() && self.work_around(OLD, &old) {
                 continue;
             }
             // If no sizes avoid a subscript out of bounds, the element is undefined, and the rest can be compared.
@@ -223,14 +354,13 @@ impl<'p> Runner<'p> {
             let has_new_goals = known_callees != self.tested_callees.each_ref().map(FxHashSet::len);
             let is_repeated =
                 self.inputs.is_outdated() || self.is_called_twice != scenario.is_called_twice || has_new_goals;
-            if is_repeated || halt.is_some_and(|halt| self.make_opaque(NEW, halt)) {
+            if is_repeated || halt.is_some() && self.work_around(NEW, &new) {
                 continue;
             }
             if let Some(halt) = halt.filter(|_| new.violations.is_empty()) {
                 self.record_halt(NEW, halt);
                 return None;
             }
-            self.longest_run = self.longest_run.max(old.steps);
             return Some([old, new]);
         }
         None
@@ -240,17 +370,17 @@ impl<'p> Runner<'p> {
     pub(super) fn optional_runs(&mut self, scenario: &mut Scenario) -> Option<[Execution; 2]> {
         let known = (self.obstacle.take(), self.rejection.take(), self.failures, std::mem::take(&mut self.coverage));
         let tested_callees = self.tested_callees.clone();
-        self.max_steps = Some(step_limit(self.longest_run));
+        self.is_optional = true;
         self.inputs.forget_scenario();
         let runs = self.valid_runs(scenario);
         (self.obstacle, self.rejection, self.failures, self.coverage) = known;
-        (self.tested_callees, self.max_steps) = (tested_callees, None);
+        (self.tested_callees, self.is_optional) = (tested_callees, false);
         runs
     }
 
     /// Repeats one of the latest valid `runs` with a slip. Returns `None` if the budget for such runs is used up.
     pub(super) fn run_with_slip(&mut self, side: usize, slip: Slip, runs: [&Execution; 2]) -> Option<Execution> {
-        if limits::exceeds!(self.slip_steps, MAX_SLIP_STEPS) {
+        if self.is_spent() {
             return None;
         }
         let trial = Trial {
@@ -261,15 +391,18 @@ impl<'p> Runner<'p> {
             earlier_calls: Some(&runs[OLD].calls),
             probes: &self.coverage[side].probes,
             slip: Some(slip),
-            max_steps: Some(step_limit(runs[side].steps)),
+            budget: Budget { steps: step_limit(runs[side].steps), ..self.budget },
         };
         let run = run_procedure(self.program(side), self.variant.units[side], trial);
-        self.slip_steps += run.steps + SET_UP_STEPS;
+        self.steps += run.steps.min(step_limit(runs[side].steps)) + SET_UP_STEPS;
         Some(run)
     }
 
     fn record_halt(&mut self, side: usize, halt: &Halt) {
-        let obstacle = Obstacle { reason: halt.kind.to_string(), place: Some((side, halt.site)) };
+        let obstacle = Obstacle::new(halt.kind.to_string()).at(side, halt.site);
+        if self.shortage.is_some() {
+            return;
+        }
         // An iteration need not converge for strange inputs, and then the old version has no results to compare with.
         let diverges = side == OLD
             && matches!(halt.kind, HaltKind::Budget(_))
@@ -278,9 +411,33 @@ impl<'p> Runner<'p> {
         if diverges || matches!(halt.kind, HaltKind::Fault(_)) {
             self.rejection = Some(obstacle);
         } else {
+            if matches!(halt.kind, HaltKind::Budget(Resource::Memory)) && !self.is_optional {
+                self.shortage = Some(Resource::Memory);
+            }
             self.failures += if matches!(halt.kind, HaltKind::Budget(_)) { 2 } else { 1 };
             self.obstacle.get_or_insert(obstacle);
         }
+    }
+
+    /// Returns a clause for each kind of shortcut that the latest run of the new version took. `with_values` adds the
+    /// values of the smaller constants.
+    pub(super) fn shortcuts_in(&self, run: &Execution, with_values: bool) -> Vec<String> {
+        let mut smaller =
+            run.constants.iter().filter(|(_, id)| self.inputs.true_value(*id) != Some(self.inputs.value(*id)));
+        let mut clauses = match with_values {
+            true => smaller
+                .take(3)
+                .map(|(name, id)| format!("'{name}' was reduced to {}", self.inputs.value(*id)))
+                .collect(),
+            false => Vec::from_iter(smaller.next().map(|_| "named sizes were reduced".to_owned())),
+        };
+        let line = |site: Site| self.line(NEW, site).unwrap_or(0);
+        clauses.extend(run.shortened_loop.map(|site| {
+            format!("the loop in line {} was stopped after {} iterations", line(site), shortcuts::MAX_ITERATIONS)
+        }));
+        let skipped = run.calls.iter().find(|call| call.kind == CallKind::Skipped);
+        clauses.extend(skipped.map(|call| format!("unchanged code was skipped in line {}", line(call.site))));
+        clauses
     }
 
     /// Returns a scenario that repeats the switches of a run, even if the roles of inputs change later.

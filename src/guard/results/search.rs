@@ -4,30 +4,36 @@
 //! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds
 //! of reals, with forced comparisons, with each axis long, and under unusual conditions.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use camfort_diagnostics::Finding;
-use camfort_interpreter::execution::Hazard;
-use camfort_interpreter::inputs::{Assumption, Comparisons, Inputs, Reals, Scenario, Stress};
-use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_diagnostics::counts::counted;
+use camfort_interpreter::execution::{Budget, Hazard};
+use camfort_interpreter::inputs::{Assumption, Comparisons, InputId, Inputs, Reals, Scenario, Stress};
+use camfort_interpreter::program::Site;
 use camfort_interpreter::{Execution, Halt, HaltKind};
+use camfort_source::limits;
 use rustc_hash::FxHashSet;
 
-use super::changes::Variant;
-use super::differences::{Difference, RunComparison, compare_runs, fault, have_other_scalars};
-use super::environment::Inlining;
+use super::credibility::{guessed_bounds, last_name};
+use super::differences::{RunComparison, compare_runs, fault, have_other_scalars};
 use super::goal::{Gap, Goal};
-use super::runner::{Obstacle, Runner};
+use super::obstacle::Obstacle;
+use super::report::{Evidence, Report, explain, is_alike};
+use super::runner::Runner;
 use super::slips::{Influences, SlipTest};
+use super::variant::Variant;
 use super::versions::{NEW, OLD};
-use super::witness::Witness;
 use crate::rules;
 
 const RANDOM_RUNS: u64 = MODES.len() as u64;
 const MAX_STEERED_RUNS: usize = 120;
 /// The number of steered runs after which a statement is given up, unless they came closer to it.
 const MAX_ATTEMPTS: u32 = 24;
-/// The number of runs that are repeated with other reals, and the number of axes that get a long run.
+/// The number of runs that are repeated with other reals, and the number of axes that get a long run, or one with
+/// their true size.
 const REPEATED_RUNS: usize = 3;
 const MAX_LONG_RUNS: usize = 12;
 /// The number of axes that get a run in which they are empty.
@@ -38,10 +44,17 @@ const RUNS_FOR_MOVED_CALLS: usize = 16;
 /// The greatest length that two axes have at once.
 const MAX_PAIRED_LENGTH: i64 = 70;
 const MAX_BOUNDARIES: usize = 6;
-/// The number of steps after which only the runs that every verdict needs are still made.
-const MAX_STEPS: u64 = 60_000_000;
 const MAX_FINDINGS: usize = 5;
-const MAX_DIFFERING_RUNS: usize = 12;
+/// The numbers of runs with a credible difference, and with any difference, after which the search ends.
+const MAX_REFUTING_RUNS: usize = 6;
+const MAX_DIFFERING_RUNS: usize = 30;
+/// The positions in [`MODES`] of the runs that look for inputs which confirm a forced run.
+const CONFIRMING_MODES: [usize; 16] = [0, 6, 0, 5, 0, 1, 6, 0, 2, 0, 5, 6, 0, 9, 10, 0];
+/// The number of further steps after which the search ends, once statements that were only edited in place have all
+/// been tested and have always computed the same values.
+const MAX_CONFIRMING_STEPS: u64 = 2_000_000;
+/// The number of runs of a procedure in which nothing changed.
+const UNCHANGED_RUNS: u64 = 4;
 /// The number of runs that are not repeated with slips, because the sweeps of the next few settle most operands.
 const RUNS_WITHOUT_SLIPS: usize = 2;
 
@@ -50,11 +63,11 @@ const MODES: [(Reals, Comparisons); 12] = [
     (Reals::Positive, Comparisons::True),
     (Reals::Signed, Comparisons::True),
     (Reals::Ties, Comparisons::True),
-    (Reals::Positive, Comparisons::ForcedByDifference),
+    (Reals::Positive, Comparisons::Forced),
     (Reals::Sparse, Comparisons::True),
     (Reals::MixedMagnitudes, Comparisons::True),
     (Reals::NearConstants, Comparisons::True),
-    (Reals::Signed, Comparisons::ForcedByDifference),
+    (Reals::Signed, Comparisons::Forced),
     (Reals::Masks, Comparisons::True),
     (Reals::SmallLimits, Comparisons::True),
     (Reals::Outliers, Comparisons::True),
@@ -63,37 +76,37 @@ const MODES: [(Reals, Comparisons); 12] = [
 /// The position in [`MODES`] of positive reals with forced comparisons.
 const FORCED_MODE: usize = 3;
 
-/// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Evidence {
-    /// Rounding alone decided a comparison, so the difference may be one of rounding.
-    RoundedDecision,
-    Forced,
-    /// The run is real, but does not single out a value that the old version never computes, so the blame is vague.
-    Unlocated,
-    True,
-}
-
 pub(super) struct Search<'p> {
     pub(super) runner: Runner<'p>,
     /// The valid scenarios, each with the number of changed statements that it executed.
     scenarios: Vec<(usize, Scenario)>,
-    /// See [`compare_runs`].
-    has_new_words: [bool; 2],
-    differing_runs: usize,
+    /// The numbers of runs with a credible difference of values, and with any difference.
+    refuting_runs: usize,
+    pub(super) differing_runs: usize,
+    /// The forced scenarios whose differences no ordinary inputs have confirmed, each with the edit that it blames.
+    unconfirmed: Vec<(Site, Scenario)>,
+    /// The number of steps at which the search [had enough evidence](Search::has_enough_evidence), if it has.
+    steps_at_evidence: Option<u64>,
+    /// The named sizes that were reduced.
+    constants: BTreeMap<InputId, Rc<str>>,
+    /// The clauses that describe the shortcuts of the first run that took any.
+    pub(super) shortcuts: Vec<String>,
     pub(super) findings: Vec<(Evidence, Finding)>,
     /// The first fault of the new version that a relation between two sizes avoids.
-    pub(super) precondition: Option<Finding>,
+    precondition: Option<Report>,
 }
 
 impl<'p> Search<'p> {
-    pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption]) -> Self {
-        let words = variant.changed_words();
+    pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption], budget: Budget) -> Self {
         Search {
-            runner: Runner::new(variant, assumptions),
+            runner: Runner::new(variant, assumptions, budget),
             scenarios: Vec::new(),
-            has_new_words: [OLD, NEW].map(|side| !words[side].is_subset(&words[1 - side])),
+            refuting_runs: 0,
             differing_runs: 0,
+            unconfirmed: Vec::new(),
+            steps_at_evidence: None,
+            constants: BTreeMap::new(),
+            shortcuts: Vec::new(),
             findings: Vec::new(),
             precondition: None,
         }
@@ -117,6 +130,14 @@ impl<'p> Search<'p> {
         let is_alone =
             others.next().is_none() && coverage[1 - side].goals.values().all(|own| own.counterpart.is_some());
         (is_alone && goal.has_deviated).then_some(site)
+    }
+
+    /// Makes the few runs that show whether an unchanged procedure differs from itself.
+    pub(super) fn run_unchanged(&mut self) {
+        for index in 0..UNCHANGED_RUNS {
+            let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
+            self.test(scenario);
+        }
     }
 
     pub(super) fn run(&mut self) {
@@ -144,7 +165,47 @@ impl<'p> Search<'p> {
         self.test_ties();
         if let Some((_, scenario)) = best.first() {
             self.test_long_axes(scenario);
+            for scenario in self.with_true_sizes(scenario) {
+                self.test_optional(scenario);
+            }
             self.test_stresses(scenario);
+        }
+        self.confirm_forced_runs();
+        self.add_precondition();
+        if self.has_enough_evidence() && (self.runner.shortage.take().is_some() || self.is_confirmed()) {
+            self.shortcuts.push(format!("the search ended after {}", counted(self.runner.run_count, "long run")));
+        }
+    }
+
+    /// Looks for ordinary inputs that show the differences of the forced runs.
+    fn confirm_forced_runs(&mut self) {
+        let unconfirmed = std::mem::take(&mut self.unconfirmed);
+        for (mode, (site, forced)) in CONFIRMING_MODES.into_iter().zip(unconfirmed.iter().cycle()) {
+            if self.has_difference() || self.runner.has_given_up() {
+                return;
+            }
+            let mut scenario = self.in_mode(forced, mode);
+            self.runner.pursue(NEW, *site, &mut scenario);
+            self.differing_runs = self.differing_runs.min(MAX_DIFFERING_RUNS - 1);
+            self.test(scenario);
+        }
+    }
+
+    /// Returns a variation of a scenario for each reduced size, in which that size has its true value.
+    fn with_true_sizes(&self, scenario: &Scenario) -> Vec<Scenario> {
+        let sizes = self.constants.keys().filter_map(|&id| Some((id, self.runner.inputs.true_value(id)?)));
+        let vary = |(id, value)| {
+            let mut scenario = Scenario { reals: Reals::Positive, comparisons: Comparisons::True, ..scenario.clone() };
+            scenario.pinned.insert(id, value);
+            scenario
+        };
+        sizes.take(MAX_LONG_RUNS).map(vary).collect()
+    }
+
+    /// Tests a scenario whose runs may be too long, which is then no obstacle.
+    fn test_optional(&mut self, mut scenario: Scenario) {
+        if !self.is_settled() && !self.is_confirmed() && self.runner.optional_runs(&mut scenario).is_some() {
+            self.test(scenario);
         }
     }
 
@@ -224,12 +285,12 @@ impl<'p> Search<'p> {
         let changed_by_calls =
             std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
         for stress in self.runner.inputs.stresses(MAX_EMPTY_RUNS).into_iter().chain(changed_by_calls) {
-            if self.is_settled() {
+            if self.is_settled() || self.is_confirmed() {
                 return;
             }
             let mut scenario = Scenario { stress: Some(stress), ..self.in_mode(scenario, 0) };
             let Some(runs) = self.runner.optional_runs(&mut scenario) else { continue };
-            let comparison = compare_runs(runs.each_ref(), self.has_new_words);
+            let comparison = compare_runs(runs.each_ref());
             let fails = fault(&runs[NEW]).is_some();
             let (differs, condition) = match stress {
                 // Code that peels off the first level assumes that there is one, as the programs that run it do.
@@ -249,19 +310,47 @@ impl<'p> Search<'p> {
         }
     }
 
+    /// Returns whether all changes are edits in place that count, and that have computed the same values in every run.
+    /// The rest of the procedure then does the same in both versions, so further runs test only these formulas.
+    fn has_enough_evidence(&self) -> bool {
+        let mut goals = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values());
+        self.runner.run_count > 0
+            && self.differing_runs == 0
+            && !self.is_settled()
+            && goals.all(|goal| {
+                goal.is_in_step()
+                    && !goal.has_condition
+                    && !goal.is_moved
+                    && goal.has_run
+                    && goal.open_check().is_none()
+            })
+            && !self.runner.coverage[NEW].goals.is_empty()
+    }
+
+    fn is_confirmed(&self) -> bool {
+        self.steps_at_evidence.is_some_and(|steps| limits::exceeds!(self.runner.steps - steps, MAX_CONFIRMING_STEPS))
+    }
+
     /// Returns whether the verdict can no longer be "same".
     fn is_settled(&self) -> bool {
-        self.runner.obstacle.is_some() || self.findings.iter().any(|(_, own)| own.rule != &rules::ROUNDING_DIFFERS)
+        self.runner.obstacle.is_some() || self.has_difference()
+    }
+
+    /// Returns whether a credible run has differed by more than rounding.
+    pub(super) fn has_difference(&self) -> bool {
+        self.findings.iter().any(|(_, own)| own.rule != &rules::ROUNDING_DIFFERS)
     }
 
     fn is_exhausted(&self) -> bool {
         let differences = self.findings.iter().filter(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
-        self.runner.steps > MAX_STEPS || differences.count() >= MAX_FINDINGS || self.is_refuted()
+        self.runner.is_spent() || self.runner.has_given_up() || differences.count() >= MAX_FINDINGS || self.is_refuted()
     }
 
     /// Returns whether enough runs have shown other results. Further runs are unlikely to find another cause.
     fn is_refuted(&self) -> bool {
-        self.differing_runs >= MAX_DIFFERING_RUNS
+        self.refuting_runs >= MAX_REFUTING_RUNS
+            || self.differing_runs >= MAX_DIFFERING_RUNS
+            || self.has_difference() && self.runner.is_spent()
     }
 
     /// Returns a scenario with the same sizes and switches, and new reals.
@@ -282,11 +371,15 @@ impl<'p> Search<'p> {
         let open = [OLD, NEW].into_iter().flat_map(|side| {
             self.runner.coverage[side].gaps(self.runner.program(side)).into_iter().map(move |(site, _)| (side, site))
         });
-        let (side, site) = open.min_by_key(|(side, site)| self.runner.coverage[*side].goals[site].attempts)?;
+        let has_attempts = |(side, site): &(usize, Site)| {
+            let goal = &self.runner.coverage[*side].goals[site];
+            goal.attempts
+                < if goal.lead.as_ref().is_some_and(|lead| lead.is_fixed) { MAX_ATTEMPTS / 3 } else { MAX_ATTEMPTS }
+        };
+        let (side, site) =
+            open.filter(has_attempts).min_by_key(|(side, site)| self.runner.coverage[*side].goals[site].attempts)?;
         let (random, goal) = (self.runner.random(), &self.runner.coverage[side].goals[&site]);
-        if goal.attempts >= MAX_ATTEMPTS {
-            return None;
-        }
+
         let (lead, attempts) = (goal.lead.clone(), goal.attempts);
         // Positive reals are the least likely to make the old version fail.
         let promising = goal.promising_mode.and_then(|mode| MODES.iter().position(|&own| own == mode));
@@ -296,12 +389,18 @@ impl<'p> Search<'p> {
         goals
             .filter(|goal| goal.lead.as_ref().map(|own| own.obstacle) == lead.as_ref().map(|own| own.obstacle))
             .for_each(|goal| goal.attempts += 1);
+        if attempts % 3 == 2 {
+            let start = lead.map_or_else(|| Scenario { seed: random, ..Scenario::default() }, |lead| lead.scenario);
+            let mut scenario = self.in_mode(&start, 0);
+            self.runner.pursue(side, site, &mut scenario);
+            return Some(scenario);
+        }
         let Some(mut lead) = lead.filter(|_| attempts % 4 != 3) else {
             return Some(self.in_mode(&Scenario { seed: random, ..Scenario::default() }, mode));
         };
         let choice = if attempts == 0 { 0 } else { random as usize };
-        if let Some((input, value)) = lead.boundary.filter(|_| attempts < 3) {
-            lead.scenario.pinned.insert(input, value.saturating_add([0, 1, -1][attempts as usize]));
+        if let Some((input, value)) = lead.boundary.filter(|_| attempts < 5) {
+            lead.scenario.pinned.insert(input, value.saturating_add([0, 1, 0, 0, -1][attempts as usize]));
         } else if let Some(&input) = lead.inputs.get(choice % lead.inputs.len().max(1)) {
             self.runner.change(&mut lead.scenario, input);
         }
@@ -309,40 +408,99 @@ impl<'p> Search<'p> {
     }
 
     fn test(&mut self, mut scenario: Scenario) {
-        if self.runner.has_given_up() || self.is_refuted() {
+        if self.runner.has_given_up() || self.is_refuted() || self.is_confirmed() {
             return;
         }
         self.runner.inputs.forget_scenario();
         let Some(runs) = self.runner.valid_runs(&mut scenario).filter(|runs| self.is_comparable(runs)) else { return };
         self.runner.run_count += 1;
-        let comparison = compare_runs(runs.each_ref(), self.has_new_words);
-        let mut findings = self.explain(&runs, &comparison.differences);
-        let is_clear_difference = |(evidence, finding): &(Evidence, Finding)| {
-            *evidence >= Evidence::Unlocated && finding.rule == &rules::RESULTS_DIFFER
-        };
-        self.differing_runs += usize::from(findings.iter().any(is_clear_difference));
+        let comparison = compare_runs(runs.each_ref());
+        let differences = fault(&runs[NEW]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
+        self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[NEW]).is_some());
+        let reports = explain(&self.runner, &runs, &differences);
         let pinned = self.runner.with_switches_pinned(&scenario, &runs.each_ref());
+        let inputs = &self.runner.inputs;
+        self.constants.extend(
+            runs[NEW].constants.iter().filter(|own| inputs.is_size(own.1)).map(|(name, id)| (*id, Rc::clone(name))),
+        );
+        if self.shortcuts.is_empty() {
+            self.shortcuts = self.runner.shortcuts_in(&runs[NEW], false);
+        }
         self.count(&runs, &comparison, &scenario, &pinned);
-        let mut doubt = comparison.doubt;
-        if let (None, Some(Hazard { site, message })) = (&runs[OLD].hazard, &runs[NEW].hazard) {
-            self.runner.obstacle.get_or_insert_with(|| Obstacle { reason: message.clone(), place: Some((NEW, *site)) });
-        }
+        let hazard = runs[NEW].hazard.as_ref().filter(|_| runs[OLD].hazard.is_none());
+        let mut obstacles =
+            Vec::from_iter(hazard.map(|Hazard { site, message }| Obstacle::new(message).at(NEW, *site)));
+        let (doubt, guessed_array) = (comparison.doubt, self.guessed_array(&runs));
         drop(runs);
-        findings.retain(|(evidence, finding)| {
-            !self.findings.iter().any(|(known, other)| known >= evidence && is_alike(finding, other))
-        });
-        let has_new_difference = findings.iter().any(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
-        if scenario.comparisons != Comparisons::True && has_new_difference && !self.is_confirmed(&pinned) {
-            // Rounding does not depend on the way in which the statement was reached.
-            let reason = "the versions differ only when comparisons of reals are forced, which no inputs confirmed";
-            findings.retain(|(_, finding)| finding.rule == &rules::ROUNDING_DIFFERS);
-            doubt = doubt.or(Some(reason.to_owned()));
+        let mut size_objection = None;
+        for Report { evidence, finding, objection, edit, is_forced } in reports {
+            let is_known = self.findings.iter().any(|(known, other)| *known >= evidence && is_alike(&finding, other));
+            let objection = match objection {
+                None if is_forced => {
+                    let is_new =
+                        |edit: &Site| self.unconfirmed.iter().all(|own| own.0 != *edit) || self.unconfirmed.len() < 4;
+                    self.unconfirmed.extend(edit.filter(is_new).map(|edit| (edit, pinned.clone())));
+                    Some(Obstacle::new(
+                        "the versions differ only when comparisons of reals are forced, which no inputs confirmed",
+                    ))
+                }
+                None if !is_known && finding.rule != &rules::ROUNDING_DIFFERS => size_objection
+                    .get_or_insert_with(|| self.objection_to_sizes(&pinned, guessed_array.as_deref()))
+                    .clone(),
+                objection => objection,
+            };
+            if let Some(objection) = objection {
+                obstacles.push(Obstacle { difference: Some(Box::new(finding)), ..objection });
+                continue;
+            }
+            self.refuting_runs +=
+                usize::from(evidence >= Evidence::Unlocated && finding.rule != &rules::ROUNDING_DIFFERS);
+            if !is_known {
+                self.findings.retain(|(_, other)| !is_alike(&finding, other));
+                self.findings.push((evidence, finding));
+            }
         }
-        for (evidence, finding) in findings {
-            self.findings.retain(|(_, other)| !is_alike(&finding, other));
-            self.findings.push((evidence, finding));
+        self.runner.obstacle = self.runner.obstacle.take().or(obstacles.into_iter().chain(doubt).next());
+        self.steps_at_evidence =
+            self.has_enough_evidence().then(|| self.steps_at_evidence.unwrap_or(self.runner.steps));
+    }
+
+    /// Returns an array whose bounds some runs have guessed, preferring one that a changed statement names.
+    fn guessed_array(&self, runs: &[Execution; 2]) -> Option<String> {
+        let words = LazyCell::new(|| self.runner.variant.changed_words());
+        let names = runs
+            .iter()
+            .flat_map(|run| &run.guessed_bounds)
+            .map(|(name, _)| &**name)
+            .filter(|_| self.differing_runs > 0);
+        names.min_by_key(|name| !words.iter().any(|own| own.contains(last_name(name)))).map(str::to_owned)
+    }
+
+    /// Objects to the differences in a scenario if they vanish with other sizes that the program may have.
+    fn objection_to_sizes(&mut self, scenario: &Scenario, guessed_array: Option<&str>) -> Option<Obstacle> {
+        let true_sizes = self.with_true_sizes(scenario);
+        let mut tight = Scenario { has_tight_bounds: true, ..scenario.clone() };
+        // Tight bounds do not shrink an array to fit an empty loop.
+        tight.pinned.retain(|&input, value| *value > 2 || !self.runner.inputs.is_size(input));
+        let words = &self.runner.environments[NEW].one_sided_words;
+        let are_named = Vec::from_iter(self.constants.values().map(|name| words.contains(&**name)));
+        let mut agrees = |mut scenario: Scenario| {
+            let runs = self.runner.optional_runs(&mut scenario)?;
+            Some(fault(&runs[NEW]).is_none() && !compare_runs(runs.each_ref()).has_exact_difference())
+        };
+        if let Some(array) = guessed_array.filter(|_| agrees(tight) == Some(true)) {
+            return Some(guessed_bounds(array));
         }
-        self.runner.obstacle = self.runner.obstacle.take().or(doubt.map(Obstacle::new));
+        let is_same_mode = |own: Scenario| Scenario { reals: scenario.reals, ..own };
+        // If the true size is too large to run, the edit may still rely on the value of a constant that it names.
+        true_sizes
+            .into_iter()
+            .map(is_same_mode)
+            .zip(are_named)
+            .any(|(own, is_named)| agrees(own).unwrap_or(is_named))
+            .then(|| {
+                Obstacle::new("the versions differ with reduced sizes, which no run with the true sizes confirmed")
+            })
     }
 
     /// Returns whether a fault of the new version, if it has one, can be blamed on the change.
@@ -350,8 +508,9 @@ impl<'p> Search<'p> {
         let violations = &runs[NEW].violations;
         if violations.first().is_some_and(|violation| self.runner.inputs.is_between_sizes(violation)) {
             // The program may always satisfy this relation. The other runs show whether that is all that changed.
-            self.precondition =
-                self.precondition.take().or_else(|| self.explain(runs, &[]).pop().map(|(_, finding)| finding));
+            if self.precondition.is_none() && !runs[NEW].is_forced {
+                self.precondition = explain(&self.runner, runs, fault(&runs[NEW]).as_slice()).pop();
+            }
             for violation in violations {
                 if self.runner.inputs.is_between_sizes(violation) {
                     self.runner.inputs.avoid(violation);
@@ -371,7 +530,14 @@ impl<'p> Search<'p> {
         let may_repeat = !self.is_settled() && self.runner.run_count > RUNS_WITHOUT_SLIPS;
         let influences = [OLD, NEW].map(|side| Influences::new(&runs[side], &comparison.roots[side]));
         let is_own = |side: usize| !runs[side].comparisons.is_subset(&runs[1 - side].comparisons);
-        let (has_other_comparisons, mut executed_count) = (is_own(OLD) && is_own(NEW), 0);
+        // Rewritten checks may end both runs before they have made the same comparisons.
+        let ends_at_new_check = |side: usize| {
+            let goal =
+                self.runner.early_exit(side, &runs[side]).and_then(|test| self.runner.coverage[side].goals.get(&test));
+            goal.is_some_and(|goal| goal.counterpart.is_none())
+        };
+        let has_other_comparisons = is_own(OLD) && is_own(NEW) && !(ends_at_new_check(OLD) && ends_at_new_check(NEW));
+        let mut executed_count = 0;
         for (side, influences) in influences.iter().enumerate() {
             let runner = &mut self.runner;
             runner.coverage[side].observe(&runs[side], &runner.inputs, pinned, influences);
@@ -393,60 +559,20 @@ impl<'p> Search<'p> {
         self.scenarios.push((executed_count, pinned.clone()));
     }
 
-    /// Returns whether the versions also differ if comparisons are forced in the other way. Each way alone tells apart
-    /// some formulas that are equal for all real numbers.
-    fn is_confirmed(&mut self, scenario: &Scenario) -> bool {
-        (0..4).any(|_| {
-            let real_seed = self.runner.random();
-            let mut scenario = Scenario { comparisons: Comparisons::ForcedByOrder, real_seed, ..scenario.clone() };
-            self.runner.valid_runs(&mut scenario).is_some_and(|runs| {
-                compare_runs(runs.each_ref(), self.has_new_words).has_exact_difference() || fault(&runs[NEW]).is_some()
-            })
-        })
-    }
-
-    fn explain(&self, runs: &[Execution; 2], differences: &[Difference<'_>]) -> Vec<(Evidence, Finding)> {
-        let is_edited = |site: Site| {
-            let own_goal = self.runner.coverage[NEW].goals.get(&site).map(|goal| !goal.is_moved);
-            own_goal.unwrap_or_else(|| {
-                let file = self.runner.variant.pair.programs[NEW].file(site.file);
-                let unit = file.and_then(|file| Some(ProgramUnit { file, id: file.tree.unit_of[site.statement]? }));
-                let is_changed = |unit: ProgramUnit<'_>| {
-                    self.runner.environments[NEW].decisions.borrow().get(&unit.key()) == Some(&Inlining::Changed)
-                        && self.runner.variant.changed_statements(NEW, unit).iter().any(|own| own.id == site.statement)
-                };
-                unit.is_some_and(is_changed)
-            })
-        };
-        let witness =
-            Witness { variant: self.runner.variant, runs, inputs: &self.runner.inputs, is_edited: &is_edited };
-        let evidence = match (runs.iter().any(|run| run.is_forced), runs.iter().any(|run| run.has_rounded_decision)) {
-            (_, true) => Evidence::RoundedDecision,
-            (true, _) => Evidence::Forced,
-            _ => Evidence::True,
-        };
-        // If many inputs are equal, a wrong value may also be one that the old version computes elsewhere.
-        let has_coincidences = self.runner.inputs.scenario().reals.has_coincidences();
-        let weigh = |difference: &Difference<'_>| match difference {
-            Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
-                evidence.min(Evidence::Unlocated)
-            }
-            _ => evidence,
-        };
-        let mut findings = match fault(&runs[NEW]) {
-            // The values after a fault mean nothing.
-            Some((site, message, trace)) => vec![(evidence, witness.explain_fault(site, message, trace))],
-            None => differences.iter().map(|difference| (weigh(difference), witness.explain(difference))).collect(),
-        };
-        for (name, obstacle) in BTreeMap::from_iter(runs.iter().flat_map(|run| &run.obstacles)) {
-            let remark = format!("The runs do not use the definition of '{name}': {obstacle}");
-            findings.iter_mut().for_each(|(_, finding)| finding.add_remark(remark.clone()));
+    /// Adds the fault of the new version that a relation between two sizes avoids, if there was one.
+    fn add_precondition(&mut self) {
+        let Some(Report { mut finding, objection, .. }) = self.precondition.take() else { return };
+        if let Some(objection) = objection {
+            self.runner.obstacle.get_or_insert(Obstacle { difference: Some(Box::new(finding)), ..objection });
+            return;
         }
-        findings
+        if !self.has_difference() && self.runner.run_count > 0 {
+            finding.rule = &rules::EFFECTS_DIFFER;
+            finding.add_remark("The results are the same for the sizes that avoid this fault");
+            finding.set_help(
+                "correct the edit, or state the relation of the sizes under `[guard] assume` in camfort.toml",
+            );
+        }
+        self.findings.insert(0, (Evidence::True, finding));
     }
-}
-
-pub(super) fn is_alike(first: &Finding, second: &Finding) -> bool {
-    first.rule == second.rule
-        && (&first.location.path, first.location.start.line) == (&second.location.path, second.location.start.line)
 }

@@ -110,33 +110,37 @@ impl SlipTest<'_, '_> {
     /// Makes a slip in a target. If only the exact value of a real changed and that did not show, makes a larger one.
     fn make_slips(&mut self, site: Site, target: Target, goal: &Goal) -> Score {
         let Target::Operand(operand, case) = target else {
-            return self.make_slip(site, Slip::Omission(site), Weight::Full);
+            return self.make_slip(site, Slip::Omission(site), Weight::Full, false);
         };
         let slip = |step: i64| Slip::Operand { id: operand.id, case, step };
         let step = if self.runner.random().is_multiple_of(2) { 1 } else { -1 };
         match operand.probe.role {
             // A longer loop would show a fault, even if its last iteration is of no use.
-            OperandRole::Bound(inwards) => self.make_slip(site, slip(inwards), Weight::Half),
-            _ if !self.runs[self.side].operands[&operand.id].is_real => self.make_slip(site, slip(step), Weight::Half),
-            _ => match self.make_slip(site, slip(0), self.weight_of_real()) {
+            OperandRole::Bound(inwards) => self.make_slip(site, slip(inwards), Weight::Half, true),
+            _ if !self.runs[self.side].operands[&operand.id].is_real => {
+                self.make_slip(site, slip(step), Weight::Half, false)
+            }
+            _ => match self.make_slip(site, slip(0), self.weight_of_real(), false) {
                 // If the comparisons differ, only a forced one would show a slip as small as a real one may be.
                 score if goal.valid_weight(score) > 0 || goal.has_other_comparisons => score,
-                _ => self.make_slip(site, slip(step), Weight::Slight),
+                _ => self.make_slip(site, slip(step), Weight::Slight, false),
             },
         }
     }
 
-    fn make_slip(&mut self, site: Site, slip: Slip, weight: Weight) -> Score {
+    /// `loses_iteration` says that the slip makes a loop shorter.
+    fn make_slip(&mut self, site: Site, slip: Slip, weight: Weight, loses_iteration: bool) -> Score {
         let (own, other) = (self.runs[self.side], self.runs[1 - self.side]);
         let Some(run) = self.runner.run_with_slip(self.side, slip, self.runs) else { return Score::default() };
         let shows_in_outputs = run.violations.len() > own.violations.len()
             || run.halt.is_some() && own.halt.is_none()
-            || compare_runs([self.runs[OLD], &run], [false; 2]).has_exact_difference();
+            || compare_runs([self.runs[OLD], &run]).has_exact_difference();
         let is_exact = matches!(slip, Slip::Operand { step: 0, .. });
         // Only a slip that keeps the path makes other comparisons for no other reason than its value.
         let has_same_path = is_exact && run.forced_outcomes == own.forced_outcomes;
         let mut shared = own.comparisons.intersection(&other.comparisons);
-        let shows_in_comparisons = has_same_path && shared.any(|hash| !run.comparisons.contains(hash));
+        let shows_in_comparisons = (has_same_path || loses_iteration && run.comparisons.is_subset(&own.comparisons))
+            && shared.any(|hash| !run.comparisons.contains(hash));
         // A forced comparison notices another value only every second time.
         let weight = if is_exact && !has_same_path { Weight::Slight } else { weight };
         let shows = [shows_in_outputs, own.digests.get(&site) != run.digests.get(&site), shows_in_comparisons];

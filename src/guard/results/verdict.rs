@@ -1,23 +1,30 @@
 //! The verdict on one procedure, from its runs in all configurations.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use anyhow::bail;
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, paths};
+use camfort_diagnostics::{Finding, Location, Note, paths};
+use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{Entity, ProgramUnit, Site, UnitKey};
-use camfort_source::{LineColumn, Span, contains_word};
+use camfort_source::{LineColumn, Span, contains_word, join_with_and};
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Serialize;
 
-use super::changes::{ChangedProcedure, Variant, called_names, location};
+use super::blame::excerpt;
+use super::changes::{called_names, location};
 use super::goal::Gap;
-use super::runner::{Obstacle, Runner};
-use super::search::{Evidence, Search, is_alike};
+use super::obstacle::{Obstacle, not_compared};
+use super::procedures::ChangedProcedure;
+use super::report::{Evidence, is_alike};
+use super::runner::Runner;
+use super::search::Search;
+use super::variant::Variant;
 use super::versions::{NEW, OLD};
-use super::witness::{heading, spelling};
+use super::witness::{heading, listed, spelling};
 use crate::rules;
 
 /// The outcomes of comparing a procedure, the best first.
@@ -47,15 +54,24 @@ pub struct ProcedureResult {
     /// The file of the new version, which differs from that of `location` if it includes the procedure.
     pub path: PathBuf,
     pub verdict: Verdict,
-    /// Why the procedure was not compared, or was not run itself.
+    /// Why the procedure was not compared or was not run itself, or else which shortcuts its runs took.
     pub reason: Option<String>,
     /// The number of valid runs of both versions.
     pub runs: usize,
+    /// The number of those runs that differed by more than rounding, credibly or not.
+    differing_runs: usize,
+    /// Whether the runs took a shortcut.
+    has_shortcuts: bool,
+    /// The steps that the runs took, and the resource of which they had too little.
+    pub(super) steps: u64,
+    pub(super) shortage: Option<Resource>,
     pub findings: Vec<Finding>,
     /// Whether its OpenMP or OpenACC directives changed.
     pub has_changed_directives: bool,
     /// The dummy arguments in lower case.
     pub dummies: Vec<String>,
+    /// The name as the source spells it, and its location.
+    name: String,
     heading: Location,
     /// The paths of the callees that only this procedure's runs have tested, each with its changed statements that the
     /// constant arguments of this procedure kept from running.
@@ -73,10 +89,13 @@ pub struct ResultRecord<'r> {
     /// The procedure with its hosts, in lower case: `module::procedure`.
     procedure: &'r str,
     verdict: Verdict,
-    /// Why the procedure was not compared, or was not run itself.
+    /// Why the procedure was not compared or was not run itself, or else which shortcuts its runs took.
     reason: Option<&'r str>,
     /// The number of valid runs of both versions.
     runs: usize,
+    /// The number of those runs that differed by more than rounding, whether or not the difference was credible.
+    #[serde(rename = "differingRuns")]
+    differing_runs: usize,
 }
 
 impl ProcedureResult {
@@ -93,15 +112,21 @@ impl ProcedureResult {
             verdict,
             reason,
             runs: 0,
+            differing_runs: 0,
+            has_shortcuts: false,
+            steps: 0,
+            shortage: None,
             findings: Vec::new(),
             has_changed_directives: procedure.has_changed_directives,
             dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
+            name: spelling(unit),
             heading: heading(unit),
             tested_callees: Vec::new(),
         }
     }
 
     /// Returns the result for a procedure whose statements did not change, if none of its changed callees differs.
+    /// [`inherit_from_callees`] withdraws it if one is not compared.
     pub(super) fn without_runs(procedure: &ChangedProcedure<'_>) -> Self {
         if let Some(reason) = &procedure.untestable_change {
             return ProcedureResult::untested(procedure, reason);
@@ -115,7 +140,7 @@ impl ProcedureResult {
     }
 
     fn untested(procedure: &ChangedProcedure<'_>, reason: &str) -> Self {
-        let findings = vec![not_compared(procedure.unit(), reason, heading(procedure.unit()))];
+        let findings = vec![not_compared(procedure.unit(), reason, None)];
         ProcedureResult { findings, ..ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason.to_owned())) }
     }
 
@@ -170,6 +195,7 @@ impl ProcedureResult {
             verdict: *verdict,
             reason: reason.as_deref(),
             runs: *runs,
+            differing_runs: self.differing_runs,
         }
     }
 }
@@ -206,6 +232,43 @@ pub(super) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results:
     }
 }
 
+/// Keeps one finding for each edit, preferably that of the procedure which contains it. The other procedures that the
+/// edit affects become a remark under that finding.
+pub(super) fn merge_causes(results: &mut [ProcedureResult]) {
+    let mut causes: BTreeMap<(PathBuf, u32), Vec<(usize, Finding)>> = BTreeMap::new();
+    for (index, result) in results.iter_mut().enumerate() {
+        for finding in result.findings.drain(..) {
+            causes
+                .entry((finding.location.path.clone(), finding.location.start.line))
+                .or_default()
+                .push((index, finding));
+        }
+    }
+    for mut findings in causes.into_values() {
+        let is_rounding = |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS;
+        // The user may accept rounding, which must not hide another finding.
+        findings.sort_by_key(|(index, own)| {
+            (
+                is_rounding(own),
+                own.rule == &rules::RESULTS_NOT_COMPARED,
+                !results[*index].location.encloses(&own.location),
+            )
+        });
+        let (owner, mut finding) = findings.remove(0);
+        let mut others = Vec::from_iter(
+            findings
+                .iter()
+                .filter(|(index, _)| *index != owner)
+                .map(|(index, _)| format!("'{}'", results[*index].name)),
+        );
+        others.dedup();
+        if !others.is_empty() {
+            finding.add_remark(format!("This also affects {}", listed(others)));
+        }
+        results[owner].findings.push(finding);
+    }
+}
+
 /// Moves the errors that mark a statement of a cleared procedure to the procedure that differs. That statement only
 /// passed on a wrong value.
 pub(super) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
@@ -219,17 +282,10 @@ pub(super) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
         for finding in result.findings.iter_mut().filter(is_acquitted) {
             finding.location = result.heading.clone();
             finding.marks.clear();
+            finding.notes.retain(|note| !matches!(note, Note::Remark(text) if text.starts_with("Line ")));
             finding.blame(result.heading.clone(), "a callee that is the same as before gets other inputs");
         }
     }
-}
-
-fn not_compared(unit: ProgramUnit<'_>, reason: &str, location: Location) -> Finding {
-    Finding::new(
-        &rules::RESULTS_NOT_COMPARED,
-        location,
-        format!("The results of '{}' are not compared: {reason}", spelling(unit)),
-    )
 }
 
 /// A version, and the place and text of a statement in it. Configurations that expand it alike agree on this.
@@ -241,12 +297,16 @@ fn position(variant: &Variant<'_>, side: usize, site: Site) -> Option<Position> 
     Some((side, path, start, file.source_text(site.statement).to_vec()))
 }
 
-/// Runs a procedure in the configurations that its changed statements need.
+/// Runs a procedure in the configurations that its changed statements need. `budget` has the steps for all runs.
 ///
 /// # Errors
 ///
 /// If the assumptions excluded every run.
-pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]) -> anyhow::Result<ProcedureResult> {
+pub(super) fn judge(
+    procedure: &ChangedProcedure<'_>,
+    assumptions: &[Assumption],
+    budget: Budget,
+) -> anyhow::Result<ProcedureResult> {
     let mut result = ProcedureResult::new(procedure, Verdict::Same, None);
     let (mut findings, mut obstacle) = (Vec::<(Evidence, Finding)>::new(), None);
     let (mut counted_positions, mut gaps) = (FxHashSet::<Position>::default(), Vec::new());
@@ -258,20 +318,23 @@ pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]
         if result.runs > 0 && !is_open(OLD) && !is_open(NEW) {
             continue;
         }
-        let mut search = Search::new(*variant, assumptions);
+        let mut search =
+            Search::new(*variant, assumptions, Budget { steps: budget.steps.saturating_sub(result.steps), ..budget });
         for side in [OLD, NEW] {
             search.runner.coverage[side]
                 .goals
                 .retain(|&site, _| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)));
         }
-        search.run();
-        let has_other_differences = search.findings.iter().any(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
-        if let Some(mut finding) = search.precondition.take() {
-            if !has_other_differences && search.runner.run_count > 0 {
-                finding.rule = &rules::EFFECTS_DIFFER;
-                finding.add_remark("The results are the same for the sizes that avoid this fault");
-            }
-            search.findings.insert(0, (Evidence::True, finding));
+        if procedure.is_unchanged {
+            search.run_unchanged()
+        } else {
+            search.run()
+        }
+        result.steps += search.runner.steps;
+        result.differing_runs += search.differing_runs;
+        result.shortage = result.shortage.or(search.runner.shortage);
+        if !search.shortcuts.is_empty() {
+            (result.has_shortcuts, result.reason) = (true, Some(join_with_and(std::mem::take(&mut search.shortcuts))));
         }
         if let Some(index) = search.runner.failed_assumption.filter(|_| !search.runner.has_passed_assumptions) {
             bail!(
@@ -289,11 +352,18 @@ pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]
             let closed =
                 goals.filter(|(site, goal)| !goal.is_disabled() && open.iter().all(|(other, _)| other != *site));
             counted_positions.extend(closed.filter_map(|(&site, _)| position(variant, side, site)));
-            gaps.extend(open.into_iter().map(|(site, gap)| (*variant, side, site, gap)));
+            gaps.extend(
+                open.into_iter()
+                    .map(|(site, gap)| (*variant, side, site, gap_obstacle(&search.runner, (side, site), gap))),
+            );
+            if search.runner.is_spent() && !gaps.is_empty() {
+                result.shortage.get_or_insert(Resource::Steps);
+            }
         }
         let rejection = (search.runner.run_count == 0).then(|| match search.runner.rejection.take() {
-            Some(Obstacle { reason, place }) => {
-                Obstacle { reason: format!("no valid inputs were found, because {reason}"), place }
+            Some(obstacle) => {
+                Obstacle { reason: format!("no valid inputs were found, because {}", obstacle.reason), ..obstacle }
+                    .with_help("state the relations between the inputs under `[guard] assume` in camfort.toml")
             }
             None => Obstacle::new("no valid inputs were found".to_owned()),
         });
@@ -304,9 +374,28 @@ pub(super) fn judge(procedure: &ChangedProcedure<'_>, assumptions: &[Assumption]
     gaps.retain(|(variant, side, site, _)| {
         position(variant, *side, *site).is_some_and(|own| !counted_positions.contains(&own))
     });
-    let obstacle = obstacle.or(gaps
-        .first()
-        .map(|&(variant, side, site, gap)| (variant, gap_obstacle(&variant, (side, site), gap, gaps.len()))));
+    let line = |(variant, side, site, _): &(Variant<'_>, usize, Site, Obstacle)| {
+        let (_, _, start, _) = position(variant, *side, *site)?;
+        Some(if *side == OLD { format!("{} (old)", start.line) } else { start.line.to_string() })
+    };
+    let mut lines = Vec::from_iter(gaps.iter().skip(1).filter_map(line));
+    lines.dedup();
+    let gap = gaps.into_iter().next().map(|(variant, _, _, mut obstacle)| {
+        if !lines.is_empty() {
+            let noun = if lines.len() == 1 { "line" } else { "lines" };
+            obstacle.reason += &format!("; the runs also failed to test {noun} {}", listed(lines));
+        }
+        (variant, obstacle)
+    });
+    let mut obstacle = obstacle.or(gap);
+    if let Some(resource) =
+        result.shortage.filter(|_| obstacle.as_ref().is_none_or(|(_, own)| own.difference.is_none()))
+    {
+        let (variant, known) = obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new("")));
+        let reason = format!("the runs were cut short, because the budget for {resource} ran out");
+        let help = "name only this file, so that the procedure gets more of the budget, or split the change";
+        obstacle = Some((variant, Obstacle { reason, ..known }.with_help(help)));
+    }
     let untestable = procedure.untestable_change.clone().map(Obstacle::new);
     let obstacle = obstacle.or(untestable.map(|obstacle| (procedure.variants[0], obstacle)));
     Ok(conclude(result, findings, procedure.variants[0], obstacle))
@@ -344,25 +433,35 @@ fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
     runner.tested_callees[NEW].iter().filter_map(describe).collect()
 }
 
-fn gap_obstacle(variant: &Variant<'_>, (side, site): (usize, Site), gap: Gap, count: usize) -> Obstacle {
-    let file = variant.pair.programs[side].file(site.file).unwrap_or(variant.units[side].file);
+fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap: Gap) -> Obstacle {
+    let file = runner.program(side).file(site.file).unwrap_or(runner.variant.units[side].file);
+    let lead = runner.coverage[side].goals.get(&site).and_then(|goal| goal.lead.as_ref());
     let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
     let reason = match gap {
-        Gap::NeverRan => "no run reached a changed statement".to_owned(),
+        Gap::NeverRan => match lead.filter(|lead| lead.obstacle != site.statement) {
+            Some(lead) => format!("no run got past `{}` to a changed statement", excerpt(file, lead.obstacle)),
+            None => "no run reached a changed statement".to_owned(),
+        },
         Gap::NeverWas(None, outcome) => format!("the condition of a changed statement was never {outcome}"),
         Gap::NeverWas(Some(clause), outcome) => format!("the changed condition {} was never {outcome}", quote(clause)),
         Gap::NoInfluence(None) => "a changed statement had no influence on an output in any run".to_owned(),
-        Gap::NoInfluence(Some(operand)) => format!("a slip in {} would not have shown in any run", quote(operand)),
+        Gap::NoInfluence(Some(operand)) => {
+            format!("no output of any run depended on {}, so a slip in it would not have shown", quote(operand))
+        }
         Gap::Tie(test) => format!("{} has changed for equal operands, and no run showed the effect", quote(test)),
         Gap::DynamicType => "a changed type guard needs objects of extended types, which no run has".to_owned(),
         Gap::OtherValues => "a statement computes other values than before, and no run showed their effect".to_owned(),
     };
-    let others = if count > 1 {
-        format!("; the runs also failed to test {}", counted(count - 1, "other statement"))
-    } else {
-        String::new()
-    };
-    Obstacle { reason: reason + &others, place: Some((side, site)) }
+    let obstacle = Obstacle::new(reason).at(side, site);
+    match gap {
+        Gap::NeverRan | Gap::NeverWas(..) => obstacle.with_help(
+            "state inputs that reach this case under `[guard] assume` in camfort.toml, or test it in another way",
+                ),
+        Gap::NoInfluence(_) => obstacle.with_help(
+            "check whether this value is ever used; if not, or if another test covers it, accept the change with `! camfort: allow(G015)`",
+        ),
+        _ => obstacle,
+    }
 }
 
 fn conclude<'p>(
@@ -386,33 +485,14 @@ fn conclude<'p>(
         .max();
     findings.retain(|(evidence, finding)| finding.rule != &rules::RESULTS_DIFFER || Some(*evidence) == strongest);
     result.findings = findings.into_iter().map(|(_, finding)| finding).collect();
-    let errors = Vec::from_iter(
-        result
-            .findings
-            .iter()
-            .filter(|finding| finding.rule == &rules::RESULTS_DIFFER)
-            .map(|finding| finding.location.start.line),
-    );
-    result
-        .findings
-        .retain(|finding| finding.rule == &rules::RESULTS_DIFFER || !errors.contains(&finding.location.start.line));
+    result.findings.sort_by_key(|finding| finding.rule.code);
+    let mut lines = FxHashSet::default();
+    result.findings.retain(|finding| lines.insert((finding.location.path.clone(), finding.location.start.line)));
     if !result.findings.iter().all(is_rounding) {
-        result.verdict = Verdict::Differs;
-    } else if let Some((variant, Obstacle { mut reason, place })) = obstacle {
-        let unit = variant.units[NEW];
-        let statement = place.and_then(|(side, site)| {
-            Some((side, location(variant.pair.programs[side].file(site.file)?, site.statement)))
-        });
-        let location = match statement {
-            Some((NEW, location)) => location,
-            Some((_, old)) => {
-                let name = old.path.file_name().unwrap_or_default().to_string_lossy();
-                reason = format!("{reason} (line {} of the old {name})", old.start.line);
-                heading(unit)
-            }
-            None => heading(unit),
-        };
-        result.findings.push(not_compared(unit, &reason, location));
+        (result.verdict, result.shortage) = (Verdict::Differs, None);
+    } else if let Some((variant, obstacle)) = obstacle {
+        let (reason, finding) = obstacle.report(&variant);
+        result.findings.push(finding);
         (result.verdict, result.reason) = (Verdict::NotCompared, Some(reason));
     } else if !result.findings.is_empty() {
         result.verdict = Verdict::SameUpToRounding;
@@ -432,6 +512,10 @@ pub fn closing_text(results: &[ProcedureResult]) -> String {
         let count = results.iter().filter(|result| result.verdict == verdict).count();
         (count > 0).then(|| format!("{count} {}", phrases[usize::from(count > 1)]))
     });
+    let shortened =
+        results.iter().filter(|result| result.has_shortcuts && result.verdict < Verdict::NotCompared).count();
+    let parts =
+        parts.chain((shortened > 0).then(|| format!("{shortened} took a shortcut, which `--format json` describes")));
     match results.len() {
         0 => "no procedure changed, so none was run".to_owned(),
         count => format!("{} changed: {}", counted(count, "procedure"), Vec::from_iter(parts).join("; ")),

@@ -1,5 +1,6 @@
 //! Pairs the files, preprocessor configurations, units and array elements of the two versions.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -22,6 +23,7 @@ use crate::snapshot::unqualified_name;
 /// The indices of the two versions in the arrays that hold something for each.
 pub(super) const OLD: usize = 0;
 pub(super) const NEW: usize = 1;
+pub(super) const VERSION_NAMES: [&str; 2] = ["old", "new"];
 
 /// Returns the files of each version that differ from the other version, or that include such a file.
 pub(super) fn edited_files<'v>(driver: &Driver, versions: &'v Versions) -> [Vec<&'v SourceFile>; 2] {
@@ -48,6 +50,8 @@ pub(super) struct Surroundings {
     pub(super) named_paths: [FxHashSet<PathBuf>; 2],
     /// The module entities and components whose declarations or layouts changed.
     pub(super) redeclared_names: FxHashSet<String>,
+    /// The macros that only the conditionals of one version test, if the other version has such macros too.
+    pub(super) exchanged_macros: [BTreeSet<String>; 2],
     /// The changed layouts by the arrays' qualified names.
     pub(super) layouts: FxHashMap<String, LayoutChange>,
 }
@@ -75,7 +79,14 @@ impl Surroundings {
                 .map(String::as_str)
                 .filter(|name| new_declarations.contains_key(*name) || name.contains(['%', '/'])),
         );
+        let [old_macros, new_macros] = [(&versions.old, OLD), (&versions.new, NEW)].map(|(program, side)| {
+            BTreeSet::from_iter(
+                edited[side].iter().filter_map(|file| program.read(file)).flat_map(|text| tested_macros(&text.bytes)),
+            )
+        });
+        let own_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
         Surroundings {
+            exchanged_macros: if own_macros.iter().any(BTreeSet::is_empty) { Default::default() } else { own_macros },
             old_paths: versions.old.files.iter().map(|file| (file.name.clone(), file.path.clone())).collect(),
             redeclared_names: names.into_iter().map(|name| unqualified_name(name).to_owned()).collect(),
             named_paths: [&versions.old, &versions.new].map(|program| program.paths().into_iter().collect()),
@@ -98,6 +109,19 @@ impl Surroundings {
         };
         Some(Layout { dimensions: (0..change.old_rank).map(dimension).collect::<Option<_>>()? })
     }
+}
+
+/// Returns the names in the preprocessor conditions of a text.
+fn tested_macros(text: &[u8]) -> Vec<String> {
+    let directives = text.split(|&byte| byte == b'\n').filter_map(|line| line.trim_ascii_start().strip_prefix(b"#"));
+    let mut names = Vec::new();
+    for mut words in directives.map(camfort_source::words) {
+        if matches!(words.next(), Some(b"if" | b"ifdef" | b"ifndef" | b"elif")) {
+            let is_name = |word: &&[u8]| *word != b"defined" && !word[0].is_ascii_digit();
+            names.extend(words.filter(is_name).map(|word| String::from_utf8_lossy(word).into_owned()));
+        }
+    }
+    names
 }
 
 /// Returns the further configurations of a file in either version, each as it applies to both.
@@ -163,7 +187,11 @@ impl<'p> ProgramPair<'p> {
         let table = || self.changes.lock().unwrap_or_else(PoisonError::into_inner);
         let known = table().get(&units[NEW].key()).cloned();
         known.unwrap_or_else(|| {
-            let changes = Arc::new(UnitChanges::new(units, self.surroundings));
+            let changes = Arc::new(UnitChanges::new(
+                units,
+                [OLD, NEW].map(|side| self.programs[side].signature(units[side])),
+                self.surroundings,
+            ));
             Arc::clone(table().entry(units[NEW].key()).or_insert(changes))
         })
     }

@@ -1,11 +1,10 @@
-//! Turns a difference between two runs into a finding: the guilty line, the inputs, and the values.
+//! Turns a difference between two runs into a finding: the edit, the inputs, and the values.
 
 use std::collections::BTreeMap;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_interpreter::Execution;
-use camfort_interpreter::execution::{Agreement, Call, Input, Output, OutputPair};
-use camfort_interpreter::inputs::Inputs;
+use camfort_interpreter::execution::{Agreement, CallKind, Input, Output, OutputPair};
 use camfort_interpreter::program::{File, ProgramUnit, Site};
 use camfort_interpreter::trace::{Step, Trace};
 use camfort_interpreter::value::{Data, Fingerprint};
@@ -14,14 +13,21 @@ use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
 use serde::Serialize;
 
-use super::changes::{Variant, location};
-use super::differences::Difference;
-use super::versions::{NEW, OLD};
+use super::blame::{Edit, Suspects};
+use super::changes::location;
+use super::credibility::last_name;
+use super::differences::{Difference, changed_argument, subject};
+use super::runner::Runner;
+use super::versions::{NEW, OLD, VERSION_NAMES};
 use crate::rules;
 
-/// The maximum numbers of sizes and switches, and of reals, that a message lists.
-const MAX_SWITCHES: usize = 10;
+/// The maximum numbers of inputs that a message lists, and of reals among them.
+const MAX_INPUTS: usize = 6;
 const MAX_REALS: usize = 3;
+/// The maximum number of items in any other list.
+const MAX_LISTED: usize = 4;
+/// The maximum number of inputs in a JSON record.
+const MAX_RECORDED_INPUTS: usize = 32;
 
 /// The JSON record of a difference between the results of two versions.
 #[derive(Serialize)]
@@ -41,11 +47,9 @@ pub(crate) struct DifferenceRecord {
 
 /// The two runs of one scenario, with everything that is needed to explain them.
 pub(super) struct Witness<'w> {
-    pub(super) variant: Variant<'w>,
+    pub(super) runner: &'w Runner<'w>,
     pub(super) runs: &'w [Execution; 2],
-    pub(super) inputs: &'w Inputs,
-    /// Tests whether a statement of the new version changed, and was not only moved.
-    pub(super) is_edited: &'w dyn Fn(Site) -> bool,
+    pub(super) suspects: Suspects<'w>,
 }
 
 /// Returns the location of the name in a procedure's first statement.
@@ -64,6 +68,15 @@ pub(super) fn spelling(unit: ProgramUnit<'_>) -> String {
         .map_or_else(|| unit.path(), |own| tree.spelling(tree.units[unit.id].first, own.name).into_owned())
 }
 
+/// Joins some items with commas and "and". A long list ends with the number of those that it omits.
+pub(super) fn listed(mut items: Vec<String>) -> String {
+    if items.len() > MAX_LISTED {
+        let count = items.drain(MAX_LISTED - 1..).count();
+        items.push(format!("{count} more"));
+    }
+    join_with_and(items)
+}
+
 /// Formats two values with as few digits as show that they differ.
 fn distinguished(old: &Data, new: &Data) -> [String; 2] {
     let mut shortened = [4, 7].into_iter().map(|digits| [old, new].map(|value| format!("{value:.digits$}")));
@@ -72,84 +85,130 @@ fn distinguished(old: &Data, new: &Data) -> [String; 2] {
 
 impl Witness<'_> {
     fn file(&self, side: usize, site: Site) -> &File {
-        self.variant.pair.programs[side].file(site.file).unwrap_or(self.variant.units[side].file)
+        self.runner.program(side).file(site.file).unwrap_or(self.runner.variant.units[side].file)
     }
 
-    /// Returns the location of a statement of the new version, or only of its target if it is an assignment.
-    fn target(&self, site: Site) -> Location {
-        let file = self.file(NEW, site);
-        match file.tree.statements[site.statement].kind.executed_statement() {
-            StatementKind::Assignment { target, .. } => Location::from_span(&file.tree.source.texts, target.span()),
-            _ => location(file, site.statement),
-        }
+    /// Returns the finding for a difference, and the edit that it marks.
+    pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<Site>) {
+        let (mut origins, unit) = (difference.traces(), self.runner.variant.units[NEW]);
+        let values = match difference {
+            Difference::Value(old, new) | Difference::Rounding(old, new) => Some((old, new)),
+            Difference::Call(_, new, Some(old)) => changed_argument(old, new).and_then(|pair| pair.old.zip(pair.new)),
+            _ => None,
+        };
+        let (rule, predicate, sentence) = self.symptom(difference, values);
+        let mut finding = Finding::new(rule, heading(unit), format!("'{}' {predicate}", spelling(unit)));
+        let edit = if let Difference::Rounding(..) = difference {
+            let (first, span) = self.first_rounded_value(origins[NEW]);
+            let edit = self.suspects.culprit_of_rounding([origins[OLD], first]);
+            edit.map(|edit| edit.narrowed(span))
+        } else {
+            let first = self.first_new_value(origins[NEW]);
+            // Unless a value was already wrong, an edited call has chosen the wrong data.
+            let call = if let (Difference::Call(side, call, _), None) = (difference, first) {
+                Edit::at(&self.runner.variant, side, call.site)
+            } else {
+                None
+            };
+            origins[NEW] = first.unwrap_or(origins[NEW]);
+            call.or_else(|| self.declaration(difference.traces())).or_else(|| self.suspects.culprit(origins))
+        };
+        edit.iter().for_each(|edit| edit.mark(&mut finding, "causes the difference"));
+        self.describe(&mut finding, difference.traces(), sentence, values);
+        (finding, edit.map(|edit| edit.site()))
     }
 
-    fn old_line(&self, site: Site) -> String {
-        let (file, id) = (self.file(OLD, site), site.statement);
-        format!(
-            "line {} of the old version (`{}`)",
-            location(file, id).start.line,
-            file.tree.excerpt(id, file.tree.statements[id].span)
-        )
-    }
-
-    fn finding(&self, rule: &'static Rule, predicate: &str, location: Location, label: &str) -> Finding {
-        let mut finding =
-            Finding::new(rule, location.clone(), format!("'{}' {predicate}", spelling(self.variant.units[NEW])));
-        finding.blame(location, label);
-        finding
-    }
-
-    pub(super) fn explain(&self, difference: &Difference<'_>) -> Finding {
-        match *difference {
-            Difference::Value(old, new) if new.element.is_property => self.changed_value(
-                old,
-                new,
-                &rules::EFFECTS_DIFFER,
-                "gives a variable other bounds or another status than before",
+    /// Returns the rule for a difference, the predicate of its message, and a clause that gives the evidence.
+    fn symptom(
+        &self,
+        difference: Difference<'_>,
+        values: Option<(&Output, &Output)>,
+    ) -> (&'static Rule, &'static str, String) {
+        let change = values.map(|(old, new)| match (&old.value.data, &new.value.data) {
+            (Data::Token(_), _) | (_, Data::Token(_)) => format!("{} has other contents than before", new.element),
+            (before, after) => {
+                let [before, after] = distinguished(before, after);
+                format!("{} was {before} and is now {after}", new.element)
+            }
+        });
+        let (effects, change) = (&rules::EFFECTS_DIFFER, change.unwrap_or_default());
+        match difference {
+            Difference::Value(_, new) if new.element.is_property => {
+                (effects, "gives a variable other bounds or another status than before", change)
+            }
+            Difference::Value(..) => (&rules::RESULTS_DIFFER, "gives other results than before", change),
+            Difference::Rounding(..) => (
+                &rules::ROUNDING_DIFFERS,
+                "rounds differently than before",
+                format!("{change}, although the two are equal in exact arithmetic"),
             ),
-            Difference::Value(old, new) => {
-                self.changed_value(old, new, &rules::RESULTS_DIFFER, "gives other results than before")
+            Difference::Assigned(side, Output { element, value, .. }) => {
+                let value =
+                    if let Data::Token(_) = value.data { String::new() } else { format!(" to {:.4}", value.data) };
+                (
+                    effects,
+                    "assigns other elements than before",
+                    format!("only the {} version sets {element}{value}", VERSION_NAMES[side]),
+                )
             }
-            Difference::Rounding(old, new) => self.changed_rounding(old, new),
-            Difference::Assigned(side, output) => self.changed_elements(side, output),
-            Difference::Call(side, call, namesake) => self.changed_call(side, call, namesake),
-            Difference::Order(call) => {
-                let mut finding = self.finding(
-                    &rules::EFFECTS_DIFFER,
-                    "reads or writes in another order than before",
-                    self.target(call.site),
-                    "this statement now runs later",
-                );
-                self.describe(
-                    &mut finding,
-                    [Trace::NONE, call.trace],
-                    "the same items are transferred in another order".to_owned(),
-                    None,
-                );
-                finding
+            Difference::Fault(site, message, _) => (
+                &rules::RESULTS_DIFFER,
+                "now fails on inputs for which it used to work",
+                format!("{} fails: {message}", self.line(NEW, site)),
+            ),
+            Difference::Order(call) => (
+                effects,
+                "reads or writes in another order than before",
+                format!("the {} statement in {} now runs later", call.name, self.line(NEW, call.site)),
+            ),
+            Difference::Call(side, call, namesake) => {
+                let sentence = match namesake.and_then(|old| changed_argument(old, call)) {
+                    Some(OutputPair { old: Some(_), new: Some(_) }) => {
+                        format!("{} in {} gets other data: {change}", subject(call), self.line(NEW, call.site))
+                    }
+                    Some(OutputPair { old, new }) => {
+                        let (version, element) =
+                            (VERSION_NAMES[usize::from(new.is_some())], new.or(old).map(|own| own.element.to_string()));
+                        format!(
+                            "only the {version} version sets or passes {} for {} in {}",
+                            element.unwrap_or_default(),
+                            subject(call),
+                            self.line(NEW, call.site)
+                        )
+                    }
+                    None => format!(
+                        "only the {} version executes {} in {}",
+                        VERSION_NAMES[side],
+                        subject(call),
+                        self.line(side, call.site)
+                    ),
+                };
+                let predicate = match call.kind {
+                    CallKind::Transfer | CallKind::Stop => "reads, writes or stops differently than before",
+                    _ if namesake.is_some() => "passes other data to a callee than before",
+                    _ => "makes other calls than before",
+                };
+                (effects, predicate, sentence)
             }
         }
     }
 
-    /// Explains a fault that only the new version has.
-    pub(super) fn explain_fault(&self, site: Site, message: &str, trace: Trace) -> Finding {
-        let location = location(self.file(NEW, site), site.statement);
-        let mut finding =
-            self.finding(&rules::RESULTS_DIFFER, "now fails on inputs for which it used to work", location, message);
-        self.describe(&mut finding, [Trace::NONE, trace], "the old version has no such fault".to_owned(), None);
-        finding
+    /// Names the line of a statement, and its file unless that holds the procedure.
+    fn line(&self, side: usize, site: Site) -> String {
+        let own = location(self.file(side, site), site.statement);
+        match own.path.file_name().filter(|_| own.path != heading(self.runner.variant.units[side]).path) {
+            Some(name) => format!("line {} of {}", own.start.line, name.to_string_lossy()),
+            None => format!("line {}", own.start.line),
+        }
     }
 
-    fn changed_value(&self, old: &Output, new: &Output, rule: &'static Rule, predicate: &str) -> Finding {
-        let (location, label) = self.guilty_statement(new.value.trace);
-        let mut finding = self.finding(rule, predicate, location, label);
-        let [before, after] = distinguished(&old.value.data, &new.value.data);
-        let sentence = format!("{} was {before} and is {after}", new.element);
-
-        self.describe(&mut finding, [old.value.trace, new.value.trace], sentence, Some((old, new)));
-        self.compare_reads(&mut finding, [old.value.trace, new.value.trace]);
-        finding
+    /// Returns the edit of a declaration, if the values with these origins come straight from that.
+    fn declaration(&self, traces: [Trace; 2]) -> Option<Edit<'_>> {
+        let [old, new] = [OLD, NEW].map(|side| {
+            let site = self.runs[side].traces.step(traces[side]).site()?;
+            Some((self.file(side, site), site.statement)).filter(|(file, id)| !file.is_executable(*id))
+        });
+        Some(Edit::of_declaration(old, new?))
     }
 
     /// Returns the values that the old version computes, in any statement.
@@ -178,142 +237,35 @@ impl Witness<'_> {
         run.traces.slice_until([output], &is_known).into_iter().find(is_new)
     }
 
-    /// Returns the statement to blame for a value, with a label. That is the first assignment of a new value, or else
-    /// the nearest changed statement on which that depends.
-    fn guilty_statement(&self, output: Trace) -> (Location, &'static str) {
-        let (run, first) = (&self.runs[NEW], self.first_new_value(output));
-        let sites = Vec::from_iter(
-            run.traces
-                .slice([first.unwrap_or(output)])
-                .into_iter()
-                .rev()
-                .filter_map(|trace| run.traces.step(trace).site()),
-        );
-        match (sites.first(), sites.iter().find(|&&site| (self.is_edited)(site))) {
-            (Some(own), Some(changed)) if own != changed => {
-                (self.target(*changed), "this is the last changed statement on the way to the new value")
-            }
-            (Some(&own), _) if first.is_some() => (self.target(own), "the old version never computes this value"),
-            (Some(&own), _) => (self.target(own), "this assigns the new value"),
-            (None, _) => (heading(self.variant.units[NEW]), "the value comes from a declaration"),
-        }
-    }
-
     /// Returns whether a statement runs once, and assigns a new scalar such as a reciprocal that a loop then uses.
     fn is_new_constant(&self, site: Site) -> bool {
         let file = self.file(NEW, site);
         let StatementKind::Assignment { target, .. } = &file.tree.statements[site.statement].kind else { return false };
         let is_new =
-            |name: camfort_syntax::Identifier| self.variant.units[OLD].declared(file.text(name.name)).is_none();
+            |name: camfort_syntax::Identifier| self.runner.variant.units[OLD].declared(file.text(name.name)).is_none();
         let is_scalar = |name: &camfort_syntax::Identifier| {
             file.names.symbol_at(site.statement, name.name).is_some_and(|id| file.names.symbol(id).shape.is_none())
         };
         self.runs[NEW].executed.get(&site) == Some(&1) && target.as_name().filter(is_scalar).is_some_and(is_new)
     }
 
-    fn changed_rounding(&self, old: &Output, new: &Output) -> Finding {
+    /// Returns the first assignment on the way to a value that has an exact value of the old version with other bits,
+    /// and the expression in which the bits first differ.
+    fn first_rounded_value(&self, output: Trace) -> (Trace, Option<Span>) {
         let (traces, known) = (&self.runs[NEW].traces, FxHashSet::from_iter(self.old_values()));
         let exact_values = FxHashSet::from_iter(known.iter().map(|value| value.exact));
-        let slice = Vec::from_iter(traces.slice([new.value.trace]).into_iter().map(|trace| *traces.step(trace)));
-        let is_rounded = |step: &Step| matches!(step, Step::Operation(_, value, _) | Step::RealStore(_, value, _) if exact_values.contains(&value.exact) && !known.contains(value));
-        let rest = &slice[slice.iter().position(is_rounded).unwrap_or(slice.len().saturating_sub(1))..];
-        let location = match (rest.first(), rest.iter().find_map(Step::site)) {
-            (Some(&Step::Operation(span, ..)), Some(site)) => self.expression(site, span),
-            (_, Some(site)) => self.target(site),
-            (_, None) => heading(self.variant.units[NEW]),
-        };
-        let mut finding = self.finding(
-            &rules::ROUNDING_DIFFERS,
-            "rounds differently than before",
-            location,
-            "this has the same exact value as before, but other bits",
-        );
-        let sentence = format!("{} was {} and is {}", new.element, old.value.data, new.value.data);
-        self.describe(&mut finding, [old.value.trace, new.value.trace], sentence, Some((old, new)));
-        finding.set_help("restore the order of the operations, or accept this with --same-results=algebraic");
-        finding
-    }
-
-    /// Returns the location of an expression, unless it is in a function that the statement calls.
-    fn expression(&self, site: Site, span: Span) -> Location {
-        let tree = &self.file(NEW, site).tree;
-        if tree.statements[site.statement].span.encloses(span) {
-            Location::from_span(&tree.source.texts, span)
-        } else {
-            self.target(site)
-        }
-    }
-
-    fn changed_elements(&self, side: usize, output: &Output) -> Finding {
-        let (predicate, mut traces) = ("assigns other elements than before", [Trace::NONE; 2]);
-        traces[side] = output.value.trace;
-        let own_site = self.runs[side].traces.step(output.value.trace).site();
-        let (mut finding, sentence) = if side == NEW {
-            let (location, _) = self.guilty_statement(output.value.trace);
-            let label = format!("the old version does not assign {}", output.element);
-            (
-                self.finding(&rules::EFFECTS_DIFFER, predicate, location, &label),
-                format!("{} is now set to {:.4}", output.element, output.value.data),
-            )
-        } else {
-            // The statement that assigns the rest of the array is the likely place of the slip.
-            let neighbour =
-                self.runs[NEW].outputs.iter().find(|other| other.element.variable == output.element.variable);
-            let site = neighbour.and_then(|other| self.runs[NEW].traces.step(other.value.trace).site());
-            let location = site.map_or_else(|| heading(self.variant.units[NEW]), |site| self.target(site));
-            let origin = own_site.map_or_else(|| "the old version".to_owned(), |site| self.old_line(site));
-            let label = format!("{} is no longer assigned", output.element);
-            (
-                self.finding(&rules::EFFECTS_DIFFER, predicate, location, &label),
-                format!("{origin} set {} to {:.4}", output.element, output.value.data),
-            )
-        };
-        self.describe(&mut finding, traces, sentence, None);
-        finding
-    }
-
-    fn changed_call(&self, side: usize, call: &Call, namesake: Option<&Call>) -> Finding {
-        let (predicate, action) = match call.is_input_output() || &*call.name == "STOP" {
-            true => ("reads, writes or stops differently than before", format!("this {}", call.name)),
-            false => ("makes other calls than before", format!("this call of '{}'", call.name)),
-        };
-        let pairs = namesake.map_or(Vec::new(), |old| OutputPair::all(&old.arguments, &call.arguments));
-        let mut changed_pairs = pairs.iter().filter(|pair| pair.agreement() > Agreement::Rounding);
-        if let Some(&OutputPair { old: Some(old), new: Some(new) }) =
-            changed_pairs.clone().find(|pair| pair.old.is_some() && pair.new.is_some())
-        {
-            let mut finding = self.changed_value(old, new, &rules::EFFECTS_DIFFER, predicate);
-            let call_location = location(self.file(NEW, call.site), call.site.statement);
-            if new.value.trace == Trace::NONE || finding.location == heading(self.variant.units[NEW]) {
-                (finding.location, finding.marks) = (call_location.clone(), Vec::new());
-                finding.blame(call_location, format!("{action} gets another value"));
-            } else if !call_location.encloses(&finding.location) {
-                finding.cite(call_location, format!("{action} gets it"));
+        let is_rounded = |&trace: &Trace| match traces.step(trace) {
+            Step::Operation(_, value, _) | Step::RealStore(_, value, _) => {
+                exact_values.contains(&value.exact) && !known.contains(value)
             }
-            return finding;
-        }
-        let (mut traces, extra) = ([Trace::NONE; 2], changed_pairs.find_map(|pair| pair.new.or(pair.old)));
-        traces[side] = call.trace;
-        let (location, label, sentence) = match (side, extra) {
-            (NEW, Some(extra)) => (
-                self.target(call.site),
-                format!("{action} gets other data"),
-                format!("only one version passes or changes {}", extra.element),
-            ),
-            (NEW, None) => (
-                self.target(call.site),
-                format!("{action} has no counterpart in the old version"),
-                "only the new version executes it".to_owned(),
-            ),
-            _ => (
-                heading(self.variant.units[NEW]),
-                format!("'{}' is no longer executed as before", call.name),
-                format!("{} has no counterpart", self.old_line(call.site)),
-            ),
+            _ => false,
         };
-        let mut finding = self.finding(&rules::EFFECTS_DIFFER, predicate, location, &label);
-        self.describe(&mut finding, traces, sentence, None);
-        finding
+        let slice = traces.slice([output]);
+        let rest = &slice[slice.iter().position(is_rounded).unwrap_or(slice.len())..];
+        let span = rest
+            .first()
+            .and_then(|&first| if let Step::Operation(span, ..) = traces.step(first) { Some(*span) } else { None });
+        (rest.iter().copied().find(|&trace| traces.step(trace).site().is_some()).unwrap_or(output), span)
     }
 
     /// Returns the inputs on which a value of one side depends.
@@ -325,7 +277,7 @@ impl Witness<'_> {
         run.traces.slice([trace]).into_iter().filter_map(input).collect()
     }
 
-    /// Adds the sentence with the inputs of the run, the remarks on how it was made, and the JSON record.
+    /// Adds the sentence with the inputs of the run, the remarks on how it was made, the advice and the JSON record.
     fn describe(
         &self,
         finding: &mut Finding,
@@ -333,68 +285,103 @@ impl Witness<'_> {
         sentence: String,
         values: Option<(&Output, &Output)>,
     ) {
-        let (mut inputs, mut keys) =
-            ([self.reads(NEW, traces[NEW]), self.reads(OLD, traces[OLD])].concat(), FxHashSet::default());
-        inputs.retain(|input| keys.insert(input.element.key) && !matches!(input.data, Data::Token(_)));
-        let (mut listed, reals): (Vec<&Input>, Vec<&Input>) = inputs.into_iter().partition(|input| input.id.is_some());
-        listed.sort_by_key(|input| {
-            (!input.element.subscripts.is_empty(), input.id.is_some_and(|id| !self.inputs.is_size(id)))
+        let (reads, mut keys) = ([OLD, NEW].map(|side| self.reads(side, traces[side])), FxHashSet::default());
+        let mut inputs = [&reads[NEW][..], &reads[OLD]].concat();
+        inputs.retain(|input| {
+            keys.insert((&input.element.variable, &input.element.subscripts)) && !matches!(input.data, Data::Token(_))
         });
-        listed.truncate(MAX_SWITCHES);
+        let (mut listed, reals): (Vec<&Input>, Vec<&Input>) = inputs.into_iter().partition(|input| input.id.is_some());
+        let is_edited =
+            |input: &Input| self.runner.environments[NEW].one_sided_words.contains(last_name(&input.element.variable));
+        let is_switch = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_switch(id));
+        listed.sort_by_key(|input| (!input.element.subscripts.is_empty(), !is_edited(input), !is_switch(input)));
         let is_forced = self.runs.iter().any(|run| run.is_forced);
         if reals.len() <= MAX_REALS && !is_forced {
             listed.extend(reals);
         }
-        let settings = Vec::from_iter(listed.iter().map(|input| format!("{} = {:.4}", input.element, input.data)));
+        let mut settings = Vec::from_iter(
+            listed.iter().take(MAX_INPUTS).map(|input| format!("{} = {:.4}", input.element, input.data)),
+        );
+        settings.extend((listed.len() > MAX_INPUTS).then(|| "further inputs".to_owned()));
         finding.add_remark(if settings.is_empty() {
             format!("In one run, {sentence}")
         } else {
             format!("With {}, {sentence}", join_with_and(settings))
         });
-        if is_forced {
-            finding.add_remark("This run forced comparisons of reals or the arguments of functions, so real data may not reach this case");
+        if values.is_some() && finding.rule != &rules::ROUNDING_DIFFERS {
+            self.compare_reads(finding, &reads);
         }
-        if self.runs.iter().any(|run| run.has_reversed_loop) {
-            finding.add_remark("This run executed the iterations of DO CONCURRENT backwards, as a compiler may");
+        self.describe_run(finding);
+        let obstacles = BTreeMap::from_iter(self.runs.iter().flat_map(|run| &run.obstacles));
+        let is_read = |name: &str| reads.iter().flatten().any(|input| last_name(&input.element.variable) == name);
+        let unused =
+            Vec::from_iter(obstacles.into_iter().filter(|(name, _)| is_read(name) || values.is_none()).take(2));
+        for (name, obstacle) in &unused {
+            finding.add_remark(format!("The runs gave '{name}' arbitrary values, because {obstacle}"));
         }
-        if self.runs.iter().any(|run| run.has_own_state) {
-            finding.add_remark(
-                "The procedure was called twice, with other arguments, because only one version has a saved variable",
-            );
-        }
-        let configuration = self.variant.pair.programs[NEW].configuration();
-        if !configuration.is_primary() {
-            finding.add_remark(format!("In this run, {}", configuration.description()));
-        }
-        if listed.iter().filter(|input| input.id.is_some()).count() > 1 && finding.rule != &rules::ROUNDING_DIFFERS {
-            finding.set_help(
-                "if the program never has these inputs, state their relation under `[guard] assume` in camfort.toml",
-            );
-        }
+        finding.set_help(match finding.rule.code {
+            _ if finding.rule == &rules::ROUNDING_DIFFERS => {
+                "restore the order of the operations, or accept this with --same-results=algebraic".to_owned()
+            }
+            _ if let Some((name, _)) = unused.first() => {
+                format!("correct the edit, or if it relies on the definition of '{name}', add \"{name} == …\" to `[guard] assume` in camfort.toml")
+            }
+            code => format!("correct the edit, or accept an intended change with `! camfort: allow({code})`"),
+        });
+        let shown =
+            |output: &Output| (!matches!(output.value.data, Data::Token(_))).then(|| output.value.data.to_string());
         let record = DifferenceRecord {
-            procedure: self.variant.units[NEW].path(),
-            inputs: listed.iter().map(|input| (input.element.to_string(), input.data.to_string())).collect(),
+            procedure: self.runner.variant.units[NEW].path(),
+            inputs: listed
+                .iter()
+                .take(MAX_RECORDED_INPUTS)
+                .map(|input| (input.element.to_string(), input.data.to_string()))
+                .collect(),
             element: values.map(|(_, new)| new.element.to_string()),
-            old: values.map(|(old, _)| old.value.data.to_string()),
-            new: values.map(|(_, new)| new.value.data.to_string()),
+            old: values.and_then(|(old, _)| shown(old)),
+            new: values.and_then(|(_, new)| shown(new)),
         };
         finding.add_record("difference", &record);
     }
 
+    /// Adds a remark for each way in which the runs departed from a call of the compiled procedure.
+    fn describe_run(&self, finding: &mut Finding) {
+        let any = |test: fn(&Execution) -> bool| self.runs.iter().any(test);
+        let remarks = [
+            (any(|run| run.is_forced), "This run forced the outcomes of comparisons of reals"),
+            (
+                !self.runs[NEW].mirrored.is_empty(),
+                "This run changed arguments of functions such as SQRT, for which a compiled program computes NaN",
+            ),
+            (
+                any(|run| run.has_reversed_loop),
+                "This run executed the iterations of DO CONCURRENT backwards, as a compiler may",
+            ),
+            (
+                any(|run| run.has_own_state),
+                "The procedure was called twice, with other arguments, because only one version has a saved variable",
+            ),
+        ];
+        remarks.into_iter().filter(|(applies, _)| *applies).for_each(|(_, remark)| finding.add_remark(remark));
+        let shortcuts = self.runner.shortcuts_in(&self.runs[NEW], true);
+        if !shortcuts.is_empty() {
+            finding.add_remark(format!("In this run, {}", join_with_and(shortcuts)));
+        }
+        let configuration = self.runner.program(NEW).configuration();
+        if !configuration.is_primary() {
+            finding.add_remark(format!("In this run, {}", configuration.description()));
+        }
+    }
+
     /// Adds a remark on the real inputs that the value depends on in only one version.
-    fn compare_reads(&self, finding: &mut Finding, traces: [Trace; 2]) {
-        let reads = [OLD, NEW].map(|side| self.reads(side, traces[side]));
+    fn compare_reads(&self, finding: &mut Finding, reads: &[Vec<&Input>; 2]) {
         let only = |side: usize| {
-            let others = FxHashSet::from_iter(reads[1 - side].iter().map(|input| input.element.key));
+            let mut seen = FxHashSet::from_iter(reads[1 - side].iter().map(|input| input.element.key));
             let own = reads[side].iter().filter(|input| {
-                input.id.is_none() && !matches!(input.data, Data::Token(_)) && !others.contains(&input.element.key)
+                input.id.is_none() && !matches!(input.data, Data::Token(_)) && seen.insert(input.element.key)
             });
-            let mut names = Vec::from_iter(own.map(|input| input.element.to_string()));
-            if names.len() > MAX_REALS + 1 {
-                let count = names.drain(MAX_REALS..).count();
-                names.push(format!("{count} more"));
-            }
-            (!names.is_empty()).then(|| join_with_and(names))
+            let names = Vec::from_iter(own.map(|input| input.element.to_string()));
+            (!names.is_empty()).then(|| listed(names))
         };
         match (only(NEW), only(OLD)) {
             (Some(new), Some(old)) => {

@@ -1,6 +1,7 @@
 //! Invents the inputs of a procedure.
 //!
-//! Reals depend only on the [`Scenario`]. Integers, logicals, strings, PRESENT and ALLOCATED are entries of [`Inputs`],
+//! Reals depend only on the [`Scenario`], which may hold [`Repair`]s of their ranges.
+//! Integers, logicals, strings, PRESENT and ALLOCATED are entries of [`Inputs`],
 //! which learns from each run:
 //!
 //! - the *role* of each variable: a lower or upper bound of loops, a halo width, a subscript, or a switch that is
@@ -10,6 +11,7 @@
 
 mod assumption;
 mod forms;
+mod repair;
 mod roles;
 mod scenario;
 mod solve;
@@ -19,11 +21,12 @@ use rustc_hash::FxHashMap;
 
 pub use self::assumption::{Assumption, AssumptionError};
 pub(crate) use self::forms::{Form, Forms, Terms};
+pub use self::repair::{Adjustments, Repair};
 use self::roles::Role;
 pub use self::scenario::{Comparisons, Reals, Scenario, Stress};
 pub(crate) use self::solve::Constraint;
-use crate::execution::{Execution, Input, Violation};
-use crate::hash::mix;
+use crate::execution::{Element, Execution, Input, Violation};
+use crate::hash::{hash_text, mix};
 use crate::trace::{Step, Trace};
 use crate::value::Number;
 
@@ -51,6 +54,8 @@ pub(crate) enum InputKind {
     LowerBound,
     /// The upper bound of such an array, with the dimension counted from 0.
     UpperBound(u8),
+    /// The named constants with this value, which become smaller if they are only sizes.
+    Constant(i64),
 }
 
 #[derive(Clone, Debug)]
@@ -79,6 +84,8 @@ pub struct Inputs {
     limits: FxHashMap<u64, bool>,
     /// The largest constant that limits or divides a size, such as the size of a tile.
     tile_size: i64,
+    /// Whether a subscript that is not linear in the inputs may stay out of bounds. The element is then undefined.
+    pub is_lenient: bool,
     is_outdated: bool,
 }
 
@@ -145,14 +152,38 @@ impl Inputs {
         id
     }
 
-    pub(crate) fn real(&self, variable: u64, element: u64, is_array: bool) -> Number {
-        let number = self.scenario.real(variable, element, is_array, &self.thresholds.0[..self.thresholds.1]);
+    /// Returns the input that stands for the named constants with a value.
+    pub(crate) fn constant(&mut self, value: i64) -> InputId {
+        let key = mix(hash_text("constant"), value as u64);
+        self.input(key, key, InputKind::Constant(value))
+    }
+
+    /// Returns the value that the source gives an input which stands for a constant.
+    pub fn true_value(&self, input: InputId) -> Option<i64> {
+        if let InputKind::Constant(value) = self.table[input].kind { Some(value) } else { None }
+    }
+
+    /// Makes an input have a value in a scenario, and all other elements of its variable too.
+    pub fn make_uniform(&self, scenario: &mut Scenario, input: InputId, value: i64) {
+        let variable = self.table[input].variable;
+        scenario.pinned.retain(|&id, _| self.table[id].variable != variable);
+        scenario.uniform.insert(variable, value);
+        scenario.pinned.insert(input, value);
+    }
+
+    /// Forgets all constraints, because the statements from which they came may no longer run.
+    pub fn forget_constraints(&mut self) {
+        self.constraints.clear();
+    }
+
+    pub(crate) fn real(&self, variable: u64, key: u64, element: &Element) -> Number {
+        let number = self.scenario.real(variable, key, element, &self.thresholds.0[..self.thresholds.1]);
         if self.scenario.reals == Reals::SmallLimits && self.limits.get(&variable) == Some(&true) {
             return Number::from_float(
                 number.float * SMALL_LIMITS[self.scenario.real_seed as usize / 2 % SMALL_LIMITS.len()],
             );
         }
-        number
+        self.scenario.adjustments.apply(variable, element.position, number)
     }
 
     /// Learns which real scalars only feed comparisons. `sensitive` is the

@@ -36,6 +36,8 @@ pub(super) struct Role {
     is_assigned_whole: bool,
     /// Whether the variable reaches BTEST or another function of bits.
     is_bit_field: bool,
+    /// Whether the variable stands for constants that are more than sizes.
+    is_kept: bool,
     /// The class with which the present values were chosen.
     settled_class: Class,
 }
@@ -53,6 +55,7 @@ enum Class {
 impl Role {
     fn class(&self) -> Class {
         match self.subscript_rank {
+            _ if self.is_kept => Class::Other,
             _ if self.is_halo => Class::Halo,
             _ if self.is_in_range && self.widening < 0 => Class::Lower,
             _ if self.is_in_range => Class::Upper,
@@ -83,7 +86,10 @@ impl Inputs {
     pub(super) fn usual_value(&self, id: InputId) -> i64 {
         let (input, seed) = (&self.table[id], self.scenario.seed);
         let role = self.roles.get(&input.variable);
-        match (self.scenario.stress, self.scenario.pinned.get(&id)) {
+        match (
+            self.scenario.stress,
+            self.scenario.pinned.get(&id).or_else(|| self.scenario.uniform.get(&input.variable)),
+        ) {
             (Some(Stress::EmptyLoop(axis)), _) if axis == id => return 0,
             (Some(Stress::Unallocated), _) if role.is_some_and(|role| role.is_assigned_whole) => return 0,
             (_, Some(&value)) => return value,
@@ -98,7 +104,8 @@ impl Inputs {
             // Arrays of one rank then conform without any constraint.
             (InputKind::UpperBound(dimension), _) => 3 + (mix(seed, dimension.into()) % 3) as i64,
             (InputKind::Integer, Class::Halo | Class::Lower) => 1 + draw(2),
-            (InputKind::Integer, Class::Upper) => 3 + draw(3),
+            (InputKind::Integer | InputKind::Constant(_), Class::Upper) => 3 + draw(3),
+            (InputKind::Constant(value), _) => value,
             (InputKind::Integer, Class::Subscript(_)) if input.is_element => 2 + draw(2),
             // Time levels and tracer numbers differ from each other in a real run.
             (InputKind::Integer, Class::Subscript(rank)) => {
@@ -159,7 +166,7 @@ impl Inputs {
         let mut values = match (input.kind, role.map_or(&[][..], |role| &role.constants)) {
             (InputKind::Logical | InputKind::Status, _) => vec![0, 1],
             (InputKind::Text, _) => Vec::from_iter(0..=role.map_or(0, |role| role.strings.len()) as i64),
-            (InputKind::LowerBound, _) => Vec::new(),
+            (InputKind::LowerBound | InputKind::Constant(_), _) => Vec::new(),
             (InputKind::Integer | InputKind::UpperBound(_), []) => [1, 2, 3, 4, 6]
                 .into_iter()
                 .chain(
@@ -185,6 +192,7 @@ impl Inputs {
     pub fn is_switch(&self, input: InputId) -> bool {
         let is_compared = self.roles.get(&self.table[input].variable).is_some_and(|role| !role.constants.is_empty());
         !self.is_bound(input)
+            && self.true_value(input).is_none()
             && self.class(input) == Class::Other
             && (is_compared || self.table[input].kind != InputKind::Integer)
     }
@@ -198,7 +206,8 @@ impl Inputs {
         let mut axes = Vec::from_iter(self.table.indices().filter(is_axis));
         // The elements of a field of bounds, such as the bottom level of each column, come last.
         axes.sort_by_key(|&id| self.table[id].is_element);
-        axes.into_iter().map(|id| (id, MIN_LONG_AXIS.max(self.tile_size + 3))).collect()
+        let length = |id| self.true_value(id).unwrap_or(i64::MAX).min(MIN_LONG_AXIS.max(self.tile_size + 3));
+        axes.into_iter().map(|id| (id, length(id))).collect()
     }
 
     /// Returns the lengths of an axis at which the last step of a loop with this stride is nearly whole or nearly
@@ -233,7 +242,8 @@ impl Inputs {
     }
 
     /// Records that a loop has fewer than two iterations. A refactoring may assume that a grid is not that small.
-    pub(crate) fn observe_short_loop(&mut self, mut two_iterations: Constraint) {
+    pub(crate) fn observe_short_loop(&mut self, extent_terms: &[(InputId, i64)], extent: i64) {
+        let mut two_iterations = self.increase(extent_terms, 2_i64.saturating_sub(extent), true);
         let is_axis = |&(input, coefficient): &(InputId, i64)| coefficient > 0 && self.class(input) == Class::Upper;
         if let Some(position) = two_iterations.terms.iter().position(is_axis) {
             two_iterations.terms.swap(0, position);
@@ -256,13 +266,19 @@ impl Inputs {
     pub(crate) fn observe_comparison(&mut self, terms: &[(InputId, i64)], difference: i64) -> Option<(InputId, i64)> {
         let mut boundary = None;
         for &(input, coefficient) in terms {
+            if self.true_value(input).is_some() {
+                continue;
+            }
             let constant = self.value(input).saturating_sub(difference.checked_div(coefficient).unwrap_or(0));
             if self.class(input) == Class::Upper {
                 self.observe_tile_size(constant);
             }
-            if (boundary.is_none() || self.class(input) == Class::Other)
-                && (!self.is_size(input) || constant <= MAX_TILE_SIZE)
-            {
+            // A status in each of several calls is easier to change than the constant that it is compared with.
+            let is_better = |(known, _): (InputId, i64)| {
+                self.class(input) == Class::Other
+                    && (self.table[input].is_element || !self.table[known].is_element || self.is_size(known))
+            };
+            if boundary.is_none_or(is_better) && (!self.is_size(input) || constant <= MAX_TILE_SIZE) {
                 boundary = Some((input, constant));
             }
             let constants = &mut self.role(input).constants;
@@ -292,6 +308,14 @@ impl Inputs {
         }
     }
 
+    /// Records that the constants among some terms are more than sizes, so that they keep their values.
+    pub(crate) fn keep_constants(&mut self, terms: &[(InputId, i64)]) {
+        for &(input, _) in terms {
+            let is_constant = self.true_value(input).is_some();
+            self.role(input).is_kept |= is_constant;
+        }
+    }
+
     pub(crate) fn observe_query(&mut self, status: InputId) {
         self.role(status).is_queried = true;
     }
@@ -309,7 +333,12 @@ impl Inputs {
 
     /// Returns the unusual conditions that the inputs allow, with at most `max_axes` empty loops.
     pub fn stresses(&self, max_axes: usize) -> Vec<Stress> {
-        let axes = self.long_axes().into_iter().take(max_axes).map(|(axis, _)| Stress::EmptyLoop(axis));
+        let axes = self
+            .long_axes()
+            .into_iter()
+            .filter(|&(axis, _)| self.true_value(axis).is_none())
+            .take(max_axes)
+            .map(|(axis, _)| Stress::EmptyLoop(axis));
         let is_plain = |id: InputId| match self.table[id].kind {
             InputKind::Integer => self.class(id) == Class::Other && !self.is_switch(id),
             kind => kind == InputKind::Text,

@@ -2,7 +2,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::InputId;
+use super::{Adjustments, InputId};
+use crate::execution::{Element, Origin};
 use crate::hash::mix;
 use crate::value::Number;
 
@@ -51,18 +52,16 @@ pub enum Stress {
     Unallocated,
 }
 
-/// The ways to decide a comparison of reals. The forced ways reach rare branches, and notice a changed threshold that
-/// no input comes close to.
+/// The ways to decide a comparison of reals.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Comparisons {
     /// By the floating-point values, as a compiled program does.
     #[default]
     True,
     /// By the [sign](camfort_math::exact::Exact::is_positive) of the exact difference. This agrees for `a > b` and
-    /// `2*(a - b) > 0`, but is not transitive.
-    ForcedByDifference,
-    /// By hashes of the exact values. This is a total order, so the order of the arguments of MAX does not matter.
-    ForcedByOrder,
+    /// `2*(a - b) > 0`, but is not transitive. It reaches rare branches, and notices a changed threshold that no input
+    /// comes close to.
+    Forced,
 }
 
 /// The description of one run. Both versions of a procedure are run in the same scenario.
@@ -80,6 +79,12 @@ pub struct Scenario {
     pub stress: Option<Stress>,
     /// The inputs whose values are chosen and not left to chance.
     pub pinned: FxHashMap<InputId, i64>,
+    /// The integer and logical variables whose elements all have one value, unless they are pinned.
+    pub uniform: FxHashMap<u64, i64>,
+    /// The real variables whose values are moved out of their usual range.
+    pub adjustments: Adjustments,
+    /// Whether the guessed upper bounds of arrays are as small as the subscripts allow.
+    pub has_tight_bounds: bool,
     /// Whether saved variables have their initial values, and not invented ones.
     pub is_first_call: bool,
     /// Whether the procedure is called again with other arguments, which shows the state that the first call leaves.
@@ -94,13 +99,14 @@ impl Scenario {
         self.pinned.contains_key(&input) || self.stress == Some(Stress::EmptyLoop(input))
     }
 
-    /// Invents a real. `variable` and `element` are hashes of the variable's name and of the element, and `constants`
+    /// Invents a real. `variable` and `key` are hashes of the variable's name and of the element, and `constants`
     /// are the thresholds of the code.
-    pub(crate) fn real(&self, variable: u64, element: u64, is_array: bool, constants: &[Number]) -> Number {
-        let hash = mix(self.real_seed, element);
+    pub(crate) fn real(&self, variable: u64, key: u64, element: &Element, constants: &[Number]) -> Number {
+        let (hash, is_array) = (mix(self.real_seed, key), !element.subscripts.is_empty());
         let (unit, choice) = ((hash >> 11) as f64 / (1_u64 << 53) as f64, mix(hash, 0) as usize);
         // Scalars are often divisors, such as a time step, so they are not made zero.
         Number::from_float(match self.reals {
+            _ if element.origin == Origin::Random => (unit * 65536.0).floor() / 65536.0,
             Reals::Signed => 4.0 * unit - 2.0,
             Reals::Ties if is_array => [-1.0, 0.0, 0.5, 1.0, 1.0, 2.0][choice % 6],
             Reals::Ties => [0.5, 0.5, 1.0, 1.0, 2.0, -0.5][choice % 6],

@@ -29,12 +29,9 @@ pub(crate) struct Constraint {
 impl Inputs {
     /// Returns the constraint that a sum of terms must be larger than it is now, by `shortfall`.
     pub(crate) fn increase(&self, terms: &[(InputId, i64)], shortfall: i64, is_general: bool) -> Constraint {
-        Constraint {
-            terms: terms.into(),
-            least: self.sum(terms).saturating_add(shortfall),
-            is_general,
-            is_required: true,
-        }
+        let is_free = |&(input, _): &(InputId, i64)| self.true_value(input).is_none() || self.is_size(input);
+        let terms = Terms::from_iter(terms.iter().copied().filter(is_free));
+        Constraint { least: self.sum(&terms).saturating_add(shortfall), terms, is_general, is_required: true }
     }
 
     fn sum(&self, terms: &[(InputId, i64)]) -> i64 {
@@ -61,8 +58,15 @@ impl Inputs {
         let tied_bounds = self.bounds_tied_to_sizes();
         for id in self.table.indices() {
             // An array that a loop fills up to `n` most likely ends there, so its bound grows from nothing.
-            let grows = tied_bounds.contains(&id) && !self.scenario.is_pinned(id);
-            self.table[id].value = if grows { 1 } else { self.usual_value(id) };
+            let is_tight = self.scenario.has_tight_bounds && matches!(self.table[id].kind, InputKind::UpperBound(_));
+            let grows = tied_bounds.contains(&id) && (is_tight || !self.scenario.is_pinned(id));
+            self.table[id].value = if grows {
+                1
+            } else if is_tight {
+                2
+            } else {
+                self.usual_value(id)
+            };
         }
         for pass in 0..ORDERS * PASSES_PER_ORDER {
             let mut is_satisfied = true;
@@ -93,7 +97,9 @@ impl Inputs {
             let (input, coefficient) = constraint.terms[(position + count * ORDERS - rotation) % count];
             let distance = i64::try_from(shortfall.unsigned_abs().div_ceil(coefficient.unsigned_abs())).ok()?;
             let value = self.value(input).checked_add(distance * coefficient.signum())?;
-            (distance <= MAX_MOVE || !self.is_size(input)).then_some((input, value))
+            let is_allowed =
+                self.true_value(input).map_or(distance <= MAX_MOVE || !self.is_size(input), |limit| value <= limit);
+            is_allowed.then_some((input, value))
         });
         moves.min_by_key(|&(input, value)| {
             (!self.is_plausible(input, value), self.scenario.is_pinned(input), !self.is_bound(input))

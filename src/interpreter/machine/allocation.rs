@@ -6,15 +6,15 @@ use camfort_syntax::*;
 
 use super::memory::{SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
-use super::{Machine, Result};
+use super::{Machine, Result, World};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type};
 
 type Options = [(Identifier, Expression)];
 
-impl<'p> Machine<'p> {
+impl<'p, W: World<'p>> Machine<'p, W> {
     /// Gives an allocatable variable or a pointer new cells, or none, as the present statement.
-    pub(super) fn associate(&mut self, id: SlotId, view: Option<Rc<View>>, origin: Trace) {
+    pub(crate) fn associate(&mut self, id: SlotId, view: Option<Rc<View>>, origin: Trace) {
         let allocation = Status { trace: self.statement_trace(origin), ..Status::known(view.is_some()) };
         let slot = &mut self.memory.slots[id];
         (slot.view, slot.procedure, slot.allocation, slot.is_reassociated) = (view, None, allocation, true);
@@ -59,7 +59,7 @@ impl<'p> Machine<'p> {
         Ok(bounds)
     }
 
-    pub(super) fn allocate(
+    pub(crate) fn allocate(
         &mut self,
         type_spec: Option<&'p TypeSpec>,
         objects: &'p [Reference],
@@ -104,7 +104,7 @@ impl<'p> Machine<'p> {
         self.report_status(options, None)
     }
 
-    pub(super) fn deallocate(&mut self, objects: &'p [Reference], options: &'p Options) -> Result<()> {
+    pub(crate) fn deallocate(&mut self, objects: &'p [Reference], options: &'p Options) -> Result<()> {
         for object in objects {
             let (id, _) = self.object(object)?;
             let (allocation, message) =
@@ -118,17 +118,17 @@ impl<'p> Machine<'p> {
         self.report_status(options, None)
     }
 
-    pub(super) fn nullify(&mut self, objects: &'p [Reference]) -> Result<()> {
+    pub(crate) fn nullify(&mut self, objects: &'p [Reference]) -> Result<()> {
         objects.iter().try_for_each(|object| self.object(object).map(|(id, _)| self.associate(id, None, Trace::NONE)))
     }
 
-    pub(super) fn assign_pointer(&mut self, pointer: &'p Reference, target: &'p Expression) -> Result<()> {
+    pub(crate) fn assign_pointer(&mut self, pointer: &'p Reference, target: &'p Expression) -> Result<()> {
         let (target, (id, list)) = (self.refer_expression(target)?, self.object(pointer)?);
         self.point(id, target, list)
     }
 
     /// Associates a pointer with a target. `list` has the pointer's own bounds.
-    pub(super) fn point(&mut self, id: SlotId, target: Referent<'p>, list: Option<&'p ArgumentList>) -> Result<()> {
+    pub(crate) fn point(&mut self, id: SlotId, target: Referent<'p>, list: Option<&'p ArgumentList>) -> Result<()> {
         let given = if let Referent::Whole(given) = target { Some(self.memory.slots[given].clone()) } else { None };
         let procedure = if let Referent::Procedure(callee) = &target {
             Some(callee.clone())

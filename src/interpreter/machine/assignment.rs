@@ -9,12 +9,13 @@ use super::calls::Actual;
 use super::loops::Indices;
 use super::memory::{SlotId, Storage, UNKNOWN_LENGTH, View, bounds_from_one};
 use super::references::Referent;
-use super::{Machine, Result};
+use super::world::Event;
+use super::{Machine, Result, World};
 use crate::value::{Data, Operand, Type, Value};
 
-impl<'p> Machine<'p> {
+impl<'p, W: World<'p>> Machine<'p, W> {
     /// Executes an assignment statement.
-    pub(super) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
+    pub(crate) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
         let symbol =
             self.file.names.symbol_at(self.statement, target.parts[0].name.name).map(|id| self.file.names.symbol(id));
         if let Some(symbol) = symbol.filter(|symbol| {
@@ -32,7 +33,7 @@ impl<'p> Machine<'p> {
         }
     }
 
-    pub(super) fn assign_referent(&mut self, target: Referent<'p>, source: Referent<'p>) -> Result<()> {
+    pub(crate) fn assign_referent(&mut self, target: Referent<'p>, source: Referent<'p>) -> Result<()> {
         let types =
             [&target, &source].map(|referent| self.describe(referent).map_or(Type::Unknown, |(type_, _)| type_));
         if types.iter().any(|type_| matches!(type_, Type::Derived(_)))
@@ -71,11 +72,7 @@ impl<'p> Machine<'p> {
         let present = slot.view.filter(|_| slot.allocation.holds);
         let mut bounds = bounds_from_one(value.shape());
         if let Some(view) = &present {
-            // Invented bounds mean that no ALLOCATE statement is known, so this assignment may be the allocation.
-            let mut bounds = view.dimensions.iter().flat_map(|dimension| self.forms.terms(dimension.upper.form));
-            if let Some(status) = slot.allocation.input.filter(|_| bounds.any(|term| self.inputs.is_bound(term.0))) {
-                self.inputs.observe_whole_assignment(status);
-            }
+            W::observe(self, Event::WholeAssignment(id));
             let shape = self.shape(view);
             // An invented array is meant to conform, unless the statement changes its size on purpose.
             let mut conforms = |(&own, &other)| {
@@ -96,7 +93,7 @@ impl<'p> Machine<'p> {
         Ok(())
     }
 
-    pub(super) fn store_all(&mut self, view: &View, value: &Operand, mask: Option<&Operand>) -> Result<()> {
+    pub(crate) fn store_all(&mut self, view: &View, value: &Operand, mask: Option<&Operand>) -> Result<()> {
         if view.dimensions.is_empty() {
             return match value {
                 Operand::Scalar(value) => self.store(view, 0, value.clone()),
@@ -115,7 +112,7 @@ impl<'p> Machine<'p> {
                     Data::Logical(false) => continue,
                     _ => element.data = Data::Undefined(view.type_),
                 }
-                element.trace = self.execution.traces.select(element.trace, trace);
+                element.trace = self.traces.select(element.trace, trace);
             }
             self.store(view, index, element)?;
         }
@@ -144,7 +141,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Executes a statement or construct under a mask, or a WHERE. Returns its last statement.
-    pub(super) fn execute_masked(
+    pub(crate) fn execute_masked(
         &mut self,
         id: StatementId,
         kind: &'p StatementKind,
@@ -152,7 +149,7 @@ impl<'p> Machine<'p> {
     ) -> Result<StatementId> {
         let tree = &*self.file.tree;
         match kind {
-            _ if self.is_omitted() => Ok(*self.file.extent(id).end()),
+            _ if W::omits(self) => Ok(*self.file.extent(id).end()),
             StatementKind::Assignment { target, value } => {
                 let (value, target) = (self.evaluate(value)?, self.refer(&target.parts)?);
                 let (value, view) = (self.detach(value)?, self.view_of(&target)?);
@@ -184,7 +181,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Executes a statement or construct for all values of the indices, or a FORALL. Returns its last statement.
-    pub(super) fn execute_forall(
+    pub(crate) fn execute_forall(
         &mut self,
         id: StatementId,
         kind: &'p StatementKind,
@@ -192,7 +189,7 @@ impl<'p> Machine<'p> {
     ) -> Result<StatementId> {
         let tree = &*self.file.tree;
         let (header, action) = match kind {
-            _ if self.is_omitted() => return Ok(*self.file.extent(id).end()),
+            _ if W::omits(self) => return Ok(*self.file.extent(id).end()),
             StatementKind::Forall { header, action } => (header, Some(&action.kind)),
             StatementKind::ForallConstruct(header) => (header, None),
             StatementKind::Assignment { target, value } => {

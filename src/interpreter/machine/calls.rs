@@ -3,58 +3,65 @@
 use std::rc::Rc;
 
 use camfort_semantics::names::{ProcedureInterface, SymbolKind};
+use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
-use super::invent::undeclared_type;
 use super::memory::{Dimension, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
-use super::{Arguments, Frame, Machine, Result};
+use super::{Arguments, Frame, Machine, Result, World};
 use crate::program::{Declaration, Effects, Entity, File, ProgramUnit};
 use crate::value::{Integer, Operand, Type};
 
 /// A procedure, as far as it is known.
 #[derive(Clone, Debug)]
-pub(super) struct Callee<'p> {
-    pub(super) name: Rc<str>,
-    pub(super) body: Option<ProgramUnit<'p>>,
+pub(crate) struct Callee<'p> {
+    pub(crate) name: Rc<str>,
+    pub(crate) body: Option<ProgramUnit<'p>>,
     /// The explicit interface, with the file in which its derived types can be looked up.
-    pub(super) interface: Option<(&'p File, &'p ProcedureInterface)>,
+    pub(crate) interface: Option<(&'p File, &'p ProcedureInterface)>,
     /// The frame of the host of an internal procedure.
-    pub(super) host: Option<usize>,
+    pub(crate) host: Option<usize>,
     /// Whether an array element may stand for the rest of its array if nothing is known about the dummy argument.
-    pub(super) takes_sequences: bool,
+    pub(crate) takes_sequences: bool,
     /// Whether the procedure is known to have no side effects, although it has no interface.
-    pub(super) is_pure: bool,
+    pub(crate) is_pure: bool,
+    /// Whether the procedure is intrinsic, or is an operation on a value whose type is missing.
+    pub(crate) is_intrinsic: bool,
     /// The type of the result according to the caller.
-    pub(super) result_type: Type,
+    pub(crate) result_type: Type,
 }
 
 /// The facts about a dummy argument that matter if the callee is not inlined.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Dummy<'p> {
-    pub(super) name: &'p str,
-    pub(super) intent: Option<Intent>,
-    pub(super) is_array: bool,
-    pub(super) may_change: bool,
-    pub(super) may_be_allocated: bool,
+pub(crate) struct Dummy<'p> {
+    pub(crate) name: &'p str,
+    pub(crate) intent: Option<Intent>,
+    pub(crate) is_array: bool,
+    /// Whether the callee may mention the dummy argument outside its declaration.
+    pub(crate) is_used: bool,
+    pub(crate) may_change: bool,
+    pub(crate) may_be_allocated: bool,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Actual<'p> {
-    pub(super) keyword: Option<&'p str>,
+pub(crate) struct Actual<'p> {
+    pub(crate) keyword: Option<&'p str>,
     /// The last name in the argument, if it is a variable or a function reference.
-    pub(super) name: Option<&'p str>,
-    pub(super) referent: Referent<'p>,
+    pub(crate) name: Option<&'p str>,
+    pub(crate) referent: Referent<'p>,
     /// Whether the argument is a variable that the caller may change.
-    pub(super) is_definable: bool,
+    pub(crate) is_definable: bool,
+    /// The designator of a part of a variable whose declaration is missing, if the caller may change that variable.
+    pub(crate) undeclared_part: Option<&'p [Part]>,
 }
 
 impl<'p> Actual<'p> {
-    pub(super) fn positional(referent: Referent<'p>) -> Self {
+    pub(crate) fn positional(referent: Referent<'p>) -> Self {
         Actual {
             keyword: None,
             name: None,
+            undeclared_part: None,
             is_definable: matches!(referent, Referent::Whole(_) | Referent::Part(_)),
             referent,
         }
@@ -62,7 +69,7 @@ impl<'p> Actual<'p> {
 }
 
 impl<'p> Callee<'p> {
-    pub(super) fn unknown(name: &str) -> Self {
+    pub(crate) fn unknown(name: &str) -> Self {
         Callee {
             name: name.into(),
             body: None,
@@ -70,15 +77,16 @@ impl<'p> Callee<'p> {
             host: None,
             takes_sequences: true,
             is_pure: false,
+            is_intrinsic: false,
             result_type: undeclared_type(name),
         }
     }
 
-    pub(super) fn is_pure(&self) -> bool {
+    pub(crate) fn is_pure(&self) -> bool {
         self.is_pure || self.interface.is_some_and(|(_, interface)| interface.is_pure)
     }
 
-    pub(super) fn dummies(&self, effects: Option<&Effects>) -> Vec<Dummy<'p>> {
+    pub(crate) fn dummies(&self, effects: Option<&Effects>) -> Vec<Dummy<'p>> {
         let from_body = |entity: Entity<'p>| {
             let symbol = entity.symbol();
             let is_changed = effects.is_none_or(|effects| effects.changed_locals.contains(&entity.id));
@@ -90,6 +98,7 @@ impl<'p> Callee<'p> {
                 name: entity.name(),
                 intent: symbol.intent,
                 is_array: symbol.shape.is_some(),
+                is_used: effects.is_none_or(|own| own.is_incomplete || own.used_locals.contains(&entity.id)),
                 may_change,
                 may_be_allocated,
             }
@@ -109,6 +118,7 @@ impl<'p> Callee<'p> {
                 name: &dummy.name,
                 intent: attributes.intent,
                 is_array: dummy.shape.is_some(),
+                is_used: true,
                 may_change,
                 may_be_allocated,
             }
@@ -117,18 +127,22 @@ impl<'p> Callee<'p> {
     }
 }
 
-impl<'p> Machine<'p> {
-    pub(super) fn actuals(&mut self, list: Option<&'p ArgumentList>) -> Result<Vec<Actual<'p>>> {
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn actuals(&mut self, list: Option<&'p ArgumentList>) -> Result<Vec<Actual<'p>>> {
         let mut actuals = Vec::new();
         for argument in list.iter().flat_map(|list| &list.items) {
             let Some(expression) = argument.expression() else {
-                return self.not_modelled("an alternate return, or an undeclared array,");
+                return self.not_modelled(if matches!(argument.value, ArgumentValue::Section(_)) {
+                    "a section of an array whose declaration is missing"
+                } else {
+                    "an alternate return"
+                });
             };
             let symbol = argument
                 .reference()
                 .and_then(|reference| self.file.names.symbol_at(self.statement, reference.parts[0].name.name));
             let is_variable = symbol.map(|symbol| self.file.names.symbol(symbol)).is_some_and(|symbol| {
-                matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. })
+                matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown)
                     && symbol.intent != Some(Intent::In)
             });
             let actual = Actual::positional(self.refer_expression(expression)?);
@@ -137,13 +151,22 @@ impl<'p> Machine<'p> {
                 .reference()
                 .and_then(|reference| reference.parts.last())
                 .map(|part| self.file.text(part.name.name));
-            actuals.push(Actual { keyword, name, is_definable: actual.is_definable && is_variable, ..actual });
+            let is_undeclared = matches!(&actual.referent, Referent::Value(value) if value.type_() == Type::Unknown);
+            let undeclared_part =
+                argument.reference().map(|own| &own.parts[..]).filter(|_| is_variable && is_undeclared);
+            actuals.push(Actual {
+                keyword,
+                name,
+                undeclared_part,
+                is_definable: actual.is_definable && is_variable,
+                ..actual
+            });
         }
         Ok(actuals)
     }
 
     /// Returns the specific procedure that a name denotes in the present scope.
-    pub(super) fn callee(&mut self, entity: Entity<'p>) -> Result<Callee<'p>> {
+    pub(crate) fn callee(&mut self, entity: Entity<'p>) -> Result<Callee<'p>> {
         let symbol = entity.symbol();
         let implicit = symbol.type_.and_then(|type_| type_.intrinsic());
         let declared = implicit.and_then(|type_| {
@@ -161,14 +184,14 @@ impl<'p> Machine<'p> {
         Ok(callee)
     }
 
-    pub(super) fn target_procedure(&mut self, slot: SlotId) -> Result<Callee<'p>> {
+    pub(crate) fn target_procedure(&mut self, slot: SlotId) -> Result<Callee<'p>> {
         let Slot { presence, allocation, procedure, .. } = self.memory.slots[slot].clone();
         self.require_status(presence, || "a procedure is called although it is not present".to_owned())?;
         self.require_status(allocation, || "a procedure pointer is called although it is not associated".to_owned())?;
         procedure.map_or_else(|| self.not_modelled("a call of something that is not a procedure"), |callee| Ok(*callee))
     }
 
-    pub(super) fn callee_in_scope(
+    pub(crate) fn callee_in_scope(
         &mut self,
         file: &'p File,
         scope: camfort_semantics::names::ScopeId,
@@ -183,7 +206,7 @@ impl<'p> Machine<'p> {
         Callee { body, host, ..Callee::unknown(body.map_or(name, ProgramUnit::name)) }
     }
 
-    pub(super) fn call_function(&mut self, entity: Entity<'p>, list: &'p ArgumentList) -> Result<Referent<'p>> {
+    pub(crate) fn call_function(&mut self, entity: Entity<'p>, list: &'p ArgumentList) -> Result<Referent<'p>> {
         if let SymbolKind::StatementFunction { statement } = entity.symbol().kind {
             return self.statement_function(entity, statement, list);
         }
@@ -192,7 +215,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Executes a CALL statement.
-    pub(super) fn call_subroutine(&mut self, procedure: &'p Reference) -> Result<()> {
+    pub(crate) fn call_subroutine(&mut self, procedure: &'p Reference) -> Result<()> {
         let Some((last, object)) = procedure.parts.split_last() else { return Ok(()) };
         if !object.is_empty() {
             let object = self.refer(object)?;
@@ -243,7 +266,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Calls a specific procedure, and returns the result of a function.
-    pub(super) fn invoke(
+    pub(crate) fn invoke(
         &mut self,
         callee: &Callee<'p>,
         actuals: Vec<Actual<'p>>,
@@ -261,17 +284,15 @@ impl<'p> Machine<'p> {
             return self.invoke_elemental(callee, actuals, is_function);
         }
         match callee.body {
-            Some(body) if self.environment.is_none_or(|environment| environment.inlines(body)) => {
-                self.inline(body, callee.host, actuals)
-            }
+            Some(body) if W::executes(self, body) => self.inline(body, callee.host, actuals),
             _ => {
                 let result = is_function.then(|| self.empty_result(callee)).transpose()?;
-                self.call_opaque(callee, &actuals, result)
+                W::call_outside(self, callee, &actuals, result)
             }
         }
     }
 
-    pub(super) fn is_present(&self, referent: &Referent<'p>) -> bool {
+    pub(crate) fn is_present(&self, referent: &Referent<'p>) -> bool {
         !matches!(referent, Referent::Whole(slot) if !self.memory.slots[*slot].presence.holds)
     }
 
@@ -339,7 +360,8 @@ impl<'p> Machine<'p> {
         host: Option<usize>,
         actuals: Vec<Actual<'p>>,
     ) -> Result<Option<Referent<'p>>> {
-        let (dummies, mut arguments) = (body.dummies(), FxHashMap::default());
+        let signature = self.program.signature(body);
+        let (dummies, mut arguments) = (signature.dummies(), FxHashMap::default());
         for (position, actual) in actuals.into_iter().enumerate() {
             let dummy = match actual.keyword {
                 Some(keyword) => dummies.iter().flatten().find(|dummy| dummy.name() == keyword),
@@ -354,19 +376,9 @@ impl<'p> Machine<'p> {
         self.nested(|machine| {
             machine.callees.push(body.key());
             machine.control = call;
-            machine.enter(Frame {
-                unit: Some(body.id),
-                host,
-                arguments: Arguments::Actual(arguments),
-                ..Frame::without_unit(body.file)
-            });
-            machine.statement = body.file.tree.units[body.id].first;
-            for dummy in dummies.iter().flatten().filter(|dummy| dummy.symbol().intent == Some(Intent::Out)) {
-                machine.slot_of(dummy.id)?;
-            }
-            machine.create_automatic_variables(body.scope());
+            machine.enter_procedure(body, host, Arguments::Actual(arguments))?;
             machine.run_statements(body)?;
-            let Some(result) = body.result() else { return Ok(None) };
+            let Some(result) = machine.program.result_of(body) else { return Ok(None) };
             let slot = machine.slot_of(result.id)?;
             match machine.memory.slots[slot].storage {
                 Storage::Pointer => Ok(Some(Referent::Whole(slot))),
@@ -377,8 +389,38 @@ impl<'p> Machine<'p> {
         })
     }
 
+    /// Starts a procedure. `arguments` are those of its [signature](crate::program::Program::signature).
+    pub(crate) fn enter_procedure(
+        &mut self,
+        body: ProgramUnit<'p>,
+        host: Option<usize>,
+        arguments: Arguments<'p>,
+    ) -> Result<()> {
+        let signature = self.program.signature(body);
+        self.enter(Frame { unit: Some(signature.id), host, arguments, ..Frame::without_unit(signature.file) });
+        self.statement = signature.file.tree.units[signature.id].first;
+        let dummies = Vec::from_iter(signature.dummies().into_iter().flatten());
+        if matches!(self.frames[self.frame].arguments, Arguments::Actual(_)) {
+            for dummy in dummies.iter().filter(|dummy| dummy.symbol().intent == Some(Intent::Out)) {
+                self.slot_of(dummy.id)?;
+            }
+        }
+        if signature.key() != body.key() {
+            let mut frame = Frame { unit: Some(body.id), ..Frame::without_unit(body.file) };
+            for declared in dummies.into_iter().chain(signature.result()) {
+                if let Some(own) = body.declared(declared.name()) {
+                    frame.slots.insert(own.id, self.slot_of(declared.id)?);
+                }
+            }
+            self.enter(frame);
+            self.statement = body.file.tree.units[body.id].first;
+        }
+        self.create_automatic_variables(body.scope());
+        Ok(())
+    }
+
     /// Associates a dummy argument with its actual argument, which is `None` if it was omitted.
-    pub(super) fn bind_argument(
+    pub(crate) fn bind_argument(
         &mut self,
         dummy: Entity<'p>,
         declaration: &Declaration<'p>,
@@ -430,14 +472,16 @@ impl<'p> Machine<'p> {
     }
 
     /// Gives the components of INTENT(OUT) objects their default values, and deallocates the allocatable ones.
-    pub(super) fn reset_objects(&mut self, view: &View, key: crate::program::TypeKey) -> Result<()> {
-        let (type_, fresh) = (self.record_type(key)?, self.new_record(key, None)?);
+    pub(crate) fn reset_objects(&mut self, view: &View, key: crate::program::TypeKey) -> Result<()> {
+        let (type_, fresh) = (self.record_type(key)?, self.new_record(key)?);
         for (position, component) in type_.components.iter().enumerate() {
             let default = self.component(fresh, position)?;
             for index in 0..view.length() {
                 let slot = self.component_of_element(view, index, position)?;
                 let Slot { storage, declared_type, view: own_view, .. } = self.memory.slots[slot].clone();
                 match (storage, declared_type, own_view) {
+                    // The standard makes such a pointer undefined, but compilers keep it and programs rely on that.
+                    (Storage::Pointer, ..) if !component.declaration.is_nullified => {}
                     (Storage::Allocatable | Storage::Pointer, ..) => {
                         self.associate(slot, None, crate::trace::Trace::NONE)
                     }
@@ -512,13 +556,11 @@ impl<'p> Machine<'p> {
         }
         let (needed, is_placeholder) = (self.size(&view), dummy.symbol().is_placeholder_bound(bounds.len() - 1));
         let is_assumed_size =
-            matches!(last, DimensionSpec::Star(_)) || is_placeholder && (self.invents_inputs() || bounds.len() == 1);
+            matches!(last, DimensionSpec::Star(_)) || is_placeholder && (W::CHECKS_ARGUMENT_SIZES || bounds.len() == 1);
         if !is_assumed_size && needed.value <= size.value {
             return Ok(Rc::new(view));
         }
-        // Old code often declares more than it is given or uses, so a whole program is only stopped by an actual
-        // access.
-        if !is_assumed_size && self.invents_inputs() {
+        if !is_assumed_size && W::CHECKS_ARGUMENT_SIZES {
             // The extents give linear constraints, whereas their products do not.
             let is_alike = view.dimensions.len() == actual.dimensions.len();
             let sizes = if is_alike {
@@ -537,5 +579,16 @@ impl<'p> Machine<'p> {
             view.assumed_size = Some(size);
         }
         Ok(Rc::new(view))
+    }
+}
+
+/// Returns the type of a variable or function without a declaration. The handles and codes of MPI and NetCDF are
+/// integers.
+pub(crate) fn undeclared_type(name: &str) -> Type {
+    match name {
+        "mpi_wtime" | "omp_get_wtime" => Type::Real(8),
+        "nf90_strerror" | "nf_strerror" => Type::Character(80),
+        _ if MPI_PREFIXES.iter().chain(NETCDF_PREFIXES).any(|prefix| name.starts_with(prefix)) => Type::Integer(4),
+        _ => Type::Unknown,
     }
 }

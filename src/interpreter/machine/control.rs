@@ -11,7 +11,8 @@ use camfort_syntax::*;
 use super::loops::Iteration;
 use super::memory::Slot;
 use super::references::Referent;
-use super::{Machine, Result};
+use super::world::Event;
+use super::{Machine, Result, World};
 use crate::program::ProgramUnit;
 use crate::trace::Trace;
 use crate::value::{Data, Type, Value};
@@ -23,10 +24,13 @@ struct OpenConstruct<'p> {
     /// The control dependence outside the construct, and at the start of each iteration.
     controls: [Trace; 2],
     iteration: Option<Iteration<'p>>,
+    /// The number of iterations that have begun.
+    iterations: u32,
 }
 
 /// The place at which execution continues.
-enum Flow {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Flow {
     /// After this statement, as if it had been executed.
     After(StatementId),
     Jump(StatementId),
@@ -35,8 +39,8 @@ enum Flow {
     Return,
 }
 
-impl<'p> Machine<'p> {
-    pub(super) fn run_statements(&mut self, unit: ProgramUnit<'p>) -> Result<()> {
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn run_statements(&mut self, unit: ProgramUnit<'p>) -> Result<()> {
         let (file, tree) = (unit.file, &*unit.file.tree);
         let end = tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last);
         let Some(mut next) = unit.statements().iter().copied().find(|&id| file.is_executable(id)) else {
@@ -51,10 +55,10 @@ impl<'p> Machine<'p> {
             }
             let flow = if tree.unit_of[next] != Some(unit.id) {
                 Flow::After(next)
-            } else if self.statement == next && self.is_omitted() {
-                Flow::After(*file.extent(next).end())
-            } else {
+            } else if self.statement != next {
                 self.execute(next, &tree.statements[next].kind, &mut open)?
+            } else {
+                self.execute_or_replace(next, &mut open)?
             };
             let decision = self.control;
             next = match flow {
@@ -87,16 +91,27 @@ impl<'p> Machine<'p> {
         Ok(())
     }
 
-    pub(super) fn begin_statement(&mut self, id: StatementId) -> Result<()> {
-        (self.statement, self.boundary) = (id, None);
-        self.selectors.clear();
-        if self.invents_inputs() {
-            *self.execution.executed.entry(self.file.site(id)).or_default() += 1;
+    /// Executes the present statement, unless the world stands in for it.
+    fn execute_or_replace(&mut self, id: StatementId, open: &mut Vec<OpenConstruct<'p>>) -> Result<Flow> {
+        if let Some(flow) = W::replace_statement(self)? {
+            return Ok(flow);
         }
+        let (open_count, control) = (open.len(), self.control);
+        self.execute(id, &self.file.tree.statements[id].kind, open).or_else(|halt| {
+            open.truncate(open_count);
+            (self.statement, self.control) = (id, control);
+            W::recover(self, halt)
+        })
+    }
+
+    pub(crate) fn begin_statement(&mut self, id: StatementId) -> Result<()> {
+        self.statement = id;
+        self.selectors.clear();
+        W::observe(self, Event::Statement);
         self.spend(1)
     }
 
-    pub(super) fn construct_at(&self, id: StatementId) -> Result<&'p Construct> {
+    pub(crate) fn construct_at(&self, id: StatementId) -> Result<&'p Construct> {
         let tree = &*self.file.tree;
         tree.construct_of[id].map_or_else(
             || self.not_modelled("a construct without its END"),
@@ -116,7 +131,10 @@ impl<'p> Machine<'p> {
         while let Some(mut construct) = open.pop_if(|construct| construct.last == finished) {
             (self.statement, self.control) = (construct.first, construct.controls[1]);
             self.selectors.clear();
-            if construct.iteration.as_mut().map_or(Ok(false), |iteration| self.next_iteration(iteration))? {
+            let iteration =
+                construct.iteration.as_mut().filter(|own| !W::ends_loop(self, construct.iterations, own.length()));
+            if iteration.map_or(Ok(false), |iteration| self.next_iteration(iteration))? {
+                construct.iterations = construct.iterations.saturating_add(1);
                 let body = construct.first + 1;
                 open.push(construct);
                 return Ok(body);
@@ -126,28 +144,25 @@ impl<'p> Machine<'p> {
         Ok(finished + 1)
     }
 
-    pub(super) fn record_decision(&mut self, outcome: bool, condition: Trace) {
-        if self.invents_inputs() {
-            self.add_to_digest(outcome.into());
-            let site = self.site();
-            let decision = self.execution.decisions.entry(site).or_default();
-            decision.outcomes[usize::from(outcome)] = true;
-            if condition != Trace::NONE {
-                (decision.trace, decision.boundary) = (condition, self.boundary.take());
-                self.execution.last_decision = Some(site);
-            }
-        }
+    pub(crate) fn record_decision(&mut self, outcome: bool, condition: Trace) {
+        W::observe(self, Event::Decision(outcome, condition));
     }
 
     /// Records the outcome of the present statement's condition, and returns the origin of that decision.
-    pub(super) fn decide(&mut self, outcome: bool, condition: Trace) -> Trace {
+    pub(crate) fn decide(&mut self, outcome: bool, condition: Trace) -> Trace {
         self.record_decision(outcome, condition);
         self.statement_trace(condition)
     }
 
     fn open(&mut self, id: StatementId, open: &mut Vec<OpenConstruct<'p>>) -> Result<&'p Construct> {
         let construct = self.construct_at(id)?;
-        open.push(OpenConstruct { first: id, last: construct.last, controls: [self.control; 2], iteration: None });
+        open.push(OpenConstruct {
+            first: id,
+            last: construct.last,
+            controls: [self.control; 2],
+            iteration: None,
+            iterations: 0,
+        });
         Ok(construct)
     }
 
@@ -161,7 +176,7 @@ impl<'p> Machine<'p> {
             Kind::Allocate { type_spec, objects, options } => self.allocate(type_spec.as_deref(), objects, options)?,
             Kind::Deallocate { objects, options } => self.deallocate(objects, options)?,
             Kind::Nullify(objects) => self.nullify(objects)?,
-            Kind::InputOutput(statement) => self.input_output(statement)?,
+            Kind::InputOutput(statement) => W::input_output(self, statement)?,
             Kind::Stop { is_error_stop, code, .. } => {
                 let code = code.as_ref().map(|code| self.scalar(code)).transpose()?;
                 self.stop(*is_error_stop, code)?;
@@ -181,7 +196,7 @@ impl<'p> Machine<'p> {
             Kind::Do { control, .. } => {
                 let (outer, iteration, last) = (self.control, self.start_loop(control)?, self.construct_at(id)?.last);
                 let controls = [outer, self.statement_trace(Trace::NONE)];
-                open.push(OpenConstruct { first: id, last, controls, iteration: Some(iteration) });
+                open.push(OpenConstruct { first: id, last, controls, iteration: Some(iteration), iterations: 0 });
                 return Ok(Flow::After(last));
             }
             Kind::Associate(associations) => {
@@ -258,17 +273,8 @@ impl<'p> Machine<'p> {
                 self.control = self.decide(order.is_gt(), value.trace);
                 labels[(order as i8 + 1) as usize]
             }
-            StatementKind::Cycle(name) | StatementKind::Exit(name) => {
-                let is_meant = |construct: &&Construct| match name {
-                    Some(name) => {
-                        tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name)
-                    }
-                    None => construct.kind == ConstructKind::Do,
-                };
-                let Some(construct) = tree.constructs_around(id).find(is_meant) else {
-                    return self.not_modelled("this EXIT or CYCLE");
-                };
-                return Ok(Flow::Leave(construct.headers[0], matches!(kind, StatementKind::Cycle(_))));
+            StatementKind::Cycle(_) | StatementKind::Exit(_) => {
+                return leaving_flow(tree, id).map_or_else(|| self.not_modelled("this EXIT or CYCLE"), Ok);
             }
             _ => return self.not_modelled("an assigned GO TO or an alternate return"),
         };
@@ -394,4 +400,15 @@ impl<'p> Machine<'p> {
         slot.allocation.trace = self.statement_trace(Trace::NONE);
         self.bind(symbol, slot).map(drop)
     }
+}
+
+/// Returns the place at which execution continues after an EXIT or CYCLE, or `None` for any other statement.
+pub(crate) fn leaving_flow(tree: &Tree, id: StatementId) -> Option<Flow> {
+    let kind = tree.statements[id].kind.executed_statement();
+    let (StatementKind::Cycle(name) | StatementKind::Exit(name)) = kind else { return None };
+    let is_meant = |construct: &&Construct| match name {
+        Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name),
+        None => construct.kind == ConstructKind::Do,
+    };
+    Some(Flow::Leave(tree.constructs_around(id).find(is_meant)?.headers[0], matches!(kind, StatementKind::Cycle(_))))
 }

@@ -6,14 +6,14 @@ use camfort_syntax::*;
 use smallvec::SmallVec;
 
 use super::references::Referent;
-use super::{Machine, Result};
+use super::{Machine, Result, World};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
-impl<'p> Machine<'p> {
-    pub(super) fn evaluate(&mut self, expression: &'p Expression) -> Result<Operand> {
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn evaluate(&mut self, expression: &'p Expression) -> Result<Operand> {
         self.spend(1)?;
         let operand = self.compute(expression)?;
-        self.probe_value(expression, operand)
+        W::evaluated(self, expression, operand)
     }
 
     fn compute(&mut self, expression: &'p Expression) -> Result<Operand> {
@@ -89,11 +89,7 @@ impl<'p> Machine<'p> {
                 (BinaryOperator::And, Operand::Scalar(Value { data: Data::Logical(false), .. }))
                     | (BinaryOperator::Or, Operand::Scalar(Value { data: Data::Logical(true), .. }))
             );
-            // Code such as `present(x) .and. x > 0` relies on an operand not being evaluated, as the standard allows.
-            let context =
-                ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
-            if is_decided && self.invents_inputs() && !context.is_array(operand) {
-                self.check_skipped_operand(operand);
+            if is_decided && W::skips_operand(self, operand) {
                 continue;
             }
             let right = match self.evaluate(operand) {
@@ -105,7 +101,7 @@ impl<'p> Machine<'p> {
         Ok(result)
     }
 
-    pub(super) fn scalar(&mut self, expression: &'p Expression) -> Result<Value> {
+    pub(crate) fn scalar(&mut self, expression: &'p Expression) -> Result<Value> {
         match self.evaluate(expression)? {
             Operand::Scalar(value) => Ok(value),
             Operand::Array(_) => self.fault("an array is used as a scalar"),
@@ -113,26 +109,26 @@ impl<'p> Machine<'p> {
     }
 
     /// Evaluates a subscript, a bound or another integer on which the whole statement depends.
-    pub(super) fn integer(&mut self, expression: &'p Expression) -> Result<Integer> {
+    pub(crate) fn integer(&mut self, expression: &'p Expression) -> Result<Integer> {
         let value = self.expecting_integer(|machine| machine.scalar(expression))?;
         self.as_integer(&value)
     }
 
     /// Runs an evaluation whose result must be an integer. This gives undeclared operands their type.
-    pub(super) fn expecting_integer<T>(&mut self, evaluate: impl FnOnce(&mut Self) -> T) -> T {
+    pub(crate) fn expecting_integer<T>(&mut self, evaluate: impl FnOnce(&mut Self) -> T) -> T {
         let outer = std::mem::replace(&mut self.expects_integer, true);
         let result = evaluate(self);
         self.expects_integer = outer;
         result
     }
 
-    pub(super) fn as_integer(&mut self, value: &Value) -> Result<Integer> {
+    pub(crate) fn as_integer(&mut self, value: &Value) -> Result<Integer> {
         self.note_selector(value.trace);
         match value.data {
             Data::Integer(integer, _) => Ok(integer),
             Data::Undefined(_) => self.fault("an undefined integer is used"),
             Data::Token(_) => {
-                let typed = self.typed(value.clone(), Type::Integer(4))?;
+                let typed = W::typed(self, value.clone(), Type::Integer(4))?;
                 self.as_integer(&typed)
             }
             _ => self.not_modelled("a subscript or bound that is not an integer"),
@@ -140,9 +136,9 @@ impl<'p> Machine<'p> {
     }
 
     /// Evaluates a scalar condition, and returns its value and origin.
-    pub(super) fn condition(&mut self, expression: &'p Expression) -> Result<(bool, crate::trace::Trace)> {
-        let value = self.scalar(expression)?;
-        let Value { data, trace } = self.typed(value, Type::Logical)?;
+    pub(crate) fn condition(&mut self, expression: &'p Expression) -> Result<(bool, crate::trace::Trace)> {
+        let value = self.scalar(expression).or_else(|halt| W::recover_condition(self, expression, halt))?;
+        let Value { data, trace } = W::typed(self, value, Type::Logical)?;
         match data {
             Data::Logical(holds) => Ok((holds, trace)),
             // The compilers that accept an integer here agree on these two values.
@@ -195,8 +191,7 @@ impl<'p> Machine<'p> {
         let slot = constant.and_then(|constant| self.static_slot(self.program.home(constant)).ok());
         match slot.map(|slot| self.value_of(Referent::Whole(slot))).transpose()?.map(|value| value.element(0).data) {
             Some(Data::Integer(kind, _)) if !kind.form.has_terms() => self.intrinsic_type(category, kind.value, 0),
-            _ if self.invents_inputs() => self.intrinsic_type(category, self.invented_kind(name), 0),
-            _ => self.not_modelled(format!("the kind '{name}', whose declaration is missing,")),
+            _ => W::missing_kind(self, name).and_then(|kind| self.intrinsic_type(category, kind, 0)),
         }
     }
 
@@ -229,7 +224,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Applies a function to each element of conforming operands. If an argument is undefined, so is the result.
-    pub(super) fn elementwise(
+    pub(crate) fn elementwise(
         &mut self,
         operands: &[&Operand],
         function: &mut dyn FnMut(&mut Self, &[Value]) -> Result<Value>,

@@ -7,20 +7,21 @@ use camfort_syntax::*;
 
 use super::memory::{Slot, SlotId, View};
 use super::references::Referent;
-use super::{Machine, Result};
+use super::world::Event;
+use super::{Machine, Result, World};
 use crate::inputs::Form;
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type, Value};
 
 /// One value for each index of a FORALL or DO CONCURRENT, with the address of the index.
-pub(super) type Indices = Vec<(usize, Value)>;
+pub(crate) type Indices = Vec<(usize, Value)>;
 
 /// The meanings that names had before a construct gave them new ones.
-pub(super) type Hidden = Vec<(SymbolId, Option<SlotId>)>;
+pub(crate) type Hidden = Vec<(SymbolId, Option<SlotId>)>;
 
 /// The values of a loop variable.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Counter {
+pub(crate) struct Counter {
     first: Integer,
     last: Integer,
     step: i64,
@@ -30,7 +31,7 @@ pub(super) struct Counter {
 
 impl Counter {
     /// Returns the value after the last iteration.
-    pub(super) fn end(&self) -> Integer {
+    pub(crate) fn end(&self) -> Integer {
         if self.count == 0 { self.first } else { self.last.plus(self.step) }
     }
 }
@@ -51,19 +52,26 @@ impl Iterator for Counter {
 }
 
 /// The state of a running DO construct.
-pub(super) enum Iteration<'p> {
+pub(crate) enum Iteration<'p> {
     Counted(Rc<View>, Counter),
     While(Option<&'p Expression>),
     Concurrent(&'p ConcurrentHeader, std::vec::IntoIter<Indices>, Hidden),
 }
 
-impl<'p> Machine<'p> {
-    pub(super) fn observe_range(&mut self, lower: Integer, upper: Integer, is_loop: bool) {
-        self.inputs.observe_range(self.forms.terms(lower.form), self.forms.terms(upper.form), is_loop);
+impl Iteration<'_> {
+    /// Returns the number of iterations of a counted loop.
+    pub(crate) fn length(&self) -> Option<i64> {
+        if let Iteration::Counted(_, counter) = self { Some(counter.count) } else { None }
+    }
+}
+
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn observe_range(&mut self, lower: Integer, upper: Integer, is_loop: bool) {
+        W::observe(self, Event::Range(lower, upper, is_loop));
     }
 
     /// Returns the number of values from `first` to `limit`, and the last of them. `is_stated` is false for `:` alone.
-    pub(super) fn iterations(
+    pub(crate) fn iterations(
         &mut self,
         first: Integer,
         limit: Integer,
@@ -77,9 +85,7 @@ impl<'p> Machine<'p> {
         self.observe_range(lower, upper, true);
         let extent = self.forms.difference(upper, lower).plus(1);
         if is_stated && extent.value < 2 && extent.form.is_exact {
-            let two_iterations =
-                self.inputs.increase(self.forms.terms(extent.form), 2_i64.saturating_sub(extent.value), true);
-            self.inputs.observe_short_loop(two_iterations);
+            W::observe(self, Event::ShortLoop(extent));
         }
         if step.value.unsigned_abs() == 1 {
             return Ok((self.forms.extent(lower, upper), limit));
@@ -111,7 +117,7 @@ impl<'p> Machine<'p> {
         self.record_decision(runs, bounds);
     }
 
-    pub(super) fn start_loop(&mut self, control: &'p DoControl) -> Result<Iteration<'p>> {
+    pub(crate) fn start_loop(&mut self, control: &'p DoControl) -> Result<Iteration<'p>> {
         Ok(match control {
             DoControl::Forever => Iteration::While(None),
             DoControl::While(condition) => Iteration::While(Some(condition)),
@@ -124,10 +130,7 @@ impl<'p> Machine<'p> {
             DoControl::Concurrent(header) => {
                 let (mut hidden, mut all_indices) = self.concurrent_indices(header, &[Vec::new()])?;
                 // The order of a reduction changes its rounding, which says nothing about the refactoring.
-                if self.inputs.scenario.reverses_concurrent_loops
-                    && header.locality.iter().all(|locality| locality.operation.is_none())
-                {
-                    self.execution.has_reversed_loop = true;
+                if header.locality.iter().all(|locality| locality.operation.is_none()) && W::reverses_loop(self) {
                     all_indices.reverse();
                 }
                 for (symbol, _) in self.private_variables(header) {
@@ -152,7 +155,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Starts the next iteration of the loop of the present statement. Returns false if there is none.
-    pub(super) fn next_iteration(&mut self, iteration: &mut Iteration<'p>) -> Result<bool> {
+    pub(crate) fn next_iteration(&mut self, iteration: &mut Iteration<'p>) -> Result<bool> {
         self.spend(1)?;
         match iteration {
             Iteration::Counted(variable, counter) => {
@@ -185,12 +188,12 @@ impl<'p> Machine<'p> {
     }
 
     /// Gives a name a new meaning, and returns the previous one.
-    pub(super) fn bind(&mut self, symbol: SymbolId, slot: Slot<'p>) -> Result<(SymbolId, Option<SlotId>)> {
+    pub(crate) fn bind(&mut self, symbol: SymbolId, slot: Slot<'p>) -> Result<(SymbolId, Option<SlotId>)> {
         let slot = self.add_slot(slot)?;
         Ok((symbol, self.frames[self.frame].slots.insert(symbol, slot)))
     }
 
-    pub(super) fn restore(&mut self, hidden: Hidden) {
+    pub(crate) fn restore(&mut self, hidden: Hidden) {
         let slots = &mut self.frames[self.frame].slots;
         for (symbol, previous) in hidden.into_iter().rev() {
             slots.remove(&symbol);
@@ -211,13 +214,13 @@ impl<'p> Machine<'p> {
         Ok((view.address(0), kind))
     }
 
-    pub(super) fn set_indices(&mut self, indices: &Indices) {
+    pub(crate) fn set_indices(&mut self, indices: &Indices) {
         indices.iter().for_each(|(address, value)| self.initialise(*address, value.clone()));
     }
 
     /// Binds the indices of a header, and returns their values for each of the `outer` values. The first index
     /// varies fastest.
-    pub(super) fn concurrent_indices(
+    pub(crate) fn concurrent_indices(
         &mut self,
         header: &'p ConcurrentHeader,
         outer: &[Indices],
@@ -263,7 +266,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Visits the items of a list, with its implied DO loops unrolled.
-    pub(super) fn for_each_item(
+    pub(crate) fn for_each_item(
         &mut self,
         items: &'p [Expression],
         visit: &mut dyn FnMut(&mut Self, &'p Expression) -> Result<()>,

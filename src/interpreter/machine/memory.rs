@@ -2,82 +2,67 @@
 
 use std::rc::Rc;
 
+use camfort_source::limits;
 use camfort_syntax::intrinsics::{whole_number, wrap_to_kind};
 use oxc_index::IndexVec;
 use smallvec::SmallVec;
 
 use super::calls::Callee;
-use super::invent::Source;
 use super::records::Record;
-use super::relations::Shared;
-use super::{Machine, Result};
-use crate::execution::HaltKind;
-use crate::hash::mix;
+use super::world::Event;
+use super::{Machine, Result, World};
+use crate::execution::{HaltKind, Resource};
+
 use crate::inputs::InputId;
 use crate::trace::{Step, Trace};
-pub(super) use crate::value::SlotId;
+pub(crate) use crate::value::SlotId;
 use crate::value::{Data, Integer, Number, Operand, RecordId, Type, Value};
 
 /// The number of cells that get memory together. An array costs only the pages that a run touches.
 const PAGE: usize = 64;
 const MAX_ADDRESSES: usize = 1 << 28;
-/// The maximum number of bytes in cells, slots and strings.
-const MAX_BYTES: usize = 400 << 20;
 /// The length in a declared type that stands for `*` or `:`.
-pub(super) const UNKNOWN_LENGTH: u32 = u32::MAX;
+pub(crate) const UNKNOWN_LENGTH: u32 = u32::MAX;
 
 #[derive(Clone, Debug)]
-pub(super) struct Cell {
-    pub(super) value: Value,
+pub(crate) struct Cell {
+    pub(crate) value: Value,
     /// Whether a statement has assigned the cell. Otherwise it holds an input or an initial value.
-    pub(super) is_written: bool,
-}
-
-/// The addresses of one input variable.
-#[derive(Debug)]
-pub(super) struct Region {
-    pub(super) view: Rc<View>,
-    pub(super) length: usize,
-    pub(super) source: Source,
-    pub(super) is_written: bool,
-    /// Whether the initial values in the declarations apply, in place of invented ones.
-    pub(super) is_initialised: bool,
-    /// The variable, if the program's set-up may define its elements.
-    pub(super) shared: Option<Shared>,
+    pub(crate) is_written: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Dimension {
-    pub(super) lower: Integer,
-    pub(super) upper: Integer,
-    pub(super) stride: i64,
+pub(crate) struct Dimension {
+    pub(crate) lower: Integer,
+    pub(crate) upper: Integer,
+    pub(crate) stride: i64,
 }
 
 impl Dimension {
-    pub(super) fn length(&self) -> i64 {
+    pub(crate) fn length(&self) -> i64 {
         self.upper.value.saturating_sub(self.lower.value).saturating_add(1).max(0)
     }
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct View {
+pub(crate) struct View {
     /// The addresses of the positions, unless the positions are addresses themselves.
-    pub(super) list: Option<Rc<[usize]>>,
+    pub(crate) list: Option<Rc<[usize]>>,
     /// The position of the first element.
-    pub(super) offset: i64,
-    pub(super) dimensions: Vec<Dimension>,
-    pub(super) type_: Type,
+    pub(crate) offset: i64,
+    pub(crate) dimensions: Vec<Dimension>,
+    pub(crate) type_: Type,
     /// For a substring, its offset and the length of the whole string.
-    pub(super) substring: Option<(u32, u32)>,
+    pub(crate) substring: Option<(u32, u32)>,
     /// For an element of a contiguous array, that array. Sequence association passes the rest of it.
-    pub(super) parent: Option<Rc<View>>,
+    pub(crate) parent: Option<Rc<View>>,
     /// For an array of assumed size, the number of its elements.
-    pub(super) assumed_size: Option<Integer>,
+    pub(crate) assumed_size: Option<Integer>,
 }
 
 impl View {
     /// Creates a view of consecutive positions.
-    pub(super) fn contiguous(offset: i64, type_: Type, bounds: &[(Integer, Integer)]) -> View {
+    pub(crate) fn contiguous(offset: i64, type_: Type, bounds: &[(Integer, Integer)]) -> View {
         let (mut dimensions, mut stride) = (Vec::new(), 1);
         for &(lower, upper) in bounds {
             let dimension = Dimension { lower, upper, stride };
@@ -88,20 +73,20 @@ impl View {
     }
 
     /// Creates a view of any addresses, with lower bounds of 1.
-    pub(super) fn listed(addresses: Vec<usize>, type_: Type, shape: &[Integer]) -> View {
+    pub(crate) fn listed(addresses: Vec<usize>, type_: Type, shape: &[Integer]) -> View {
         View { list: Some(addresses.into()), ..View::contiguous(0, type_, &bounds_from_one(shape)) }
     }
 
-    pub(super) fn length(&self) -> usize {
+    pub(crate) fn length(&self) -> usize {
         let length = self.dimensions.iter().fold(1_i64, |length, dimension| length.saturating_mul(dimension.length()));
         self.assumed_size.map_or(length, |size| size.value.max(0)) as usize
     }
 
-    pub(super) fn bounds(&self) -> Vec<(Integer, Integer)> {
+    pub(crate) fn bounds(&self) -> Vec<(Integer, Integer)> {
         self.dimensions.iter().map(|dimension| (dimension.lower, dimension.upper)).collect()
     }
 
-    pub(super) fn is_contiguous(&self) -> bool {
+    pub(crate) fn is_contiguous(&self) -> bool {
         let mut stride = 1_i64;
         self.dimensions.iter().all(|dimension| {
             let is_dense = dimension.stride == stride || dimension.length() <= 1;
@@ -112,7 +97,7 @@ impl View {
 
     /// Returns the address of the element with this index in array element order. Address 0 belongs to no variable, and
     /// takes the accesses of a run that has already violated a bound.
-    pub(super) fn address(&self, mut index: usize) -> usize {
+    pub(crate) fn address(&self, mut index: usize) -> usize {
         let mut position = self.offset;
         for dimension in &self.dimensions {
             let length = dimension.length().max(1) as usize;
@@ -125,7 +110,7 @@ impl View {
             .unwrap_or(0)
     }
 
-    pub(super) fn subscripts(&self, mut index: usize) -> SmallVec<[i64; 4]> {
+    pub(crate) fn subscripts(&self, mut index: usize) -> SmallVec<[i64; 4]> {
         let subscript = |dimension: &Dimension| {
             let length = dimension.length().max(1) as usize;
             let subscript = dimension.lower.value + (index % length) as i64;
@@ -135,17 +120,17 @@ impl View {
         self.dimensions.iter().map(subscript).collect()
     }
 
-    pub(super) fn element(&self, index: usize) -> View {
+    pub(crate) fn element(&self, index: usize) -> View {
         View { substring: self.substring, ..View::contiguous(self.address(index) as i64, self.type_, &[]) }
     }
 }
 
-pub(super) fn bounds_from_one(shape: &[Integer]) -> Vec<(Integer, Integer)> {
+pub(crate) fn bounds_from_one(shape: &[Integer]) -> Vec<(Integer, Integer)> {
     shape.iter().map(|&extent| (Integer::constant(1), extent)).collect()
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Storage {
+pub(crate) enum Storage {
     Fixed,
     Allocatable,
     Pointer,
@@ -153,39 +138,39 @@ pub(super) enum Storage {
 
 /// A condition that is either known, or is an input.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Status {
-    pub(super) holds: bool,
-    pub(super) input: Option<InputId>,
-    pub(super) trace: Trace,
+pub(crate) struct Status {
+    pub(crate) holds: bool,
+    pub(crate) input: Option<InputId>,
+    pub(crate) trace: Trace,
 }
 
 impl Status {
-    pub(super) fn known(holds: bool) -> Status {
+    pub(crate) fn known(holds: bool) -> Status {
         Status { holds, input: None, trace: Trace::NONE }
     }
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Slot<'p> {
+pub(crate) struct Slot<'p> {
     /// The data. An input has a view even if it is absent or not allocated, so that a run can go on after using it.
-    pub(super) view: Option<Rc<View>>,
+    pub(crate) view: Option<Rc<View>>,
     /// The target of a dummy procedure or a procedure pointer.
-    pub(super) procedure: Option<Box<Callee<'p>>>,
-    pub(super) declared_type: Type,
-    pub(super) is_polymorphic: bool,
-    pub(super) rank: usize,
-    pub(super) storage: Storage,
+    pub(crate) procedure: Option<Box<Callee<'p>>>,
+    pub(crate) declared_type: Type,
+    pub(crate) is_polymorphic: bool,
+    pub(crate) rank: usize,
+    pub(crate) storage: Storage,
     /// Whether the variable is allocated or associated.
-    pub(super) allocation: Status,
-    pub(super) presence: Status,
-    /// The region that holds the variable's input, and whether the variable was allocated at first.
-    pub(super) input: Option<(usize, bool)>,
+    pub(crate) allocation: Status,
+    pub(crate) presence: Status,
+    /// The world's number for the variable's input, and whether the variable was allocated at first.
+    pub(crate) input: Option<(usize, bool)>,
     /// Whether a statement has allocated, deallocated or associated the variable.
-    pub(super) is_reassociated: bool,
+    pub(crate) is_reassociated: bool,
 }
 
 impl Slot<'_> {
-    pub(super) fn empty(declared_type: Type, rank: usize, storage: Storage) -> Self {
+    pub(crate) fn empty(declared_type: Type, rank: usize, storage: Storage) -> Self {
         Slot {
             view: None,
             procedure: None,
@@ -200,29 +185,38 @@ impl Slot<'_> {
         }
     }
 
-    pub(super) fn fixed(view: Rc<View>) -> Self {
+    /// Returns a procedure pointer that is not associated.
+    pub(crate) fn procedure_pointer() -> Self {
+        Slot::empty(Type::Unknown, 0, Storage::Pointer)
+    }
+
+    pub(crate) fn fixed(view: Rc<View>) -> Self {
         let empty = Slot::empty(view.type_, view.dimensions.len(), Storage::Fixed);
         Slot { view: Some(view), ..empty }
     }
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Memory<'p> {
+pub(crate) struct Memory<'p> {
     pages: Vec<Option<Box<[Option<Cell>]>>>,
     last_address: usize,
     bytes: usize,
-    /// The inputs, in the order of their addresses.
-    pub(super) regions: Vec<Region>,
-    pub(super) slots: IndexVec<SlotId, Slot<'p>>,
-    pub(super) records: IndexVec<RecordId, Record<'p>>,
+
+    pub(crate) slots: IndexVec<SlotId, Slot<'p>>,
+    pub(crate) records: IndexVec<RecordId, Record<'p>>,
 }
 
 impl Memory<'_> {
-    pub(super) fn cell(&self, address: usize) -> Option<&Cell> {
+    /// Adds to the number of bytes in use. The next check of the budget notices them.
+    pub(crate) fn count(&mut self, bytes: usize) {
+        self.bytes = self.bytes.saturating_add(bytes);
+    }
+
+    pub(crate) fn cell(&self, address: usize) -> Option<&Cell> {
         self.pages.get(address / PAGE)?.as_ref()?[address % PAGE].as_ref()
     }
 
-    pub(super) fn cell_mut(&mut self, address: usize) -> &mut Option<Cell> {
+    pub(crate) fn cell_mut(&mut self, address: usize) -> &mut Option<Cell> {
         if self.pages.len() <= address / PAGE {
             self.pages.resize(address / PAGE + 1, None);
         }
@@ -233,45 +227,41 @@ impl Memory<'_> {
         &mut page[address % PAGE]
     }
 
-    /// Returns the addresses in a region whose cells have a value.
-    pub(super) fn filled_addresses(&self, region: usize) -> Vec<usize> {
-        let (start, length) = (self.regions[region].view.offset as usize, self.regions[region].length);
+    /// Returns the addresses in a contiguous view whose cells have a value.
+    pub(crate) fn filled_addresses(&self, view: &View) -> Vec<usize> {
+        let (start, length) = (view.offset as usize, view.length());
         let pages = (start / PAGE..(start + length).div_ceil(PAGE).min(self.pages.len()))
             .filter(|&page| self.pages[page].is_some());
         let addresses = pages.flat_map(|page| (page * PAGE).max(start)..((page + 1) * PAGE).min(start + length));
         addresses.filter(|&address| self.cell(address).is_some()).collect()
     }
-
-    pub(super) fn region_at(&self, address: usize) -> Option<usize> {
-        let index = self.regions.partition_point(|region| region.view.offset as usize <= address).checked_sub(1)?;
-        (address < self.regions[index].view.offset as usize + self.regions[index].length).then_some(index)
-    }
 }
 
-impl<'p> Machine<'p> {
-    pub(super) fn reserve(&mut self, bytes: usize) -> Result<()> {
-        self.memory.bytes = self.memory.bytes.saturating_add(bytes);
-        if self.memory.bytes > MAX_BYTES { Err(self.halt(HaltKind::Budget("memory"))) } else { Ok(()) }
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn reserve(&mut self, bytes: usize) -> Result<()> {
+        self.memory.count(bytes);
+        let is_exceeded = limits::exceeds!(self.memory.bytes.saturating_add(self.traces.bytes()), self.budget.bytes);
+        if is_exceeded { Err(self.halt(HaltKind::Budget(Resource::Memory))) } else { Ok(()) }
     }
 
-    pub(super) fn add_slot(&mut self, slot: Slot<'p>) -> Result<SlotId> {
+    pub(crate) fn add_slot(&mut self, slot: Slot<'p>) -> Result<SlotId> {
         self.reserve(size_of::<Slot<'_>>() + size_of::<View>())?;
         Ok(self.memory.slots.push(slot))
     }
 
     /// Returns a view of new, undefined cells.
-    pub(super) fn new_view(&mut self, type_: Type, bounds: &[(Integer, Integer)]) -> Result<Rc<View>> {
+    pub(crate) fn new_view(&mut self, type_: Type, bounds: &[(Integer, Integer)]) -> Result<Rc<View>> {
         let view = View::contiguous(self.memory.last_address as i64 + 1, type_, bounds);
         // An empty array has an address too, so that regions stay in order.
         self.memory.last_address = self.memory.last_address.saturating_add(view.length().max(1));
-        if self.memory.last_address >= MAX_ADDRESSES {
-            return Err(self.halt(HaltKind::Budget("memory")));
+        if limits::reached!(MAX_ADDRESSES, self.memory.last_address >= MAX_ADDRESSES) {
+            return Err(self.halt(HaltKind::Budget(Resource::Memory)));
         }
         Ok(Rc::new(view))
     }
 
     /// Returns a view of new cells that hold a value.
-    pub(super) fn temporary(&mut self, operand: &Operand) -> Result<Rc<View>> {
+    pub(crate) fn temporary(&mut self, operand: &Operand) -> Result<Rc<View>> {
         let view = self.new_view(operand.type_(), &bounds_from_one(operand.shape()))?;
         for (index, value) in operand.elements().iter().enumerate() {
             self.initialise(view.address(index), value.clone());
@@ -280,15 +270,15 @@ impl<'p> Machine<'p> {
     }
 
     /// Gives a cell a value without counting that as an assignment.
-    pub(super) fn initialise(&mut self, address: usize, value: Value) {
+    pub(crate) fn initialise(&mut self, address: usize, value: Value) {
         *self.memory.cell_mut(address) = Some(Cell { value, is_written: false });
     }
 
-    pub(super) fn shape(&mut self, view: &View) -> Vec<Integer> {
+    pub(crate) fn shape(&mut self, view: &View) -> Vec<Integer> {
         view.dimensions.iter().map(|dimension| self.forms.extent(dimension.lower, dimension.upper)).collect()
     }
 
-    pub(super) fn size(&mut self, view: &View) -> Integer {
+    pub(crate) fn size(&mut self, view: &View) -> Integer {
         let shape = self.shape(view);
         view.assumed_size.unwrap_or_else(|| {
             shape.into_iter().fold(Integer::constant(1), |size, extent| self.forms.product(size, extent))
@@ -297,16 +287,15 @@ impl<'p> Machine<'p> {
 
     /// Returns the whole contents of a cell, and creates them if the cell has none.
     fn load_cell(&mut self, address: usize, type_: Type) -> Result<Value> {
-        match self.memory.cell(address) {
-            Some(cell) if cell.is_written && !self.defining.is_empty() && self.memory.region_at(address).is_some() => {
-                return self.not_modelled("a relation with a variable that has already changed");
+        if let Some(cell) = self.memory.cell(address) {
+            if cell.is_written {
+                W::check_load(self, address)?;
             }
-            Some(cell) => return Ok(cell.value.clone()),
-            None => {}
+            return Ok(cell.value.clone());
         }
-        let value = match (self.memory.region_at(address), type_) {
-            (Some(region), _) => self.invent_element(region, address)?,
-            (None, Type::Derived(key)) => Data::Record(self.new_record(key, None)?, key).into(),
+        let value = match (W::input(self, address)?, type_) {
+            (Some(input), _) => input,
+            (None, Type::Derived(key)) => Data::Record(self.new_record(key)?, key).into(),
             (None, _) => return Ok(Data::Undefined(type_).into()),
         };
         self.initialise(address, value.clone());
@@ -314,7 +303,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Returns the element with this index in array element order.
-    pub(super) fn load(&mut self, view: &View, index: usize) -> Result<Value> {
+    pub(crate) fn load(&mut self, view: &View, index: usize) -> Result<Value> {
         let Value { data, trace } = self.load_cell(view.address(index), view.type_)?;
         let data = match (data, view.type_, view.substring) {
             (Data::Text(text), Type::Character(length), Some((start, _))) => {
@@ -328,7 +317,7 @@ impl<'p> Machine<'p> {
         Ok(Value { data, trace })
     }
 
-    pub(super) fn load_all(&mut self, view: &View) -> Result<Operand> {
+    pub(crate) fn load_all(&mut self, view: &View) -> Result<Operand> {
         if view.dimensions.is_empty() {
             return self.load(view, 0).map(Operand::Scalar);
         }
@@ -338,13 +327,13 @@ impl<'p> Machine<'p> {
     }
 
     /// Assigns to the element with this index in array element order, as the present statement.
-    pub(super) fn store(&mut self, view: &View, index: usize, value: Value) -> Result<()> {
+    pub(crate) fn store(&mut self, view: &View, index: usize, value: Value) -> Result<()> {
         let address = view.address(index);
         if let (Type::Derived(key), Data::Record(source, _)) = (view.type_, &value.data) {
             let Data::Record(target, _) = self.load_cell(address, view.type_)?.data else { return Ok(()) };
             return self.copy_record(key, *source, target);
         }
-        let value = self.typed(value, view.type_)?;
+        let value = W::typed(self, value, view.type_)?;
         let mut data = self.convert(value.data, view.type_)?;
         if let (Some((start, whole_length)), Data::Text(part)) = (view.substring, &data) {
             let whole = self.load_cell(address, Type::Character(whole_length))?;
@@ -355,7 +344,7 @@ impl<'p> Machine<'p> {
             data = Data::Text(text.into());
         }
         let fingerprint = data.fingerprint();
-        self.add_to_digest(mix(index as u64, fingerprint.exact));
+        W::observe(self, Event::Store(index, fingerprint.exact));
         let step = match data {
             Data::Real(..) | Data::Complex(..) | Data::Undefined(Type::Real(_)) => {
                 let is_new = self.memory.cell(address).is_none_or(|cell| cell.value.data.fingerprint() != fingerprint);
@@ -364,19 +353,16 @@ impl<'p> Machine<'p> {
             _ => Step::Statement(self.site()),
         };
         let context = self.context();
-        let trace = self.execution.traces.add(step, [value.trace, context]);
+        let trace = self.traces.add(step, [value.trace, context]);
         let previous = self.memory.cell_mut(address).replace(Cell { value: Value { data, trace }, is_written: true });
         if !previous.is_some_and(|cell| cell.is_written) {
-            self.reserve(0)?;
-            if let Some(region) = self.memory.region_at(address) {
-                self.memory.regions[region].is_written = true;
-            }
+            W::observe(self, Event::FirstStore(address));
         }
-        Ok(())
+        self.reserve(0)
     }
 
     /// Converts a value as intrinsic assignment does.
-    pub(super) fn convert(&mut self, data: Data, type_: Type) -> Result<Data> {
+    pub(crate) fn convert(&mut self, data: Data, type_: Type) -> Result<Data> {
         let zero = Number::from_float(0.0);
         Ok(match (data, type_) {
             (Data::Undefined(_), _) => Data::Undefined(type_),
@@ -420,7 +406,7 @@ impl<'p> Machine<'p> {
 }
 
 /// Applies INT, NINT, FLOOR or CEILING. The result is undefined if it does not fit.
-pub(super) fn to_integer(function: &str, value: f64, kind: u8) -> Data {
+pub(crate) fn to_integer(function: &str, value: f64, kind: u8) -> Data {
     let whole = whole_number(function, value).filter(|whole| whole.is_finite()).map(|whole| whole as i128);
     match whole.filter(|&whole| wrap_to_kind(whole, kind) == whole) {
         Some(whole) => Data::Integer(Integer { value: whole as i64, form: crate::inputs::Form::UNKNOWN }, kind),

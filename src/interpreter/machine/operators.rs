@@ -8,19 +8,19 @@ use camfort_source::Span;
 use camfort_syntax::intrinsics::{ArithmeticOperation, compare_strings, integer_power, wrap_to_kind};
 use camfort_syntax::{BinaryOperator, UnaryOperator};
 
-use super::{Machine, Result};
+use super::calls::{Actual, Callee};
+use super::references::Referent;
+use super::world::Event;
+use super::{Machine, Result, World};
 use crate::hash::{hash_text, mix};
-use crate::inputs::{Comparisons, Form};
-use crate::trace::{Step, Trace};
+use crate::inputs::Form;
+use crate::trace::{Slope, Step, Trace};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 use ArithmeticOperation::{Add, Divide, Multiply, Power, Subtract};
 
-/// The number of nodes that are searched for the inputs from which a string comes.
-const STRING_SEARCH: usize = 24;
-
-impl Machine<'_> {
-    pub(super) fn unary(&mut self, operator: UnaryOperator, mut operand: Operand) -> Result<Operand> {
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn unary(&mut self, operator: UnaryOperator, mut operand: Operand) -> Result<Operand> {
         if operator == UnaryOperator::Not {
             operand = self.typed_operand(operand, Type::Logical)?;
         }
@@ -39,12 +39,16 @@ impl Machine<'_> {
                 (UnaryOperator::Minus, Data::Complex(parts, kind)) => Data::Complex(parts.map(Number::negated), kind),
                 _ => return machine.not_modelled("an operation on a value whose declaration is missing"),
             };
-            Ok(Value { data, trace: values[0].trace })
+            let span = machine.file.tree.statements[machine.statement].span;
+            Ok(match operator {
+                UnaryOperator::Minus => machine.computed(data, [values[0].trace, Trace::NONE], [-1.0, 0.0], span),
+                _ => Value { data, trace: values[0].trace },
+            })
         })
     }
 
     /// Applies a binary operator. `span` is that of the operation in the source.
-    pub(super) fn binary(
+    pub(crate) fn binary(
         &mut self,
         mut operator: BinaryOperator,
         left: Operand,
@@ -69,6 +73,11 @@ impl Machine<'_> {
             }
         };
         if !is_intrinsic {
+            if let (Operand::Scalar(left), Operand::Scalar(right)) = (&left, &right)
+                && let Some(value) = W::missing_operation(self, operator, [left, right], span)
+            {
+                return Ok(Operand::Scalar(value));
+            }
             return self.defined_operation(OperatorName::binary(operator), vec![left, right], operator.is_relational());
         }
         if let BinaryOperator::And | BinaryOperator::Or = operator {
@@ -97,7 +106,7 @@ impl Machine<'_> {
     }
 
     /// Applies an intrinsic operator other than `.and.` and `.or.` to defined scalars.
-    pub(super) fn operation(
+    pub(crate) fn operation(
         &mut self,
         operator: BinaryOperator,
         left: &Value,
@@ -117,7 +126,7 @@ impl Machine<'_> {
             }
             _ => match self.order(left, right)? {
                 // Negating a comparison is a common step, and changes its outcome only for NaN.
-                None if self.invents_inputs() => Data::Undefined(Type::Logical),
+                None if W::IS_NAN_UNDEFINED => Data::Undefined(Type::Logical),
                 order => Data::Logical(match operator {
                     BinaryOperator::Equal => order == Some(Ordering::Equal),
                     BinaryOperator::NotEqual => order != Some(Ordering::Equal),
@@ -128,6 +137,7 @@ impl Machine<'_> {
                 }),
             },
         };
+        let is_equality = matches!(operator, BinaryOperator::Equal | BinaryOperator::NotEqual);
         if let (Data::Real(..), _) | (_, Data::Real(..)) = (&left.data, &right.data)
             && let (Data::Real(first, _), Data::Real(second, _)) = self.promoted(&left.data, &right.data)?
         {
@@ -138,14 +148,27 @@ impl Machine<'_> {
                 BinaryOperator::Less | BinaryOperator::GreaterEqual => -difference,
                 _ => difference * difference,
             };
-            self.record_comparison(tested);
-            return Ok(Value { data, trace: self.execution.traces.discretise([left.trace, right.trace]) });
+            W::observe(self, Event::RealTest(tested));
+
+            return Ok(Value { data, trace: self.comparison([left, right], is_equality) });
         }
-        Ok(Value { data, trace: self.join(left.trace, right.trace) })
+        // An integer that is not linear in the inputs may have been computed from reals.
+        let is_computed = |value: &Value| matches!(value.data, Data::Integer(Integer { form: Form::UNKNOWN, .. }, _));
+        let trace = match is_computed(left) || is_computed(right) {
+            true => self.comparison([left, right], is_equality),
+            false => self.join(left.trace, right.trace),
+        };
+        Ok(Value { data, trace })
+    }
+
+    /// Returns the origin of the outcome of a test whether one real exceeds another, or equals it.
+    pub(crate) fn comparison(&mut self, operands: [&Value; 2], is_equality: bool) -> Trace {
+        let [left, right] = operands.map(|operand| operand.data.to_float().unwrap_or(0.0));
+        self.traces.compare(operands.map(|operand| operand.trace), reversing_change(left, right, is_equality))
     }
 
     /// Converts two numbers to their common type.
-    pub(super) fn promoted(&mut self, left: &Data, right: &Data) -> Result<(Data, Data)> {
+    pub(crate) fn promoted(&mut self, left: &Data, right: &Data) -> Result<(Data, Data)> {
         let float_kind = |data: &Data| if let Type::Real(kind) | Type::Complex(kind) = data.type_() { kind } else { 0 };
         let kind = float_kind(left).max(float_kind(right));
         let type_ = match (left.type_(), right.type_()) {
@@ -158,7 +181,7 @@ impl Machine<'_> {
         Ok((self.convert(left.clone(), type_)?, self.convert(right.clone(), type_)?))
     }
 
-    pub(super) fn arithmetic(
+    pub(crate) fn arithmetic(
         &mut self,
         operation: ArithmeticOperation,
         left: &Value,
@@ -193,19 +216,23 @@ impl Machine<'_> {
                 _ => return self.not_modelled("a complex power"),
             },
         };
-        let sensitivity = match operation {
-            Add | Subtract => [true; 2],
-            Divide => [true, !left.data.is_zero()],
-            Multiply | Power => [!right.data.is_zero(), !left.data.is_zero()],
+        let float = |data: &Data| data.to_float().unwrap_or(f64::from(u8::from(!data.is_zero())));
+        let (x, y) = (float(&left.data), float(&right.data));
+        let slopes = match operation {
+            Add => [1.0; 2],
+            Subtract => [1.0, -1.0],
+            Multiply => [y, x],
+            Divide => [1.0 / y, -x / y / y],
+            Power => [y * proportional_slope(&data, &left.data), x],
         };
-        Ok(self.computed(data, [left.trace, right.trace], sensitivity, span))
+        Ok(self.computed(data, [left.trace, right.trace], slopes, span))
     }
 
-    /// Returns the result of an operation with its origin. See [`Step::Operation`] for `sensitivity`.
-    pub(super) fn computed(&mut self, data: Data, operands: [Trace; 2], sensitivity: [bool; 2], span: Span) -> Value {
+    /// Returns the result of an operation with its origin. See [`Step::Operation`] for `slopes`.
+    pub(crate) fn computed(&mut self, data: Data, operands: [Trace; 2], slopes: [f64; 2], span: Span) -> Value {
         let trace = match data {
             Data::Real(..) | Data::Complex(..) if operands != [Trace::NONE; 2] => {
-                self.execution.traces.add(Step::Operation(span, data.fingerprint(), sensitivity), operands)
+                self.traces.add(Step::Operation(span, data.fingerprint(), slopes.map(Slope::new)), operands)
             }
             _ => self.join(operands[0], operands[1]),
         };
@@ -226,7 +253,7 @@ impl Machine<'_> {
             Divide | Power if left.form == Form::CONSTANT && right.form == Form::CONSTANT => Form::CONSTANT,
             Divide => {
                 if right.value == 0 {
-                    self.record_hazard(|| "an integer is divided by zero".to_owned());
+                    W::observe(self, Event::DivisionByZero);
                 }
                 self.observe_tile_size(left, right);
                 left.form.approximate()
@@ -239,16 +266,13 @@ impl Machine<'_> {
     }
 
     /// Records a constant that divides or limits an integer which depends on the inputs.
-    pub(super) fn observe_tile_size(&mut self, index: Integer, size: Integer) {
-        if size.form == Form::CONSTANT {
-            self.inputs.observe_modulus(self.forms.terms(index.form), index.value, size.value);
-        }
+    pub(crate) fn observe_tile_size(&mut self, index: Integer, size: Integer) {
+        W::observe(self, Event::Modulus(index, size));
     }
 
     fn real_power(&mut self, mut base: Number, exponent: Number, kind: u8) -> Number {
         let is_whole = exponent.float.abs() < 1e6 && exponent.exact == Exact::from_integer(exponent.float as i64);
-        if base.float < 0.0 && !is_whole && self.invents_inputs() {
-            self.execution.is_forced = true;
+        if base.float < 0.0 && !is_whole && W::mirrors(self, base) {
             base.float = -base.float;
         }
         let power = base.apply(Power, exponent, kind);
@@ -261,63 +285,81 @@ impl Machine<'_> {
     }
 
     /// Compares two numbers or strings. Returns `None` if either is NaN.
-    pub(super) fn order(&mut self, left: &Value, right: &Value) -> Result<Option<Ordering>> {
-        Ok(match self.promoted(&left.data, &right.data)? {
-            (Data::Integer(first, _), Data::Integer(second, _)) => {
-                if first.form.has_terms() || second.form.has_terms() {
-                    let difference = self.forms.difference(first, second);
-                    self.boundary = self.inputs.observe_comparison(self.forms.terms(difference.form), difference.value);
-                }
-                Some(first.value.cmp(&second.value))
-            }
-            (Data::Real(first, _), Data::Real(second, _)) => {
-                match [left, right].map(|value| self.execution.traces.is_constant(value.trace)) {
-                    [true, false] => self.inputs.observe_threshold(first),
-                    [false, true] => self.inputs.observe_threshold(second),
-                    _ => {}
-                }
-                self.real_order(first, second)
-            }
+    pub(crate) fn order(&mut self, left: &Value, right: &Value) -> Result<Option<Ordering>> {
+        let promoted = self.promoted(&left.data, &right.data)?;
+        W::observe(self, Event::Order([left, right], &promoted));
+        Ok(match promoted {
+            (Data::Integer(first, _), Data::Integer(second, _)) => Some(first.value.cmp(&second.value)),
+            (Data::Real(first, _), Data::Real(second, _)) => W::real_order(self, first, second),
             (Data::Complex(first, _), Data::Complex(second, _)) => {
                 let is_equal = first.iter().zip(&second).all(|(one, other)| one.float == other.float);
                 Some(if is_equal { Ordering::Equal } else { Ordering::Less })
             }
-            (Data::Text(first), Data::Text(second)) => {
-                for (variable, constant) in [(left.trace, &second), (right.trace, &first)] {
-                    for input in self.execution.traces.nearest_inputs(variable, STRING_SEARCH) {
-                        let id = self.execution.inputs[input as usize].id;
-                        id.into_iter().for_each(|id| self.inputs.observe_string(id, constant));
-                    }
-                }
-                Some(compare_strings(&first, &second))
-            }
+            (Data::Text(first), Data::Text(second)) => Some(compare_strings(&first, &second)),
             _ => return self.not_modelled("a comparison of these types"),
         })
     }
 
-    pub(super) fn real_order(&mut self, left: Number, right: Number) -> Option<Ordering> {
-        let (order, is_equal) = (left.float.partial_cmp(&right.float)?, left.exact == right.exact);
-        let hash = |number: Number| mix(self.inputs.scenario.real_seed, number.exact.residue());
-        let forced = match self.inputs.scenario.comparisons {
-            Comparisons::True => {
-                self.execution.has_rounded_decision |= is_equal != order.is_eq();
-                return Some(order);
-            }
-            _ if is_equal => Ordering::Equal,
-            // A search for a maximum starts from a number such as `-huge(x)`, which must lose.
-            _ if left.float.abs().max(right.float.abs()) >= 1e19 => order,
-            Comparisons::ForcedByDifference if (left.exact - right.exact).is_positive() => Ordering::Greater,
-            Comparisons::ForcedByDifference => Ordering::Less,
-            Comparisons::ForcedByOrder => hash(left).cmp(&hash(right)),
-        };
-        self.execution.is_forced |= forced != order;
-        self.execution.forced_outcomes = mix(self.execution.forced_outcomes, forced as u64);
-        Some(forced)
+    pub(crate) fn typed_operand(&mut self, operand: Operand, type_: Type) -> Result<Operand> {
+        if operand.type_() != Type::Unknown {
+            return Ok(operand);
+        }
+        let elements =
+            operand.elements().iter().map(|value| W::typed(self, value.clone(), type_)).collect::<Result<_>>()?;
+        Ok(Operand::shaped(operand.shape().to_vec(), elements, type_))
+    }
+
+    /// Returns the type of an undeclared operand, given the operator and the type of the other operand.
+    pub(crate) fn operand_type(&self, operator: BinaryOperator, other: Type) -> Type {
+        match other {
+            _ if operator.is_logical() => Type::Logical,
+            Type::Real(_) | Type::Character(_) => other,
+            Type::Integer(_) if operator.is_relational() => other,
+            Type::Integer(_) | Type::Unknown if self.expects_integer && operator.is_numeric() => Type::Integer(4),
+            _ => Type::Unknown,
+        }
+    }
+
+    /// Applies an operator or a function to values of which one has a missing type.
+    pub(crate) fn opaque_operation(
+        &mut self,
+        name: &str,
+        operands: Vec<Operand>,
+        result_type: Type,
+    ) -> Result<Operand> {
+        let actuals = operands.into_iter().map(|operand| Actual::positional(Referent::Value(operand))).collect();
+        match self.invoke(
+            &Callee { is_pure: true, is_intrinsic: true, result_type, ..Callee::unknown(name) },
+            actuals,
+            true,
+        )? {
+            Some(result) => self.value_of(result),
+            None => self.not_modelled(name),
+        }
     }
 }
 
+/// Returns the change of `left - right` that gives their comparison the other outcome, with a margin.
+fn reversing_change(left: f64, right: f64, is_equality: bool) -> f64 {
+    /// The margin that takes all the usual inputs of an array across a threshold, if one of them is at it.
+    const SPREAD: f64 = 1.5;
+    let (difference, smaller) = (left - right, left.abs().min(right.abs()));
+    let margin = SPREAD.min(0.5 * if smaller > 0.0 { smaller } else { difference.abs() });
+    match difference {
+        0.0 => 0.5_f64.max(0.01 * left.abs()),
+        _ if is_equality => -difference,
+        _ => -difference - margin.copysign(difference),
+    }
+}
+
+/// Estimates the slope of a function as if its result were proportional to its argument. The estimate is not 0.
+pub(crate) fn proportional_slope(result: &Data, argument: &Data) -> f64 {
+    let slope = result.to_float().zip(argument.to_float()).map(|(result, argument)| result / argument);
+    slope.filter(|slope| slope.is_normal()).unwrap_or(1.0)
+}
+
 /// Returns the exact value that stands for the result of a mathematical function.
-pub(super) fn function_value(function: &str, arguments: &[Number]) -> Exact {
+pub(crate) fn function_value(function: &str, arguments: &[Number]) -> Exact {
     Exact::from_hash(arguments.iter().fold(hash_text(function), |hash, argument| mix(hash, argument.exact.residue())))
 }
 

@@ -5,7 +5,7 @@ use camfort_syntax::*;
 
 use super::calls::{Actual, Callee};
 use super::references::Referent;
-use super::{Machine, Result};
+use super::{Machine, Result, World};
 use crate::program::{DerivedType, Entity, File, TypeKey};
 use crate::value::{Operand, Type};
 
@@ -42,9 +42,9 @@ impl<'p> Passing<'p> {
     }
 }
 
-impl<'p> Machine<'p> {
+impl<'p, W: World<'p>> Machine<'p, W> {
     /// Calls the procedure, generic name, intrinsic procedure or structure constructor that a symbol denotes.
-    pub(super) fn call_by_name(
+    pub(crate) fn call_by_name(
         &mut self,
         entity: Entity<'p>,
         list: Option<&'p ArgumentList>,
@@ -73,6 +73,10 @@ impl<'p> Machine<'p> {
         let mut callee = if is_overloaded { Callee::unknown(name) } else { self.callee(entity)? };
         if is_function && entity.symbol().is_doubtful && !matches!(kind, SymbolKind::Intrinsic) {
             // The name may also be an array, whose elements are read as a pure function is called.
+            let array = Referent::Whole(self.slot_of(entity.id)?);
+            if let Some(element) = W::missing_part(self, &array, None, &actuals)? {
+                return Ok(Some(Referent::Value(Operand::Scalar(element))));
+            }
             callee = Callee { is_pure: true, takes_sequences: false, ..Callee::unknown(name) };
         }
         match intrinsics::procedure(&callee.name) {
@@ -124,7 +128,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Returns the type and rank of an argument, or `None` for a procedure.
-    pub(super) fn describe(&self, referent: &Referent<'p>) -> Option<(Type, usize)> {
+    pub(crate) fn describe(&self, referent: &Referent<'p>) -> Option<(Type, usize)> {
         match referent {
             Referent::Whole(slot) => {
                 let slot = &self.memory.slots[*slot];
@@ -239,7 +243,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Calls a type-bound procedure or a procedure component.
-    pub(super) fn call_member(
+    pub(crate) fn call_member(
         &mut self,
         object: &Referent<'p>,
         name: &'p str,
@@ -248,6 +252,12 @@ impl<'p> Machine<'p> {
     ) -> Result<Option<Referent<'p>>> {
         let (view, others) = (self.view_of(object)?, self.actuals(list)?);
         let Type::Derived(key) = view.type_ else {
+            if is_function
+                && !others.is_empty()
+                && let Some(element) = W::missing_part(self, object, Some(name), &others)?
+            {
+                return Ok(Some(Referent::Value(Operand::Scalar(element))));
+            }
             let callee = Callee::unknown(name);
             return self.invoke(&callee, Passing::First.arguments(&callee, object, &others), is_function);
         };
@@ -276,7 +286,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Returns the procedure that defines an operator or assignment for these operands.
-    pub(super) fn overload(&mut self, spelling: &str, actuals: &[Actual<'p>]) -> Result<Option<Callee<'p>>> {
+    pub(crate) fn overload(&mut self, spelling: &str, actuals: &[Actual<'p>]) -> Result<Option<Callee<'p>>> {
         for actual in actuals {
             let Some((Type::Derived(key), _)) = self.describe(&actual.referent) else { continue };
             for (callee, _) in self.bindings(key, spelling)? {
@@ -288,7 +298,7 @@ impl<'p> Machine<'p> {
         Ok(self.specific(spelling, actuals))
     }
 
-    pub(super) fn defined_operation(
+    pub(crate) fn defined_operation(
         &mut self,
         operator: OperatorName,
         operands: Vec<Operand>,

@@ -1,43 +1,35 @@
 //! Objects of derived types.
 
-use std::cell::OnceCell;
 use std::rc::Rc;
 
-use camfort_project::program::definitions::Variable;
 use camfort_syntax::{Attribute, StatementKind};
 use rustc_hash::FxHashMap;
 
-use super::invent::Source;
 use super::memory::{Slot, SlotId, Storage};
 use super::references::Referent;
-use super::relations::Shared;
-use super::{Layout, Machine, Result};
+use super::{Machine, Result, World};
 use crate::program::{Component, DerivedType, TypeKey};
 use crate::value::{Data, Operand, RecordId, Type};
 
 /// A derived type with all its components, the inherited ones first.
 #[derive(Debug)]
-pub(super) struct RecordType<'p> {
+pub(crate) struct RecordType<'p> {
     /// The type and the types that it extends.
-    pub(super) ancestry: Vec<DerivedType<'p>>,
-    pub(super) components: Vec<Component<'p>>,
+    pub(crate) ancestry: Vec<DerivedType<'p>>,
+    pub(crate) components: Vec<Component<'p>>,
     has_final_procedure: bool,
-    pub(super) positions: FxHashMap<&'p str, usize>,
-    /// For each component, whether the other version has it, and its layout there.
-    counterparts: Vec<OnceCell<(bool, Option<Rc<Layout>>)>>,
+    pub(crate) positions: FxHashMap<&'p str, usize>,
 }
 
 #[derive(Debug)]
-pub(super) struct Record<'p> {
-    pub(super) type_: Rc<RecordType<'p>>,
+pub(crate) struct Record<'p> {
+    pub(crate) type_: Rc<RecordType<'p>>,
     /// The components that have been used.
-    pub(super) slots: Vec<Option<SlotId>>,
-    /// The name of an input.
-    pub(super) source: Option<Source>,
+    pub(crate) slots: Vec<Option<SlotId>>,
 }
 
-impl<'p> Machine<'p> {
-    pub(super) fn record_type(&mut self, key: TypeKey) -> Result<Rc<RecordType<'p>>> {
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn record_type(&mut self, key: TypeKey) -> Result<Rc<RecordType<'p>>> {
         if let Some(known) = self.record_types.get(&key) {
             return Ok(Rc::clone(known));
         }
@@ -57,38 +49,32 @@ impl<'p> Machine<'p> {
         }
         let components = Vec::from_iter(ancestry.iter().rev().flat_map(|type_| type_.own_components()));
         let positions = components.iter().map(|component| component.name).zip(0..).collect();
-        let counterparts = components.iter().map(|_| OnceCell::new()).collect();
+
         let has_final_procedure = ancestry
             .iter()
             .flat_map(|type_| type_.statements())
             .any(|(_, kind)| matches!(kind, StatementKind::Final(_)));
-        let type_ = Rc::new(RecordType { has_final_procedure, ancestry, components, positions, counterparts });
+        let type_ = Rc::new(RecordType { has_final_procedure, ancestry, components, positions });
         Ok(Rc::clone(self.record_types.entry(key).or_insert(type_)))
     }
 
-    pub(super) fn new_record(&mut self, key: TypeKey, source: Option<Source>) -> Result<RecordId> {
+    /// Creates an object that belongs to the running code.
+    pub(crate) fn new_record(&mut self, key: TypeKey) -> Result<RecordId> {
         let type_ = self.record_type(key)?;
-        if source.is_none() && type_.has_final_procedure {
+        if type_.has_final_procedure {
             return self.not_modelled(format!("the finalisation of the type '{}'", type_.ancestry[0].name()));
         }
-        self.reserve(size_of::<Record<'_>>() + 8 * type_.components.len())?;
-        Ok(self.memory.records.push(Record { slots: vec![None; type_.components.len()], type_, source }))
+        self.add_record(type_)
     }
 
-    /// Returns the name of a component of the object with the name `parent`.
-    pub(super) fn component_source(&self, parent: &Source, type_: &RecordType<'p>, position: usize) -> Source {
-        let component = &type_.components[position];
-        let (is_shared, layout) = type_.counterparts[position].get_or_init(|| {
-            let array = format!("{}%{}", component.owner.name(), component.name);
-            let environment = self.environment;
-            let is_shared = environment.is_none_or(|environment| environment.shares_component(component));
-            (is_shared, environment.and_then(|environment| environment.layout(&array)).map(Rc::new))
-        });
-        parent.component(component.name, *is_shared, layout.clone())
+    /// Creates an object that is never finalised.
+    pub(crate) fn add_record(&mut self, type_: Rc<RecordType<'p>>) -> Result<RecordId> {
+        self.reserve(size_of::<Record<'_>>() + 8 * type_.components.len())?;
+        Ok(self.memory.records.push(Record { slots: vec![None; type_.components.len()], type_ }))
     }
 
     /// Returns a component, and creates it on first use.
-    pub(super) fn component(&mut self, record: RecordId, position: usize) -> Result<SlotId> {
+    pub(crate) fn component(&mut self, record: RecordId, position: usize) -> Result<SlotId> {
         match self.memory.records[record].slots.get(position) {
             Some(Some(slot)) => return Ok(*slot),
             Some(None) => {}
@@ -96,23 +82,19 @@ impl<'p> Machine<'p> {
         }
         let type_ = Rc::clone(&self.memory.records[record].type_);
         let Component { owner, name, declaration } = type_.components[position];
-        let source =
-            self.memory.records[record].source.as_ref().map(|parent| self.component_source(parent, &type_, position));
         let slot = self.at(owner.file, declaration.statement.unwrap_or(owner.header()), |machine| {
-            if declaration.type_spec.is_none() && (!declaration.is_unusual || source.is_some()) {
-                return Ok(machine.procedure_pointer(source.as_ref()));
+            if declaration.type_spec.is_none() {
+                match W::input_component(machine, record, position, None)? {
+                    Some(input) => return Ok(input),
+                    None if !declaration.is_unusual => return Ok(Slot::procedure_pointer()),
+                    None => {}
+                }
             }
             let has = |wanted: &Attribute| declaration.attributes.contains(wanted);
             let storage = Storage::new(has(&Attribute::Allocatable), has(&Attribute::Pointer));
             let slot = machine.declared_slot(name, &declaration, None, storage)?;
-            let Some(source) = source else { return machine.with_initial_value(slot, &declaration) };
-            let module = owner.file.tree.module_name(owner.owner().id).map(|module| owner.file.text(module));
-            let shared = module.map(|module| Shared {
-                variable: Variable::component(module, owner.name(), name),
-                object: Some((record, type_.ancestry[0].key())),
-                is_in_both_versions: source.unshared.is_none(),
-            });
-            machine.invent_variable(slot, &declaration, shared, source)
+            let input = W::input_component(machine, record, position, Some(&slot))?;
+            input.map_or_else(|| machine.with_initial_value(slot, &declaration), Ok)
         })?;
         let slot = self.add_slot(slot)?;
         self.memory.records[record].slots[position] = Some(slot);
@@ -120,7 +102,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Copies the components that a type has, as intrinsic assignment does.
-    pub(super) fn copy_record(&mut self, key: TypeKey, source: RecordId, target: RecordId) -> Result<()> {
+    pub(crate) fn copy_record(&mut self, key: TypeKey, source: RecordId, target: RecordId) -> Result<()> {
         let count = if source == target { 0 } else { self.record_type(key)?.components.len() };
         let selectors = self.context();
         self.nested(|machine| {
@@ -148,14 +130,14 @@ impl<'p> Machine<'p> {
     }
 
     /// Replaces the objects in a value by copies, so that later assignments cannot change it.
-    pub(super) fn detach(&mut self, operand: Operand) -> Result<Operand> {
+    pub(crate) fn detach(&mut self, operand: Operand) -> Result<Operand> {
         if !matches!(operand.type_(), Type::Derived(_)) {
             return Ok(operand);
         }
         let mut elements = operand.elements().to_vec();
         for element in &mut elements {
             if let Data::Record(original, key) = element.data {
-                let copy = self.new_record(key, None)?;
+                let copy = self.new_record(key)?;
                 self.copy_record(key, original, copy)?;
                 element.data = Data::Record(copy, key);
             }
@@ -164,8 +146,8 @@ impl<'p> Machine<'p> {
     }
 
     /// Evaluates a structure constructor.
-    pub(super) fn construct(&mut self, key: TypeKey, actuals: Vec<super::calls::Actual<'p>>) -> Result<Referent<'p>> {
-        let (type_, record) = (self.record_type(key)?, self.new_record(key, None)?);
+    pub(crate) fn construct(&mut self, key: TypeKey, actuals: Vec<super::calls::Actual<'p>>) -> Result<Referent<'p>> {
+        let (type_, record) = (self.record_type(key)?, self.new_record(key)?);
         for (index, actual) in actuals.into_iter().enumerate() {
             let position = actual.keyword.map_or(Some(index), |keyword| type_.positions.get(keyword).copied());
             let Some(position) = position.filter(|&position| position < type_.components.len()) else {
@@ -187,7 +169,7 @@ impl<'p> Machine<'p> {
 }
 
 impl Storage {
-    pub(super) fn new(is_allocatable: bool, is_pointer: bool) -> Storage {
+    pub(crate) fn new(is_allocatable: bool, is_pointer: bool) -> Storage {
         match (is_allocatable, is_pointer) {
             (true, _) => Storage::Allocatable,
             (_, true) => Storage::Pointer,

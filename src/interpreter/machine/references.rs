@@ -6,15 +6,15 @@ use camfort_semantics::names::SymbolKind;
 use camfort_syntax::*;
 
 use super::calls::Callee;
-use super::invent::Source;
 use super::memory::{Dimension, Slot, SlotId, Status, Storage, View, bounds_from_one};
-use super::{Machine, Result};
+use super::world::Event;
+use super::{Machine, Result, World};
 use crate::program::Entity;
 use crate::value::{Data, Integer, Operand, Type};
 
 /// The meaning of a reference or an actual argument.
 #[derive(Clone, Debug)]
-pub(super) enum Referent<'p> {
+pub(crate) enum Referent<'p> {
     /// A whole variable or component, with its allocation status.
     Whole(SlotId),
     /// An element, a section or a substring.
@@ -31,12 +31,12 @@ enum Selection {
     Vector(Vec<i64>, Integer),
 }
 
-impl<'p> Machine<'p> {
-    pub(super) fn refer_expression(&mut self, expression: &'p Expression) -> Result<Referent<'p>> {
+impl<'p, W: World<'p>> Machine<'p, W> {
+    pub(crate) fn refer_expression(&mut self, expression: &'p Expression) -> Result<Referent<'p>> {
         match &expression.kind {
             ExpressionKind::Reference(reference) => {
                 let referent = self.refer(&reference.parts)?;
-                self.probe_referent(expression, referent)
+                W::referred(self, expression, referent)
             }
             ExpressionKind::PercentFunction(_, operand) => self.refer_expression(operand),
             _ => self.evaluate(expression).map(Referent::Value),
@@ -44,12 +44,12 @@ impl<'p> Machine<'p> {
     }
 
     /// Evaluates the parts of a designator or a function reference.
-    pub(super) fn refer(&mut self, parts: &'p [Part]) -> Result<Referent<'p>> {
+    pub(crate) fn refer(&mut self, parts: &'p [Part]) -> Result<Referent<'p>> {
         self.refer_up_to(parts, false)
     }
 
     /// Like [`Machine::refer`], but can leave out the last part's lists, which ALLOCATE takes for bounds.
-    pub(super) fn refer_up_to(&mut self, parts: &'p [Part], omits_last_lists: bool) -> Result<Referent<'p>> {
+    pub(crate) fn refer_up_to(&mut self, parts: &'p [Part], omits_last_lists: bool) -> Result<Referent<'p>> {
         let mut referent = None;
         for (index, part) in parts.iter().enumerate() {
             if part.image.is_some() {
@@ -73,6 +73,15 @@ impl<'p> Machine<'p> {
             referent = Some(current);
         }
         referent.map_or_else(|| self.not_modelled("an empty reference"), Ok)
+    }
+
+    /// Returns the longest start of a designator that denotes a variable of this run.
+    pub(crate) fn modelled_part(&mut self, parts: &'p [Part]) -> Option<Referent<'p>> {
+        (1..=parts.len()).rev().find_map(|count| {
+            self.refer_up_to(&parts[..count], true)
+                .ok()
+                .filter(|own| matches!(own, Referent::Whole(_) | Referent::Part(_)))
+        })
     }
 
     /// Evaluates the first name of a reference. A function takes its arguments from `lists`.
@@ -114,6 +123,9 @@ impl<'p> Machine<'p> {
             }
             (Type::Unknown, _) if let Some(arguments) = lists.split_off_first() => {
                 return self.call_bound_function(object, name, arguments);
+            }
+            (Type::Unknown, _) if let Some(part) = W::missing_part(self, object, Some(name), &[])? => {
+                return Ok(Referent::Value(Operand::Scalar(part)));
             }
             (Type::Unknown, _) => {
                 let object = self.load_all(&view)?;
@@ -168,19 +180,19 @@ impl<'p> Machine<'p> {
         result.map_or_else(|| self.not_modelled("a subroutine in an expression"), Ok)
     }
 
-    pub(super) fn component_of_element(&mut self, view: &View, index: usize, position: usize) -> Result<SlotId> {
+    pub(crate) fn component_of_element(&mut self, view: &View, index: usize, position: usize) -> Result<SlotId> {
         match self.load(view, index)?.data {
             Data::Record(record, _) => self.component(record, position),
             _ => self.not_modelled("an argument of another type than its dummy argument"),
         }
     }
 
-    pub(super) fn view_of(&mut self, referent: &Referent<'p>) -> Result<Rc<View>> {
+    pub(crate) fn view_of(&mut self, referent: &Referent<'p>) -> Result<Rc<View>> {
         self.named_view(referent, "")
     }
 
     /// Returns the cells of a referent, which must be present and allocated. `name` is for messages, and may be empty.
-    pub(super) fn named_view(&mut self, referent: &Referent<'p>, name: &str) -> Result<Rc<View>> {
+    pub(crate) fn named_view(&mut self, referent: &Referent<'p>, name: &str) -> Result<Rc<View>> {
         let id = match referent {
             Referent::Whole(id) => *id,
             Referent::Part(view) => return Ok(Rc::clone(view)),
@@ -204,7 +216,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Records a violation unless a status holds. Only an input can be changed so that it does.
-    pub(super) fn require_status(&mut self, status: Status, message: impl FnOnce() -> String) -> Result<()> {
+    pub(crate) fn require_status(&mut self, status: Status, message: impl FnOnce() -> String) -> Result<()> {
         match status.input {
             _ if status.holds => Ok(()),
             None => self.fault(message()),
@@ -217,7 +229,7 @@ impl<'p> Machine<'p> {
         }
     }
 
-    pub(super) fn value_of(&mut self, referent: Referent<'p>) -> Result<Operand> {
+    pub(crate) fn value_of(&mut self, referent: Referent<'p>) -> Result<Operand> {
         if let Referent::Value(operand) = referent {
             return Ok(operand);
         }
@@ -225,11 +237,11 @@ impl<'p> Machine<'p> {
         self.load_all(&view)
     }
 
-    pub(super) fn substring(&mut self, view: &View, list: &'p ArgumentList) -> Result<Rc<View>> {
+    pub(crate) fn substring(&mut self, view: &View, list: &'p ArgumentList) -> Result<Rc<View>> {
         let (Type::Character(length), [Argument { value: ArgumentValue::Section(range), .. }]) =
             (view.type_, &list.items[..])
         else {
-            return self.not_modelled("a list after a scalar that is not a string");
+            return self.not_modelled("an element of an array whose declaration is missing");
         };
         let (one, end) = (Integer::constant(1), Integer::constant(length.into()));
         let lower = range.lower.as_ref().map_or(Ok(one), |lower| self.integer(lower))?;
@@ -287,10 +299,12 @@ impl<'p> Machine<'p> {
                 let (mut indices, mut is_valid) = (Vec::new(), true);
                 for value in operand.elements() {
                     let index = self.as_integer(value)?;
-                    if let (&[(input, 1)], true) = (self.forms.terms(index.form), index.form.is_exact) {
-                        self.inputs.observe_subscript(input);
+                    W::observe(self, Event::Subscript(index));
+                    if !self.check_index(view, dimension, index, name)? {
+                        let middle = f64::midpoint(bounds.lower.value as f64, bounds.upper.value as f64);
+                        W::stray_subscript(self, value.trace, middle - index.value as f64);
+                        is_valid = false;
                     }
-                    is_valid &= self.check_index(view, dimension, index, name)?;
                     if operand.shape().is_empty() {
                         return Ok((Selection::Index(index.value), is_valid));
                     }
@@ -349,12 +363,7 @@ impl<'p> Machine<'p> {
             })?;
         }
         if !is_valid {
-            let violation = self.execution.violations.last_mut().filter(|violation| violation.remedy.terms.is_empty());
-            let Some(violation) = violation.filter(|_| dimensions.is_empty()) else {
-                return self.substitute(view.type_, &dimensions);
-            };
-            violation.is_tolerable = true;
-            return self.new_view(view.type_, &[]);
+            return W::out_of_bounds(self, view.type_, &dimensions);
         }
         let parent = (dimensions.is_empty() && view.is_contiguous()).then(|| Rc::clone(view));
         let part = View { list: view.list.clone(), offset, dimensions, parent, assumed_size: None, ..**view };
@@ -375,17 +384,8 @@ impl<'p> Machine<'p> {
         }))
     }
 
-    /// Returns invented data in place of elements that are out of bounds, so that the run can show further violations.
-    fn substitute(&mut self, type_: Type, dimensions: &[Dimension]) -> Result<Rc<View>> {
-        let shape = Vec::from_iter(dimensions.iter().map(|dimension| dimension.upper));
-        let bounds = bounds_from_one(&shape).into_iter().map(|(lower, upper)| (Some(lower), Some(upper))).collect();
-        let slot =
-            self.invent_with_bounds(Slot::empty(type_, shape.len(), Storage::Fixed), bounds, Source::new("", 0))?;
-        slot.view.map_or_else(|| self.fault("an element is out of bounds"), Ok)
-    }
-
     /// Returns the elements from an element to the end of its array, as sequence association passes them.
-    pub(super) fn rest_of_array(&mut self, element: &View) -> Rc<View> {
+    pub(crate) fn rest_of_array(&mut self, element: &View) -> Rc<View> {
         let size = match &element.parent {
             Some(parent) => self.size(parent).plus(parent.offset - element.offset),
             None => Integer::constant(1),
@@ -394,4 +394,9 @@ impl<'p> Machine<'p> {
         let dimensions = View::contiguous(0, element.type_, &bounds_from_one(&[size])).dimensions;
         Rc::new(View { dimensions, parent: None, ..element.clone() })
     }
+}
+
+/// Returns the parts of a designator up to the first that has subscripts.
+pub(crate) fn whole_parts(parts: &[Part]) -> &[Part] {
+    &parts[..parts.iter().position(|part| !part.lists.is_empty()).map_or(parts.len(), |last| last + 1)]
 }

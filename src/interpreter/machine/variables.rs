@@ -2,26 +2,24 @@
 
 use std::rc::Rc;
 
-use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind, SymbolType, TypeCategory};
+use camfort_semantics::names::{ExpressionContext, Symbol, SymbolId, SymbolKind, SymbolType, TypeCategory};
 use camfort_syntax::*;
 
 use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
-use super::{Arguments, Machine, Result};
-use crate::hash::{hash_text, mix};
-use crate::inputs::Reals;
+use super::references::Referent;
+use super::world::Event;
+use super::{Arguments, Machine, Result, World};
+
 use crate::program::{Declaration, Entity};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Operand, Type, Value};
 
-/// The largest constant bound of a local array that a long run exceeds.
-const MAX_BUFFER: i64 = 128;
-
 /// The bounds of one dimension, as far as a declaration gives them.
-pub(super) type DeclaredBounds = (Option<Integer>, Option<Integer>);
+pub(crate) type DeclaredBounds = (Option<Integer>, Option<Integer>);
 
-impl<'p> Machine<'p> {
+impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns the variable or constant that a symbol of the present file denotes.
-    pub(super) fn slot_of(&mut self, id: SymbolId) -> Result<SlotId> {
+    pub(crate) fn slot_of(&mut self, id: SymbolId) -> Result<SlotId> {
         if let Some(&slot) = self.frames[self.frame].slots.get(&id) {
             return Ok(slot);
         }
@@ -44,13 +42,13 @@ impl<'p> Machine<'p> {
     }
 
     /// Creates the variables of a scope whose size depends on other variables, before those can change.
-    pub(super) fn create_automatic_variables(&mut self, scope: camfort_semantics::names::ScopeId) {
+    pub(crate) fn create_automatic_variables(&mut self, scope: camfort_semantics::names::ScopeId) {
         let file = self.file;
         for &id in file.locals(scope) {
             let symbol = file.names.symbol(id);
             let has_length = symbol.type_.is_some_and(|type_| type_.is_character() && type_.length.is_none());
             if symbol.is_value
-                || self.becomes_undefined(Entity { file, id })
+                || W::creates_early(self, Entity { file, id })
                 || !is_static(Entity { file, id }) && (is_automatic(Entity { file, id }) || has_length)
             {
                 // A variable that cannot be created matters only if it is used, and then fails again.
@@ -62,20 +60,24 @@ impl<'p> Machine<'p> {
     fn local_slot(&mut self, entity: Entity<'p>) -> Result<SlotId> {
         let declaration = entity.declaration();
         self.statement = declaration.statement.unwrap_or(self.statement);
+        if let Some(slot) = self.equivalenced_slot(entity, &declaration)? {
+            return Ok(slot);
+        }
         let actual = match &self.frames[self.frame].arguments {
-            _ if !entity.symbol().is_dummy => {
-                let slot = self.entity_slot(entity, &declaration)?;
-                let slot = self.with_initial_value(slot, &declaration)?;
-                return self.add_slot(slot);
-            }
-            &Arguments::Invented(call) => return self.invent_argument(entity, &declaration, call),
+            _ if !entity.symbol().is_dummy => return self.initialised_variable(entity, &declaration),
+            &Arguments::Entry(call) => return W::entry_argument(self, entity, &declaration, call),
             Arguments::Actual(actuals) => actuals.get(&entity.id).cloned(),
         };
         self.bind_argument(entity, &declaration, actual)
     }
 
-    pub(super) fn static_slot(&mut self, entity: Entity<'p>) -> Result<SlotId> {
+    pub(crate) fn static_slot(&mut self, entity: Entity<'p>) -> Result<SlotId> {
         match self.statics.insert(entity.key(), None) {
+            // An initial value may inquire about its own entity, as in `a(2, 2) = reshape([1, 2, 3, 4], shape(a))`.
+            Some(None) if entity.declaration().shape.is_some() && std::ptr::eq(entity.file, self.file) => {
+                let declaration = Declaration { values: &[], ..entity.declaration() };
+                return self.nested(|machine| machine.initialised_variable(entity, &declaration));
+            }
             Some(None) => return self.not_modelled(format!("the circular declaration of '{}'", entity.name())),
             Some(known) => {
                 self.statics.insert(entity.key(), known);
@@ -91,9 +93,7 @@ impl<'p> Machine<'p> {
             let slot = machine.create_static(entity, &declaration)?;
             machine.statics.insert(entity.key(), Some(slot));
             machine.apply_data(entity)?;
-            if declaration.is_initialised() {
-                machine.observe_table(entity.name(), slot);
-            }
+            W::observe(machine, Event::Static(entity, slot));
             Ok(slot)
         });
         if result.is_err() {
@@ -110,18 +110,39 @@ impl<'p> Machine<'p> {
                 Slot::fixed(self.temporary(&Data::integer(value).into())?)
             }
             _ if symbol.is_doubtful || symbol.declaration_span.is_none() && symbol.use_associated => {
-                self.invent_undeclared(entity)?
+                W::missing_variable(self, entity)?
             }
+            _ if let Some(slot) = self.equivalenced_slot(entity, declaration)? => return Ok(slot),
             _ if symbol.in_common => return self.common_slot(entity, declaration),
-            SymbolKind::Variable | SymbolKind::ProcedurePointer if self.invents_inputs() => {
-                return self.invent_static(entity, declaration);
+            SymbolKind::Variable | SymbolKind::ProcedurePointer => {
+                return W::static_variable(self, entity, declaration);
             }
-            _ => {
-                let slot = self.entity_slot(entity, declaration)?;
-                self.with_initial_value(slot, declaration)?
-            }
+            _ => return self.initialised_variable(entity, declaration),
         };
         self.add_slot(slot)
+    }
+
+    /// Creates a variable or constant with the initial value in its declaration.
+    pub(crate) fn initialised_variable(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
+        let slot = self.entity_slot(entity, declaration)?;
+        let slot = self.with_initial_value(slot, declaration)?;
+        self.add_slot(slot)
+    }
+
+    /// Creates a variable if EQUIVALENCE puts it into the storage of another one.
+    fn equivalenced_slot(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<Option<SlotId>> {
+        let Some(owner) = equivalence_owner(entity).filter(|owner| owner.id != entity.id) else { return Ok(None) };
+        let storage = Referent::Whole(self.slot_of(owner.id)?);
+        let storage = self.view_of(&storage)?;
+        self.overlay(declaration, &storage).map(Some)
+    }
+
+    /// Returns a variable that occupies the first cells of another one of the same type.
+    fn overlay(&mut self, declaration: &Declaration<'p>, storage: &View) -> Result<SlotId> {
+        let view = View::contiguous(storage.offset, storage.type_, &self.explicit_bounds(declaration)?);
+        let (needed, given) = (self.size(&view), self.size(storage));
+        self.require_order(needed, given, || "a variable is larger than the storage that it shares".to_owned())?;
+        self.add_slot(Slot::fixed(Rc::new(view)))
     }
 
     /// Returns the variable of a COMMON block at the position of `entity`.
@@ -153,32 +174,23 @@ impl<'p> Machine<'p> {
                 _ if other != position || slot.declared_type != declared.declared_type => {
                     self.not_modelled(format!("the COMMON block /{block}/, with different members in two units,"))
                 }
-                Some(view) if slot.storage == Storage::Fixed => {
-                    let bounds = self.explicit_bounds(declaration)?;
-                    self.add_slot(Slot::fixed(Rc::new(View::contiguous(view.offset, view.type_, &bounds))))
-                }
+                Some(view) if slot.storage == Storage::Fixed => self.overlay(declaration, &view),
                 _ => Ok(known),
             };
         }
-        let slot = if self.invents_inputs() {
-            self.invent_common_member(entity, declaration, position.start)?
-        } else {
-            let slot = self.entity_slot(entity, declaration)?;
-            let slot = self.with_initial_value(slot, declaration)?;
-            self.add_slot(slot)?
-        };
+        let slot = W::common_variable(self, entity, declaration, position.start)?;
         self.common_blocks.entry(block).or_default().push((position, slot));
         Ok(slot)
     }
 
     /// Returns a slot without data for a variable or constant.
-    pub(super) fn entity_slot(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<Slot<'p>> {
+    pub(crate) fn entity_slot(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<Slot<'p>> {
         let symbol = entity.symbol();
-        if symbol.is_equivalenced {
+        if symbol.is_equivalenced && equivalence_owner(entity).is_none() {
             return self.not_modelled(format!("the EQUIVALENCE or Cray pointer of '{}'", entity.name()));
         }
         if !matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)) && !declaration.is_unusual {
-            return Ok(self.procedure_pointer(None));
+            return Ok(Slot::procedure_pointer());
         }
         self.declared_slot(
             entity.name(),
@@ -188,7 +200,7 @@ impl<'p> Machine<'p> {
         )
     }
 
-    pub(super) fn declared_slot(
+    pub(crate) fn declared_slot(
         &mut self,
         name: &str,
         declaration: &Declaration<'p>,
@@ -216,7 +228,7 @@ impl<'p> Machine<'p> {
         Ok(Slot { is_polymorphic: declaration.type_spec.is_some_and(is_class), ..Slot::empty(type_, rank, storage) })
     }
 
-    pub(super) fn intrinsic_type(&self, category: TypeCategory, kind: i64, length: i64) -> Result<Type> {
+    pub(crate) fn intrinsic_type(&self, category: TypeCategory, kind: i64, length: i64) -> Result<Type> {
         Ok(match (category, kind) {
             (TypeCategory::Integer, 1 | 2 | 4 | 8) => Type::Integer(kind as u8),
             (TypeCategory::Real, 4 | 8) => Type::Real(kind as u8),
@@ -229,17 +241,16 @@ impl<'p> Machine<'p> {
     }
 
     /// Evaluates a type. `entity_length` is the `*length` after a declared name.
-    pub(super) fn type_of_spec(&mut self, type_spec: &'p TypeSpec, entity_length: Option<&'p Length>) -> Result<Type> {
+    pub(crate) fn type_of_spec(&mut self, type_spec: &'p TypeSpec, entity_length: Option<&'p Length>) -> Result<Type> {
         let (base, selector, length) = match &type_spec.kind {
             TypeSpecKind::Intrinsic { base, kind, length } => (*base, kind, entity_length.or(length.as_ref())),
             TypeSpecKind::TypeOfIntrinsic(inner) => return self.type_of_spec(inner, entity_length),
             TypeSpecKind::Derived(name, None) | TypeSpecKind::Class(name, None) => {
                 let derived = self.program.derived_type(self.file, self.scope(), self.file.text(name.name));
-                return match derived {
-                    Some(derived) => Ok(Type::Derived(derived.key())),
-                    None if self.invents_inputs() => Ok(Type::Unknown),
-                    None => self.not_modelled(format!("the type '{}'", self.file.text(name.name))),
-                };
+                return derived.map_or_else(
+                    || W::missing_type(self, self.file.text(name.name)),
+                    |own| Ok(Type::Derived(own.key())),
+                );
             }
             TypeSpecKind::ClassStar | TypeSpecKind::TypeStar => return Ok(Type::Unknown),
             _ => return self.not_modelled("this form of type"),
@@ -271,8 +282,7 @@ impl<'p> Machine<'p> {
                     .map_or_else(|| self.integer(kind), |kind| Ok(Integer::constant(kind)))
                 {
                     Ok(kind) if !kind.form.has_terms() => kind.value,
-                    Err(halt) if !self.invents_inputs() => return Err(halt),
-                    _ => self.invented_kind(&context.text(kind.span)),
+                    _ => W::missing_kind(self, &context.text(kind.span))?,
                 }
             }
             (None, _) => default_kind,
@@ -283,17 +293,7 @@ impl<'p> Machine<'p> {
         self.intrinsic_type(category, kind, length.unwrap_or(1))
     }
 
-    /// Returns a kind that the build chooses. It is single precision in some runs, so that two such kinds can differ.
-    pub(super) fn invented_kind(&self, name: &str) -> i64 {
-        let scenario = &self.inputs.scenario;
-        if scenario.reals == Reals::Signed && mix(scenario.real_seed, hash_text(name)).is_multiple_of(2) {
-            4
-        } else {
-            8
-        }
-    }
-
-    pub(super) fn declared_bounds(&mut self, declaration: &Declaration<'p>) -> Result<Vec<DeclaredBounds>> {
+    pub(crate) fn declared_bounds(&mut self, declaration: &Declaration<'p>) -> Result<Vec<DeclaredBounds>> {
         let mut bounds = Vec::new();
         for dimension in declaration.shape.map_or(&[][..], |shape| &shape.dimensions) {
             let (lower, upper) = match dimension {
@@ -318,7 +318,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Gives a slot its cells, and the initial value in its declaration.
-    pub(super) fn with_initial_value(&mut self, mut slot: Slot<'p>, declaration: &Declaration<'p>) -> Result<Slot<'p>> {
+    pub(crate) fn with_initial_value(&mut self, mut slot: Slot<'p>, declaration: &Declaration<'p>) -> Result<Slot<'p>> {
         if slot.storage != Storage::Fixed {
             return Ok(slot);
         }
@@ -333,11 +333,8 @@ impl<'p> Machine<'p> {
             (Type::Character(UNKNOWN_LENGTH), None) => return self.not_modelled("a result of assumed length"),
             (type_, _) => type_,
         };
-        // A work array of fixed size may be too short for a long axis.
-        for (_, upper) in
-            bounds.iter().filter(|(_, upper)| initial.is_none() && !upper.form.has_terms() && upper.value <= MAX_BUFFER)
-        {
-            self.inputs.observe_tile_size(upper.value);
+        for &(_, upper) in bounds.iter().filter(|_| initial.is_none()) {
+            W::observe(self, Event::Buffer(upper));
         }
         let view = self.new_view(type_, &bounds)?;
         initial.map_or(Ok(()), |initial| self.initialise_all(&view, &initial))?;
@@ -346,7 +343,7 @@ impl<'p> Machine<'p> {
         Ok(slot)
     }
 
-    pub(super) fn initial_value(&mut self, declaration: &Declaration<'p>) -> Result<Option<Operand>> {
+    pub(crate) fn initial_value(&mut self, declaration: &Declaration<'p>) -> Result<Option<Operand>> {
         Ok(match declaration.values {
             [] => None,
             [value] if !declaration.has_value_list => Some(self.evaluate(value)?),
@@ -354,13 +351,13 @@ impl<'p> Machine<'p> {
         })
     }
 
-    pub(super) fn initialise_all(&mut self, view: &View, initial: &Operand) -> Result<()> {
+    pub(crate) fn initialise_all(&mut self, view: &View, initial: &Operand) -> Result<()> {
         self.spend(view.length())?;
         for index in 0..view.length() {
             match initial.element(index) {
                 value @ Value { data: Data::Record(..), .. } => self.store(view, index, value)?,
                 value => {
-                    let Value { data, trace } = self.typed(value, view.type_)?;
+                    let Value { data, trace } = W::typed(self, value, view.type_)?;
                     let data = self.convert(data, view.type_)?;
                     self.initialise(view.address(index), Value { data, trace });
                 }
@@ -385,8 +382,7 @@ impl<'p> Machine<'p> {
                     if view.substring.is_some() {
                         return machine.not_modelled("a substring in DATA");
                     }
-                    let region = machine.memory.region_at(view.address(0));
-                    let applies = region.is_none_or(|region| machine.memory.regions[region].is_initialised);
+                    let applies = W::takes_initial_value(machine, view.address(0));
                     let own_values = Vec::from_iter(values.by_ref().take(view.length()));
                     if applies {
                         machine.initialise_all(&view, &Operand::vector(own_values, view.type_))
@@ -413,7 +409,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Initialises the COMMON variables that the BLOCK DATA units of the present file mention.
-    pub(super) fn apply_block_data(&mut self) -> Result<()> {
+    pub(crate) fn apply_block_data(&mut self) -> Result<()> {
         let file = self.file;
         for (index, symbol) in file.names.symbols().enumerate() {
             let entity = Entity { file, id: SymbolId::from_usize(index) };
@@ -438,6 +434,35 @@ fn is_static(entity: Entity<'_>) -> bool {
             || is_saved())
 }
 
+/// Returns the variable that holds the storage of a variable in an EQUIVALENCE statement. Returns `None` unless
+/// all variables of the set have one numeric type and no initial values, start together, and are in no other set.
+fn equivalence_owner(entity: Entity<'_>) -> Option<Entity<'_>> {
+    let (file, symbol) = (entity.file, entity.symbol());
+    let unit = symbol.is_equivalenced.then(|| entity.owner())??;
+    let mut sets: Vec<(StatementId, &[Reference])> = Vec::new();
+    for &id in unit.statements() {
+        if let StatementKind::Equivalence(own) = &file.tree.statements[id].kind {
+            sets.extend(own.iter().map(|set| (id, &set[..])));
+        }
+    }
+    let has = |objects: &[Reference], name: Name| objects.iter().any(|object| object.parts[0].name.name == name);
+    let &(id, objects) = sets.iter().find(|(_, objects)| has(objects, symbol.name))?;
+    let member = |object: &Reference| {
+        let member = Entity { file, id: file.names.symbol_at(id, object.parts[0].name.name)? };
+        let (own, bounds) = (member.symbol(), member.symbol().shape.iter().flat_map(|shape| &shape.bounds));
+        let subscripts = object.arguments().map(|item| file.names.integer_constant(&file.tree, id, item.expression()?));
+        let starts = object.arguments().next().is_none() || subscripts.eq(bounds.map(|bounds| bounds.lower));
+        let is_alone = sets.iter().filter(|(_, objects)| has(objects, own.name)).count() == 1;
+        let type_ = |symbol: &Symbol| symbol.type_.and_then(|own| Some((own.intrinsic()?.category, own.bytes()?)));
+        let is_alike = type_(own) == type_(symbol) && type_(own).is_some_and(|own| own.0 != TypeCategory::Character);
+        (starts && is_alone && is_alike && !member.declaration().is_initialised()).then_some((member, byte_size(own)?))
+    };
+    let members = objects.iter().map(member).collect::<Option<Vec<_>>>()?;
+    let &(owner, size) =
+        members.iter().max_by_key(|(own, size)| (own.symbol().in_common, own.symbol().is_saved, *size))?;
+    members.iter().all(|(_, own_size)| *own_size <= size).then_some(owner)
+}
+
 /// Returns whether an array has explicit bounds that are not known to be constant.
 fn is_automatic(entity: Entity<'_>) -> bool {
     let symbol = entity.symbol();
@@ -448,7 +473,7 @@ fn is_automatic(entity: Entity<'_>) -> bool {
     has_variable_bounds && !symbol.is_allocatable && !symbol.is_pointer && !entity.declaration().is_initialised()
 }
 
-fn byte_size(symbol: &camfort_semantics::names::Symbol) -> Option<i64> {
+fn byte_size(symbol: &Symbol) -> Option<i64> {
     let type_ = symbol.type_?;
     let element_size = if type_.is_character() { type_.length.unwrap_or(1) } else { type_.bytes()? };
     let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds).filter(|_| !symbol.is_pointer);

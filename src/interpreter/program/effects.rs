@@ -5,6 +5,8 @@
 
 use std::sync::{Arc, PoisonError};
 
+use camfort_project::program::Termination;
+use camfort_semantics::flow::{ends_program, may_jump};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_syntax::intrinsics::{self, IntrinsicClass, library_procedure};
 use camfort_syntax::visit::{Access, walk_references};
@@ -16,6 +18,8 @@ use crate::hash::hash_text;
 
 /// The maximum number of procedures that are read to find the effects of one.
 const MAX_PROCEDURES: usize = 12;
+/// The maximum number of calls between a procedure and the statement with which it ends the program.
+const MAX_STOP_DEPTH: usize = 2;
 
 /// The effects of a procedure and its callees. Variables are identified by [`Entity::storage_key`].
 #[derive(Debug, Default)]
@@ -26,16 +30,23 @@ pub(crate) struct Effects {
     pub(crate) changed: FxHashSet<u64>,
     /// The procedure's own variables and dummy arguments that may be changed.
     pub(crate) changed_locals: FxHashSet<SymbolId>,
+    /// The procedure's own variables and dummy arguments that it mentions outside their declarations.
+    pub(crate) used_locals: FxHashSet<SymbolId>,
     /// Whether a callee was not found or not read, so that further variables may be mentioned.
     pub(crate) is_incomplete: bool,
     /// Whether there is input/output, a changed saved variable, or a call of a library subroutine.
     pub(crate) is_impure: bool,
+    /// Whether the procedure ends the program on every path.
+    pub(crate) never_returns: bool,
 }
 
 impl Entity<'_> {
-    /// Returns a hash that identifies a module variable, or the whole COMMON block of a variable.
+    /// Returns a hash that identifies a module variable, or the whole COMMON block of a variable. All variables of a
+    /// module that are in EQUIVALENCE statements have the same.
     pub(crate) fn storage_key(self) -> u64 {
-        self.common_block().map_or_else(|| hash_text(self.qualified_name()), hash_text)
+        let name = self.qualified_name();
+        let module = name.rsplit_once("::").map(|(module, _)| module).filter(|_| self.symbol().is_equivalenced);
+        hash_text(self.common_block().or(module).unwrap_or(&name))
     }
 }
 
@@ -45,9 +56,50 @@ impl Program<'_> {
         if let Some(effects) = table().get(&procedure.key()) {
             return Arc::clone(effects);
         }
+        let never_returns = self.ends_program(procedure, 0);
+        let effects = Arc::new(Effects { never_returns, ..self.statement_effects(procedure, procedure.statements()) });
+        Arc::clone(table().entry(procedure.key()).or_insert(effects))
+    }
+
+    /// Returns whether a procedure certainly changes nothing but its result and its local variables.
+    pub fn is_pure(&self, procedure: ProgramUnit<'_>) -> bool {
+        let effects = self.effects(procedure);
+        let is_kept = |dummy: &Entity<'_>| {
+            dummy.symbol().intent == Some(Intent::In) || !effects.changed_locals.contains(&dummy.id)
+        };
+        !effects.is_impure
+            && !effects.is_incomplete
+            && effects.changed.is_empty()
+            && procedure.host_procedure().is_none()
+            && procedure.dummies().iter().flatten().all(is_kept)
+    }
+
+    /// Returns whether a statement that every call reaches ends the program. `depth` counts the callees on the way.
+    fn ends_program(&self, procedure: ProgramUnit<'_>, depth: usize) -> bool {
+        let (file, tree) = (procedure.file, &*procedure.file.tree);
+        let may_leave = |id| {
+            may_jump(tree, id) || matches!(tree.statements[id].kind.executed_statement(), StatementKind::Return(_))
+        };
+        let reached = procedure.statements().iter().copied().take_while(|&id| !may_leave(id));
+        reached.filter(|&id| tree.constructs_around(id).next().is_none()).any(|id| match &tree.statements[id].kind {
+            kind if ends_program(tree, &file.names, id, kind) => true,
+            StatementKind::Call { procedure: Reference { parts, .. } }
+                if parts.len() == 1 && depth < MAX_STOP_DEPTH =>
+            {
+                let name = file.text(parts[0].name.name);
+                let callee = self.procedure(file, file.names.scope_of(id), name);
+                callee.map_or_else(|| always_aborts(name), |callee| self.ends_program(callee, depth + 1))
+            }
+            _ => false,
+        })
+    }
+
+    /// Returns the effects of some statements of a procedure, and of their callees.
+    pub(crate) fn statement_effects(&self, procedure: ProgramUnit<'_>, statements: &[StatementId]) -> Effects {
         let (mut effects, mut units, mut next) = (Effects::default(), vec![procedure], 0);
         while let Some(&unit) = units.get(next) {
-            for (scope, name) in add_own_effects(unit, procedure, &mut effects) {
+            let statements = if next == 0 { statements } else { unit.statements() };
+            for (scope, name) in add_own_effects(unit, statements, procedure, &mut effects) {
                 let is_library = library_procedure(name).is_some();
                 let callee =
                     (units.len() < MAX_PROCEDURES && !is_library).then(|| self.procedure(unit.file, scope, name));
@@ -60,18 +112,24 @@ impl Program<'_> {
             }
             next += 1;
         }
-        Arc::clone(table().entry(procedure.key()).or_insert(Arc::new(effects)))
+        effects
     }
 }
 
-/// Adds the effects of the statements of `unit`, which `root` is or calls. Returns the names that they call.
+/// Returns whether a library procedure with this lower-case name always ends the program.
+pub(crate) fn always_aborts(name: &str) -> bool {
+    Termination::from_name(name) == Some(Termination::LibraryAbort)
+}
+
+/// Adds the effects of some statements of `unit`, which `root` is or calls. Returns the names that they call.
 fn add_own_effects<'p>(
     unit: ProgramUnit<'p>,
+    statements: &[StatementId],
     root: ProgramUnit<'p>,
     effects: &mut Effects,
 ) -> Vec<(camfort_semantics::names::ScopeId, &'p str)> {
     let (file, mut callees, mut seen) = (unit.file, Vec::new(), FxHashSet::default());
-    for &id in unit.statements() {
+    for &id in statements {
         let kind = &file.tree.statements[id].kind;
         effects.is_impure |= matches!(kind.executed_statement(), StatementKind::InputOutput(_));
         effects.is_incomplete |= matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_));
@@ -82,6 +140,7 @@ fn add_own_effects<'p>(
             let is_changed = !matches!(access, Access::Read | Access::Output | Access::Listed | Access::Declared)
                 && !unchanged_arguments.contains(&reference.span());
             effects.is_incomplete |= access == Access::Called && reference.parts.len() > 1;
+            effects.used_locals.extend((access != Access::Declared && file.id == root.file.id).then_some(symbol));
             if !seen.insert((symbol, is_changed)) {
                 return;
             }

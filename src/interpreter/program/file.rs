@@ -54,6 +54,8 @@ pub struct Declaration<'p> {
     pub common: Option<(StatementId, &'p NamedGroup)>,
     /// Whether a DATA statement initialises the variable.
     pub has_data: bool,
+    /// Whether the variable is a pointer that starts as null.
+    pub is_nullified: bool,
     /// Whether the variable is a coarray, or a pointer with an initial target.
     pub is_unusual: bool,
 }
@@ -75,7 +77,8 @@ impl<'p> Declaration<'p> {
             Some(Initializer::Slashes(values)) => (self.values, self.has_value_list) = (values, true),
             // `=> null()` has an argument list, whereas a target is a name.
             Some(Initializer::Pointer(Expression { kind: ExpressionKind::Reference(target), .. })) => {
-                self.is_unusual |= !target.parts[0].lists.first().is_some_and(|list| list.items.is_empty());
+                self.is_nullified = target.parts[0].lists.first().is_some_and(|list| list.items.is_empty());
+                self.is_unusual |= !self.is_nullified;
             }
             Some(Initializer::Pointer(_)) | None => {}
         }

@@ -16,7 +16,7 @@ use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
 
 pub use self::derived::{Component, DerivedType, TypeKey};
-pub(crate) use self::effects::Effects;
+pub(crate) use self::effects::{Effects, always_aborts};
 pub use self::file::{Declaration, File};
 
 /// The maximum number of files that are parsed to find an external procedure.
@@ -251,6 +251,31 @@ impl<'p> Program<'p> {
             unit.id = unit.file.unit(Some(unit.scope()), name)?;
         }
         Some(unit)
+    }
+
+    /// Returns the unit that declares the arguments of a procedure. That is the procedure itself, unless it is a
+    /// separate module procedure that takes them from its interface.
+    pub fn signature<'a>(&'a self, procedure: ProgramUnit<'a>) -> ProgramUnit<'a> {
+        let (tree, name) = (&procedure.file.tree, procedure.name());
+        let interface_in = |file: &'a File| {
+            let units = file.tree.units.indices().map(|id| ProgramUnit { file, id });
+            units.filter(|own| file.tree.units[own.id].kind == UnitKind::InterfaceBody).find(|own| own.name() == name)
+        };
+        let interface = || {
+            let host = tree.units[procedure.id]
+                .parent
+                .filter(|_| tree.units[procedure.id].kind == UnitKind::ModuleProcedure)?;
+            interface_in(procedure.file).or_else(|| {
+                let StatementKind::Submodule { ancestor, .. } = tree.opening(host)? else { return None };
+                interface_in(self.module(procedure.file, procedure.file.text(ancestor.name))?.file)
+            })
+        };
+        interface().unwrap_or(procedure)
+    }
+
+    /// Returns the result variable of a function, as its own statements know it.
+    pub(crate) fn result_of<'a>(&'a self, function: ProgramUnit<'a>) -> Option<Entity<'a>> {
+        function.result().or_else(|| function.declared(self.signature(function).result()?.name()))
     }
 
     /// Returns the declaring module's own entity for an imported name, and any other entity unchanged.

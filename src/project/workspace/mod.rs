@@ -58,7 +58,7 @@ pub use files::Files;
 pub use forms::{FixedLineLength, GlobOverrides, PerFileSettings};
 pub use header_search::HeaderSearch;
 pub(crate) use layout::ProgramLayout;
-pub use module_search::ModuleSearch;
+pub use module_search::{ModuleSearch, SummaryCache};
 pub use options::{DEFAULT_MAX_CONFIGURATIONS, SourceOptions};
 pub use order::FileDependencies;
 pub use outline::FileOutline;

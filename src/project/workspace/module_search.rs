@@ -4,7 +4,7 @@
 //! preprocessed file, the word MODULE may come from an included file or be assembled by a macro. If either is possible,
 //! the file is preprocessed first. Each included file is scanned only once.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -14,6 +14,7 @@ use camfort_source::{BranchScope, Configuration, Prescanned, contains_word, incl
 use memchr::memmem;
 use serde::{Deserialize, Serialize};
 
+use super::digest::digest;
 use super::openings::{MODULE, QuickScan};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
@@ -29,6 +30,11 @@ pub struct FileModules {
     /// The files that the file includes directly or indirectly, according to a quick scan of its text.
     pub included_files: HashSet<PathBuf>,
 }
+
+/// The module summaries that one command has made, by the digests of their sources. With it, a command that indexes
+/// several sets or versions of files parses each text once. Clones share their contents.
+#[derive(Clone, Debug, Default)]
+pub struct SummaryCache(Arc<Mutex<HashMap<u128, Vec<ModuleSummary>>>>);
 
 /// A source file, with the directories in which its includes are looked for.
 struct IncludingSource<'s> {
@@ -53,13 +59,39 @@ impl<'o> ModuleSearch<'o> {
     pub fn scan_file(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
         let scan = QuickScan::from_text(&bytes);
-        let may_export = self.may_export(path, &bytes, &scan);
-        let modules = if may_export { self.summaries(path, &bytes, &scan) } else { Vec::new() };
-        let mut used_modules = HashSet::new();
-        used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|import| import.module.clone()));
-        let mut included_files = HashSet::new();
+        let (mut used_modules, mut included_files) = (HashSet::new(), HashSet::new());
         self.record_uses(&self.source(path), path, &scan, &mut used_modules, &mut included_files);
+        let summarise =
+            || if self.may_export(path, &bytes, &scan) { self.summaries(path, &bytes, &scan) } else { Vec::new() };
+        let modules = match &self.options.summary_cache {
+            Some(SummaryCache(cache)) => {
+                let table = || cache.lock().unwrap_or_else(PoisonError::into_inner);
+                let key = self.source_digest(path, &bytes, &scan, &included_files);
+                let known = table().get(&key).cloned();
+                let mut modules = known.unwrap_or_else(summarise);
+                table().entry(key).or_insert_with(|| modules.clone());
+                modules.iter_mut().for_each(|module| module.file = path.to_path_buf());
+                modules
+            }
+            None => summarise(),
+        };
+        used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|import| import.module.clone()));
         FileModules { modules, used_modules, included_files }
+    }
+
+    /// Hashes everything on which the summaries of a file depend. Its directory counts only if it may decide which
+    /// further text is read.
+    fn source_digest(&self, path: &Path, bytes: &[u8], scan: &QuickScan, included_files: &HashSet<PathBuf>) -> u128 {
+        let SourceOptions { form, fixed_line_length, defines, undefines, max_configurations, .. } = self.options;
+        let overrides = self.options.per_file.overrides_for(path);
+        let file_options = (form, fixed_line_length, &overrides, self.options.build.options(path));
+        let content = |path: &PathBuf| digest(&(path.file_name(), self.options.files.read(path).ok()));
+        let contents = BTreeSet::from_iter(included_files.iter().map(content));
+        let scans = self.included.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all_scans = included_files.iter().filter_map(|path| scans.get(path)?.as_deref()).chain([scan]);
+        let is_open = overrides.expansion.is_some() || all_scans.any(|scan| scan.included_names.contains(&None));
+        let name = if is_open { Some(path.as_os_str()) } else { path.file_name() };
+        digest(&(name, bytes, contents, format!("{file_options:?}"), defines, undefines, max_configurations))
     }
 
     /// Returns the files that a file includes directly or indirectly, according to a quick scan of its text.

@@ -11,6 +11,7 @@ use super::build_description::BuildDescription;
 use super::files::Files;
 use super::forms::{FixedLineLength, PerFileSettings};
 use super::header_search::HeaderSearch;
+use super::module_search::SummaryCache;
 use super::roots::SourceRoots;
 
 /// The default of [`SourceOptions::max_configurations`].
@@ -48,6 +49,8 @@ pub struct SourceOptions {
     pub header_cache: HeaderCache,
     /// The names in included declarations.
     pub declaration_cache: DeclarationCache,
+    /// The summaries of the modules, if the command indexes files more than once.
+    pub summary_cache: Option<SummaryCache>,
 }
 
 impl Default for SourceOptions {
@@ -67,6 +70,7 @@ impl Default for SourceOptions {
             files: Files::default(),
             header_cache: HeaderCache::default(),
             declaration_cache: DeclarationCache::default(),
+            summary_cache: None,
         }
     }
 }

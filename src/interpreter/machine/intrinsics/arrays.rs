@@ -6,7 +6,7 @@ use camfort_syntax::intrinsics::ArithmeticOperation::{Add, Multiply};
 use camfort_syntax::intrinsics::{Intrinsic, wrap_to_kind};
 
 use crate::inputs::Form;
-use crate::machine::{Machine, Result};
+use crate::machine::{Machine, Result, World};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
@@ -35,7 +35,7 @@ fn count(shape: &[Integer]) -> usize {
     shape.iter().fold(1_usize, |count, extent| count.saturating_mul(extent.value.max(0) as usize))
 }
 
-impl Machine<'_> {
+impl<'p, W: World<'p>> Machine<'p, W> {
     pub(super) fn transform(
         &mut self,
         function: &Intrinsic,

@@ -6,10 +6,11 @@ use camfort_syntax::intrinsics::{
     self, ArithmeticOperation, compare_strings, real_function, round_to_kind, whole_number, wrap_to_kind,
 };
 
-use crate::inputs::{Comparisons, Form};
+use crate::inputs::Form;
 use crate::machine::memory::to_integer;
-use crate::machine::operators::function_value;
-use crate::machine::{Machine, Result};
+use crate::machine::operators::{function_value, proportional_slope};
+use crate::machine::world::Event;
+use crate::machine::{Machine, Result, World};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
 /// The functions that treat an integer as a set of bits.
@@ -18,9 +19,9 @@ const BIT_FUNCTIONS: &[&str] = &[
     "shifta", "shiftl", "shiftr", "trailz",
 ];
 
-impl Machine<'_> {
+impl<'p, W: World<'p>> Machine<'p, W> {
     /// Evaluates a function, given its generic name and the value of its KIND argument.
-    pub(in crate::machine) fn elemental_intrinsic(
+    pub(crate) fn elemental_intrinsic(
         &mut self,
         name: &str,
         arguments: &[Option<Operand>],
@@ -49,12 +50,18 @@ impl Machine<'_> {
             let operands = [values[0].trace, others];
             Ok(match (name, values[0].data.type_(), data.type_().is_floating()) {
                 (_, Type::Real(_) | Type::Complex(_), false) => {
-                    Value { data, trace: machine.execution.traces.discretise(operands) }
+                    Value { data, trace: machine.traces.discretise(operands) }
                 }
                 ("aint" | "anint" | "dim" | "mod" | "modulo", ..) | (_, Type::Complex(_), _) => {
-                    machine.computed(data, operands, [false; 2], machine.operation_span)
+                    machine.computed(data, operands, [0.0; 2], machine.operation_span)
                 }
-                _ => machine.computed(data, operands, [true, name != "sign"], machine.operation_span),
+                _ => {
+                    if name == "sign" {
+                        machine.comparison([&values[1], &Data::integer(0).into()], false);
+                    }
+                    let slopes = [proportional_slope(&data, &values[0].data), if name == "sign" { 0.0 } else { 1.0 }];
+                    machine.computed(data, operands, slopes, machine.operation_span)
+                }
             })
         })
     }
@@ -71,7 +78,7 @@ impl Machine<'_> {
                 Data::Logical(holds) => if holds { if_true } else { if_false }.element(index),
                 _ => Data::Undefined(if_true.type_()).into(),
             };
-            Value { trace: self.execution.traces.select(chosen.trace, trace), ..chosen }
+            Value { trace: self.traces.select(chosen.trace, trace), ..chosen }
         };
         Ok(Operand::shaped(
             shaped.shape().to_vec(),
@@ -102,9 +109,10 @@ impl Machine<'_> {
                 trace: self.join(first.trace, second.trace),
             });
         }
+        self.comparison([first, second], false);
         let order = if matches!(one, Data::Undefined(_)) { Some(Ordering::Equal) } else { self.order(first, second)? };
         Ok(match order {
-            None if self.invents_inputs() => Data::Undefined(one.type_()).into(),
+            None if W::IS_NAN_UNDEFINED => Data::Undefined(one.type_()).into(),
             None if !one.is_usable() => Value { data: other, trace: second.trace },
             Some(order) if order == if is_maximum { Ordering::Less } else { Ordering::Greater } => {
                 Value { data: other, trace: second.trace }
@@ -113,18 +121,8 @@ impl Machine<'_> {
         })
     }
 
-    /// Returns whether ABS and SIGN take a real to be negative.
-    pub(in crate::machine) fn is_negative(&mut self, number: Number) -> bool {
-        match self.inputs.scenario.comparisons {
-            Comparisons::ForcedByDifference => self.real_order(number, Number::from_float(0.0)) == Some(Ordering::Less),
-            // A zero has the sign with which it was computed, which the comparison of results ignores.
-            Comparisons::True | Comparisons::ForcedByOrder if self.invents_inputs() => number.float < 0.0,
-            Comparisons::True | Comparisons::ForcedByOrder => number.float.is_sign_negative(),
-        }
-    }
-
     fn magnitude(&mut self, number: Number) -> Number {
-        if self.is_negative(number) { number.negated() } else { number }
+        if W::is_negative(self, number) { number.negated() } else { number }
     }
 
     fn numeric_function(&mut self, name: &str, arguments: &[&Data], kind: Option<u8>) -> Result<Option<Data>> {
@@ -178,7 +176,7 @@ impl Machine<'_> {
         let values = Vec::from_iter(integers.iter().map(|integer| integer.value));
         if BIT_FUNCTIONS.contains(&name) {
             let fields = if matches!(name, "iand" | "ior" | "ieor") { &integers[..] } else { &integers[..1] };
-            fields.iter().for_each(|field| self.inputs.observe_bit_field(self.forms.terms(field.form)));
+            fields.iter().for_each(|&field| W::observe(self, Event::BitField(field)));
         }
         let width = 8 * i64::from(kind);
         let bits = values[0] as u64 & (u64::MAX >> (64 - width));
@@ -237,12 +235,12 @@ impl Machine<'_> {
             ("isnan", &[x]) => return Some(Data::Logical(x.float.is_nan())),
             ("abs", &[x]) => self.magnitude(x),
             ("sign", &[x, sign]) => {
-                self.record_comparison(-sign.exact);
-                self.inputs.observe_threshold(Number::from_float(0.0));
+                W::observe(self, Event::RealTest(-sign.exact));
+                W::observe(self, Event::SignTest);
                 let magnitude = self.magnitude(x);
-                if self.is_negative(sign) { magnitude.negated() } else { magnitude }
+                if W::is_negative(self, sign) { magnitude.negated() } else { magnitude }
             }
-            ("dim", &[x, y]) if self.real_order(x, y) == Some(Ordering::Greater) => x.apply(Subtract, y, kind),
+            ("dim", &[x, y]) if W::real_order(self, x, y) == Some(Ordering::Greater) => x.apply(Subtract, y, kind),
             ("dim", _) => Number::from_float(0.0),
             ("mod" | "modulo", &[x, y]) => {
                 let remainder = x.float % y.float;
@@ -262,18 +260,13 @@ impl Machine<'_> {
         Some(Data::Real(number, kind))
     }
 
-    /// Evaluates a function such as SQRT. An invented argument outside its domain is mirrored into it, because NaN
-    /// would hide every difference in the values that are computed from it.
+    /// Evaluates a function such as SQRT.
     pub(super) fn mathematical_function(&mut self, name: &str, arguments: &[Number], kind: u8) -> Option<Number> {
         let floats: smallvec::SmallVec<[f64; 2]> = arguments.iter().map(|argument| argument.float).collect();
         let mut float = real_function(name, &floats, kind)?;
-        if let (&[x], true) = (&floats[..], float.is_nan() && self.invents_inputs()) {
-            let mirrored = [-x, 1.0 / x, -1.0 / x]
-                .into_iter()
-                .filter_map(|x| real_function(name, &[x], kind))
-                .find(|value| !value.is_nan());
-            self.execution.is_forced |= mirrored.is_some();
-            float = mirrored.unwrap_or(float);
+        if let (&[x], true) = (&floats[..], float.is_nan()) {
+            let mut mirrored = [-x, 1.0 / x, -1.0 / x].into_iter().filter_map(|x| real_function(name, &[x], kind));
+            float = mirrored.find(|value| !value.is_nan()).filter(|_| W::mirrors(self, arguments[0])).unwrap_or(float);
         }
         Some(Number { float, exact: function_value(name, arguments) })
     }

@@ -9,12 +9,13 @@ use camfort_syntax::intrinsics::{self, IntrinsicClass, largest_integer};
 use super::calls::{Actual, Callee};
 use super::memory::{Slot, Status, Storage};
 use super::references::Referent;
-use super::{Machine, Result};
+use super::{Machine, Result, World};
 use crate::inputs::Form;
+use crate::machine::world::Event;
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 
-impl<'p> Machine<'p> {
+impl<'p, W: World<'p>> Machine<'p, W> {
     /// Calls an intrinsic procedure by its generic or specific name. `span` is that of the arguments.
     pub(super) fn call_intrinsic(
         &mut self,
@@ -120,7 +121,7 @@ impl<'p> Machine<'p> {
                     Type::Integer(4)
                 };
                 self.invoke(
-                    &Callee { takes_sequences: false, result_type, ..Callee::unknown(name) },
+                    &Callee { takes_sequences: false, is_intrinsic: true, result_type, ..Callee::unknown(name) },
                     actuals,
                     is_function,
                 )
@@ -129,7 +130,7 @@ impl<'p> Machine<'p> {
     }
 
     fn query(&mut self, status: Status) -> Operand {
-        status.input.into_iter().for_each(|input| self.inputs.observe_query(input));
+        status.input.into_iter().for_each(|input| W::observe(self, Event::Query(input)));
         Operand::Scalar(Value { data: Data::Logical(status.holds), trace: status.trace })
     }
 
@@ -174,7 +175,7 @@ impl<'p> Machine<'p> {
 
     /// Returns the origin of the answer to an inquiry, if that is not a constant.
     fn inquiry_trace(&mut self) -> Trace {
-        self.execution.traces.add(Step::Join, [Trace::NONE; 2])
+        self.traces.add(Step::Join, [Trace::NONE; 2])
     }
 
     fn inquire_bounds(

@@ -159,6 +159,11 @@ impl BranchModel {
         self.runs.iter().any(|run| run.scope <= BranchScope::Code && self.paths[run.text_index] == path)
     }
 
+    /// Returns the lines of the file itself that no configuration compiles, such as those after `#if 0`.
+    pub fn disabled_lines(&self) -> impl Iterator<Item = &RangeInclusive<u32>> {
+        self.runs.iter().filter(|run| run.text_index == 0 && run.is_active == Gate::FALSE).map(|run| &run.lines)
+    }
+
     /// Returns the contents of the files that any branch includes, or `None` if a macro names an included file.
     pub fn included_texts(&self) -> Option<impl Iterator<Item = &[u8]>> {
         Some(self.included_texts.as_ref()?.iter().map(|bytes| &bytes[..]))

@@ -1,0 +1,264 @@
+//! Finds the edit from which a difference comes.
+
+use std::collections::BTreeMap;
+
+use camfort_diagnostics::{Finding, Location};
+use camfort_interpreter::Execution;
+use camfort_interpreter::program::{File, ProgramUnit, Site};
+use camfort_interpreter::trace::Trace;
+use camfort_source::{SourceForm, Span};
+use camfort_syntax::print::{Style, statement_text};
+use camfort_syntax::{StatementId, StatementKind};
+use rustc_hash::FxHashSet;
+
+use super::changes::{ChangedStatement, location, running_units};
+use super::variant::Variant;
+use super::versions::{NEW, OLD};
+
+/// The number of characters of an old statement that a finding shows.
+const MAX_EXCERPT: usize = 200;
+
+/// A statement with its file.
+type Statement<'v> = (&'v File, StatementId);
+
+/// A change of one statement.
+#[derive(Clone, Copy)]
+pub(super) struct Edit<'v> {
+    /// The new statement, or the one at the place of a removed statement.
+    new: Statement<'v>,
+    old: Option<Statement<'v>>,
+    is_removal: bool,
+    /// The only operand of the new statement that changed.
+    operand: Option<Span>,
+}
+
+impl<'v> Edit<'v> {
+    /// Returns the edit of a statement of `side`, if it has changed.
+    pub(super) fn at(variant: &'v Variant<'_>, side: usize, site: Site) -> Option<Self> {
+        let unit = variant.unit_at(side, site)?;
+        let changed = variant.changed_statements(side, unit).into_iter().find(|own| own.id == site.statement)?;
+        let other = |id: Option<StatementId>| Some((variant.counterpart(side, unit)?.file, id?));
+        if side == NEW {
+            let operand = if let [only] = changed.operands[..] { Some(only.span) } else { None };
+            return Some(Edit {
+                new: (unit.file, changed.id),
+                old: other(changed.partner),
+                is_removal: false,
+                operand,
+            });
+        }
+        let (new, old) = (other(changed.partner.or(changed.place))?, Some((unit.file, changed.id)));
+        let operand = changed.partner.and_then(|_| Edit::at(variant, NEW, new.0.site(new.1))?.operand);
+        Some(Edit { new, old, is_removal: changed.partner.is_none(), operand })
+    }
+
+    /// Returns the edit of a declaration, given its statements in the old and the new version.
+    pub(super) fn of_declaration(old: Option<Statement<'v>>, new: Statement<'v>) -> Self {
+        Edit { new, old, is_removal: false, operand: None }
+    }
+
+    /// Returns the edit with an expression in its new statement as the part to mark.
+    pub(super) fn narrowed(self, expression: Option<Span>) -> Self {
+        let statement = self.new.0.tree.statements[self.new.1].span;
+        Edit { operand: expression.filter(|&own| statement.encloses(own)).or(self.operand), ..self }
+    }
+
+    /// Returns the statement of the new version that a finding marks.
+    pub(super) fn site(&self) -> Site {
+        self.new.0.site(self.new.1)
+    }
+
+    /// Moves a finding to the edit, and shows the old statement. `predicate` continues the label.
+    pub(super) fn mark(&self, finding: &mut Finding, predicate: &str) {
+        let ((file, id), texts) = (self.new, &self.new.0.tree.source.texts);
+        let has_same_text = self.old.is_some_and(|(old_file, old)| old_file.source_text(old) == file.source_text(id));
+        let subject = match self.old {
+            _ if self.is_removal => "the removal of a statement before this one",
+            Some(_) if has_same_text => "the new place or the new declarations of this statement",
+            Some(_) => "this edit",
+            None => "this new statement",
+        };
+        let operand = self.operand.filter(|&span| !has_same_text && file.tree.statements[id].span.encloses(span));
+        finding.location = operand.map_or_else(|| location(file, id), |span| Location::from_span(texts, span));
+        finding.blame(finding.location.clone(), format!("{subject} {predicate}"));
+        if let Some((old_file, old)) = self.old {
+            let (line, text) = (location(old_file, old).start.line, one_line(old_file, old));
+            finding.add_remark(match self.is_removal {
+                true => format!("Line {line} of the old version was removed: `{}`", shortened(&text, 0)),
+                false => format!(
+                    "Line {line} of the old version: `{}`",
+                    shortened(&text, first_difference(&text, &one_line(file, id)))
+                ),
+            });
+        }
+    }
+}
+
+/// Returns a statement as it is written, on one line, or its beginning if it is long.
+pub(super) fn excerpt(file: &File, id: StatementId) -> String {
+    shortened(&one_line(file, id), 0)
+}
+
+fn one_line(file: &File, id: StatementId) -> String {
+    let (tree, statement) = (&file.tree, &file.tree.statements[id]);
+    let written = String::from_utf8_lossy(tree.source.texts.bytes(statement.span));
+    let is_plain = tree.source.form == SourceForm::Free && !written.contains(['!', '#']) || !written.contains('\n');
+    match is_plain {
+        true => Vec::from_iter(written.lines().map(|line| line.trim().trim_matches('&').trim())).join(" "),
+        false => statement_text(&statement.kind, &tree.names, Style::Fortran),
+    }
+}
+
+/// Returns the index of the first character in which `text` differs from `other`, apart from blanks.
+fn first_difference(text: &str, other: &str) -> usize {
+    let mut others = other.chars().filter(|&own| own != ' ');
+    text.chars().position(|own| own != ' ' && others.next() != Some(own)).unwrap_or(0)
+}
+
+/// Returns at most [`MAX_EXCERPT`] characters of a text, which include the one with the index `focus`.
+fn shortened(text: &str, focus: usize) -> String {
+    let length = text.chars().count();
+    let start = focus.saturating_sub(MAX_EXCERPT / 2).min(length.saturating_sub(MAX_EXCERPT));
+    let dots = |is_cut: bool| if is_cut { "…" } else { "" };
+    let part = String::from_iter(text.chars().skip(start).take(MAX_EXCERPT));
+    format!("{}{part}{}", dots(start > 0), dots(start + MAX_EXCERPT < length))
+}
+
+/// The evidence against a changed statement, the weakest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Suspicion {
+    /// The statement did not run, or did the same in both runs.
+    Idle,
+    Moved,
+    /// The statement has the same operands and operators in another order.
+    Reordered,
+    Edited,
+    /// The statement was edited in place, and has computed other values or taken other branches.
+    Deviating,
+}
+
+/// The changed statements of the units that two runs executed.
+pub(super) struct Suspects<'s> {
+    variant: &'s Variant<'s>,
+    runs: &'s [Execution; 2],
+    statements: [BTreeMap<Site, Suspicion>; 2],
+}
+
+impl<'s> Suspects<'s> {
+    pub(super) fn new(variant: &'s Variant<'s>, runs: &'s [Execution; 2]) -> Self {
+        let statements = [OLD, NEW].map(|side| {
+            let (mut units, mut seen) = (running_units(variant.units[side]), FxHashSet::default());
+            units.extend(runs[side].executed.keys().filter_map(|&site| variant.unit_at(side, site)));
+            units.retain(|unit| seen.insert(unit.key()));
+            let judge = |unit: ProgramUnit<'s>| {
+                let statements = variant.changed_statements(side, unit).into_iter();
+                statements.map(move |own| (unit.file.site(own.id), suspicion(variant, runs, side, unit, &own)))
+            };
+            units.into_iter().flat_map(judge).collect()
+        });
+        Suspects { variant, runs, statements }
+    }
+
+    /// Returns the edit that most likely causes a difference with these origins.
+    pub(super) fn culprit(&self, origins: [Trace; 2]) -> Option<Edit<'s>> {
+        self.most_suspect(origins, Suspicion::Edited)
+    }
+
+    /// Like [`Suspects::culprit`] for a difference in rounding, which an edit can cause without any other exact value.
+    pub(super) fn culprit_of_rounding(&self, origins: [Trace; 2]) -> Option<Edit<'s>> {
+        self.most_suspect(origins, Suspicion::Idle)
+    }
+
+    fn most_suspect(&self, origins: [Trace; 2], least: Suspicion) -> Option<Edit<'s>> {
+        let nearest_first = [OLD, NEW].map(|side| {
+            let traces = &self.runs[side].traces;
+            let sites = traces.slice([origins[side]]).into_iter().rev().filter_map(|trace| traces.step(trace).site());
+            Vec::from_iter(sites.filter_map(|site| Some((site, *self.statements[side].get(&site)?))))
+        });
+        let on_the_way = |least: Suspicion| {
+            let nearest_first = &nearest_first;
+            [NEW, OLD]
+                .into_iter()
+                .flat_map(move |side| nearest_first[side].iter().map(move |own| (side, own)))
+                .filter(move |(_, own)| own.1 >= least)
+                .map(|(side, own)| (side, own.0))
+        };
+        // A branch that was not taken, or a statement that was overwritten, leaves no trace in the value.
+        let anywhere = |least: Suspicion| {
+            [NEW, OLD].into_iter().flat_map(move |side| {
+                self.statements[side].iter().filter(move |own| *own.1 >= least).map(move |own| (side, *own.0))
+            })
+        };
+        let candidates = on_the_way(least)
+            .chain(anywhere(Suspicion::Deviating))
+            .chain([Suspicion::Reordered, Suspicion::Moved].into_iter().flat_map(on_the_way))
+            .chain([Suspicion::Edited, Suspicion::Moved, Suspicion::Idle].into_iter().flat_map(anywhere));
+        let mut seen = FxHashSet::default();
+        candidates.filter(|&own| seen.insert(own)).find_map(|(side, site)| {
+            let call = || nearest_first[NEW].iter().map(|own| own.0).find(|&call| self.passes_operands(call, site));
+            Edit::at(self.variant, side, (side == NEW).then(call).flatten().unwrap_or(site))
+        })
+    }
+
+    /// Returns whether a CALL supplies all that distinguishes a statement of a new callee from an old statement. The
+    /// statement was then extracted as it was, and only its arguments can be wrong.
+    fn passes_operands(&self, call: Site, statement: Site) -> bool {
+        let words = |side: usize, site: Site| Some(tokens(self.variant.unit_at(side, site)?.file, site.statement));
+        let (Some(caller), Some(callee)) = (self.variant.unit_at(NEW, call), self.variant.unit_at(NEW, statement))
+        else {
+            return false;
+        };
+        let StatementKind::Call { procedure } = caller.file.tree.statements[call.statement].kind.executed_statement()
+        else {
+            return false;
+        };
+        let is_dummy = |word: &[u8]| callee.dummies().iter().flatten().any(|dummy| dummy.name().as_bytes() == word);
+        let is_renamed = |old: Vec<Vec<u8>>, new: &[Vec<u8>]| {
+            old.len() == new.len() && old.iter().zip(new).all(|(old, new)| old == new || is_dummy(new))
+        };
+        caller.file.text(procedure.parts[0].name.name) == callee.name()
+            && self.variant.counterpart(NEW, callee).is_none()
+            && words(NEW, statement).is_some_and(|new| {
+                self.statements[OLD].keys().filter_map(|&old| words(OLD, old)).any(|old| is_renamed(old, &new))
+            })
+    }
+}
+
+/// Returns the words and the other characters of a statement, in lower case.
+fn tokens(file: &File, id: StatementId) -> Vec<Vec<u8>> {
+    let text = statement_text(&file.tree.statements[id].kind, &file.tree.names, Style::Fortran).to_lowercase();
+    let is_in_word = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';
+    text.as_bytes().chunk_by(|one, next| is_in_word(one) && is_in_word(next)).map(<[u8]>::to_vec).collect()
+}
+
+fn suspicion(
+    variant: &Variant<'_>,
+    runs: &[Execution; 2],
+    side: usize,
+    unit: ProgramUnit<'_>,
+    changed: &ChangedStatement,
+) -> Suspicion {
+    let (site, other_file) = (unit.file.site(changed.id), variant.counterpart(side, unit).map(|other| other.file));
+    let digests = other_file
+        .zip(changed.counterpart)
+        .map(|(file, id)| [runs[side].digests.get(&site), runs[1 - side].digests.get(&file.site(id))]);
+    let is_copy = other_file
+        .zip(changed.partner)
+        .is_some_and(|(file, id)| file.source_text(id) == unit.file.source_text(changed.id));
+    let sorted = |file: &File, id: StatementId| {
+        let mut tokens = tokens(file, id);
+        tokens.sort_unstable();
+        tokens
+    };
+    let is_reordered = || {
+        other_file.zip(changed.counterpart).is_some_and(|(file, id)| sorted(file, id) == sorted(unit.file, changed.id))
+    };
+    match digests {
+        _ if !runs[side].executed.contains_key(&site) => Suspicion::Idle,
+        Some([Some(own), Some(other)]) if own == other => Suspicion::Idle,
+        Some(_) if is_reordered() => Suspicion::Reordered,
+        Some([own, other]) if own != other => Suspicion::Deviating,
+        None if is_copy => Suspicion::Moved,
+        _ => Suspicion::Edited,
+    }
+}

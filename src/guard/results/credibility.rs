@@ -1,0 +1,460 @@
+//! Decides whether a difference can be blamed on the change, or may exist only because the runs had to invent
+//! something that the program knows better.
+
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
+use camfort_interpreter::Execution;
+use camfort_interpreter::execution::{Call, CallKind, Input, Origin, SideEffects};
+use camfort_interpreter::inputs::Reals;
+use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_interpreter::trace::{Step, Trace};
+use camfort_interpreter::value::Data;
+use camfort_project::program::is_named_like_stop;
+use camfort_source::join_with_and;
+use camfort_syntax::{ConstructKind, intrinsics};
+use rustc_hash::FxHashSet;
+
+use super::changes::{control_statements, location, running_units, statement_words};
+use super::differences::{Difference, changed_argument, subject};
+use super::obstacle::Obstacle;
+use super::runner::Runner;
+use super::shortcuts::MAX_ITERATIONS;
+use super::versions::{NEW, OLD, VERSION_NAMES};
+
+/// The keywords of tests and jumps.
+const CONTROL_WORDS: [&str; 12] =
+    ["and", "case", "cycle", "else", "exit", "go", "goto", "if", "not", "or", "return", "where"];
+
+/// The two runs of one scenario, with the facts that may speak against their differences.
+pub(super) struct Critic<'c> {
+    runner: &'c Runner<'c>,
+    runs: &'c [Execution; 2],
+    /// The calls of the old run that the new one repeats.
+    paired: FxHashSet<usize>,
+    /// The words in each version of the procedure, and those in its changed statements.
+    words: OnceCell<[[FxHashSet<String>; 2]; 2]>,
+}
+
+/// The inputs and calls of one run on which a difference may depend, the oldest first.
+#[derive(Default)]
+struct Sources<'c> {
+    inputs: Vec<&'c Input>,
+    calls: Vec<(usize, &'c Call)>,
+}
+
+/// Returns the last name in a designator: `dx` for `g%dx`.
+pub(super) fn last_name(variable: &str) -> &str {
+    variable.rsplit('%').next().unwrap_or(variable)
+}
+
+/// Returns the objection to a difference that depends on the bounds of an array.
+pub(super) fn guessed_bounds(array: &str) -> Obstacle {
+    Obstacle::new(format!("the difference depends on the bounds of arrays such as '{array}', which had to be guessed"))
+        .with_help(format!("state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \"ubound({array}, 1) == nx\""))
+}
+
+impl<'c> Critic<'c> {
+    pub(super) fn new(runner: &'c Runner<'c>, runs: &'c [Execution; 2]) -> Self {
+        let paired = runs[NEW].calls.iter().filter_map(|call| call.counterpart).collect();
+        Critic { runner, runs, paired, words: OnceCell::new() }
+    }
+
+    /// Returns the difference to report in place of one that was observed, and the objection to it, if there is one.
+    pub(super) fn review(&self, observed: Difference<'c>) -> (Difference<'c>, Option<Obstacle>) {
+        let mut sources = self.sources(observed.traces(), true);
+        let cause = self.first_mismatch(&sources);
+        if let Some(cause) = cause {
+            sources = self.sources(cause.traces(), true);
+        }
+        let difference = cause.unwrap_or(observed);
+        if let Difference::Call(side, call, _) = difference {
+            sources[side].calls.push((usize::MAX, call));
+        }
+        let argument = if let Difference::Call(_, new, Some(old)) = difference {
+            changed_argument(old, new).and_then(|pair| pair.old.and(pair.new))
+        } else {
+            None
+        };
+        let gets_other_scalar =
+            argument.is_some_and(|own| own.element.subscripts.is_empty() && own.value.data.type_().is_floating());
+        let one_side = |side: usize| {
+            let Sources { inputs, calls } = &sources[side];
+            let callee = calls.iter().find_map(|(_, call)| self.unknown_callee(side, call, gets_other_scalar));
+            callee
+                .or_else(|| self.unknown_value(side, inputs, matches!(difference, Difference::Fault(..))))
+                .or_else(|| self.skipped_values(side, calls))
+        };
+        let objection = self
+            .renamed_macro()
+            .or_else(|| one_side(NEW))
+            .or_else(|| one_side(OLD))
+            .or_else(|| self.missing_kind())
+            .or_else(|| self.untyped_values(difference))
+            .or_else(|| self.guessed_argument(difference))
+            .or_else(|| self.guessed_shape(difference))
+            .or_else(|| self.crossed_call(difference))
+            .or_else(|| self.fatal_call(difference))
+            .or_else(|| self.shortened_loop())
+            .or_else(|| self.invalid_argument());
+        (difference, objection)
+    }
+
+    /// Collects the sources of some values. A value also depends on the branches that were not taken, so
+    /// `with_branches` adds the sources of all conditions.
+    fn sources(&self, traces: [Trace; 2], with_branches: bool) -> [Sources<'c>; 2] {
+        [OLD, NEW].map(|side| {
+            let (run, mut sources) = (&self.runs[side], Sources::default());
+            let is_earlier = |own: &Trace| with_branches && (traces[side] == Trace::NONE || *own < traces[side]);
+            let conditions =
+                run.decisions.values().flat_map(|decision| [decision.first_trace, decision.trace]).filter(is_earlier);
+            for trace in run.traces.slice(conditions.chain([traces[side]])) {
+                match *run.traces.step(trace) {
+                    Step::Input(index) => sources.inputs.push(&run.inputs[index as usize]),
+                    Step::Call(_, index) => {
+                        sources.calls.extend(run.calls.get(index as usize).map(|call| (index as usize, call)))
+                    }
+                    _ => {}
+                }
+            }
+            sources
+        })
+    }
+
+    /// Returns the first call among some sources that differs between the runs. Everything that it may change was
+    /// invented afresh, so the later differences say nothing more.
+    fn first_mismatch(&self, sources: &[Sources<'c>; 2]) -> Option<Difference<'c>> {
+        let mut unpaired = self.runs[OLD].calls.iter().enumerate().filter(|(index, _)| !self.paired.contains(index));
+        let mut new_calls = sources[NEW].calls.iter().map(|&(_, call)| call).filter(|call| call.counterpart.is_none());
+        let new = new_calls.find_map(|call| {
+            let is_earlier = |own: &&Call| own.name == call.name && own.counterpart.is_none() && own.trace < call.trace;
+            let rank = self.runs[NEW].calls.iter().filter(is_earlier).count();
+            let namesake = unpaired.clone().map(|(_, old)| old).filter(|old| old.name == call.name).nth(rank);
+            let is_mismatch = call.side_effects != SideEffects::None
+                || namesake.is_some_and(|old| changed_argument(old, call).is_some());
+            is_mismatch.then_some(Difference::Call(NEW, call, namesake))
+        });
+        let is_source = |index: usize| sources[OLD].calls.iter().any(|own| own.0 == index);
+        new.or_else(|| {
+            let (_, lost) =
+                unpaired.find(|&(index, call)| call.side_effects != SideEffects::None && is_source(index))?;
+            let namesake = self.runs[NEW].calls.iter().find(|new| new.name == lost.name && new.counterpart.is_none());
+            Some(namesake.map_or(Difference::Call(OLD, lost, None), |new| Difference::Call(NEW, new, Some(lost))))
+        })
+    }
+
+    fn words(&self) -> &[[FxHashSet<String>; 2]; 2] {
+        self.words.get_or_init(|| {
+            let variant = &self.runner.variant;
+            let all = variant
+                .units
+                .map(|unit| statement_words(unit.file, running_units(unit).into_iter().flat_map(control_statements)));
+            [all, variant.changed_words()]
+        })
+    }
+
+    fn is_one_sided(&self, variable: &str) -> bool {
+        self.runner.environments[NEW].one_sided_words.contains(last_name(variable))
+    }
+
+    /// Returns a changed statement of `side` that names a variable.
+    fn mention(&self, side: usize, variable: &str) -> Option<Site> {
+        let (variant, file) = (&self.runner.variant, self.runner.variant.units[side].file);
+        variant
+            .own_changes(side)
+            .find(|&id| statement_words(file, [id]).contains(last_name(variable)))
+            .map(|id| file.site(id))
+    }
+
+    /// Objects to a call that cannot be run, and that the other version does not make.
+    /// Skipped code may ignore most elements of an array, but not a scalar that it reads.
+    fn unknown_callee(&self, side: usize, call: &Call, gets_other_scalar: bool) -> Option<Obstacle> {
+        let (name, version) = (&*call.name, VERSION_NAMES[side]);
+        let is_one_sided = || {
+            !self.words()[0][1 - side].contains(name)
+                && self.runs[1 - side].calls.iter().all(|own| own.name != call.name)
+        };
+        let is_unpaired =
+            if side == NEW { call.counterpart.is_none() } else { call.kind == CallKind::Skipped && is_one_sided() };
+        let obstacle = match call.kind {
+            CallKind::Skipped if is_unpaired && !gets_other_scalar => {
+                Obstacle::new(format!("{} gets other values", subject(call)))
+            }
+            CallKind::Operation if is_unpaired || is_one_sided() => {
+                Obstacle::new("an operation on values whose declarations are missing has changed")
+            }
+            CallKind::Missing if is_one_sided() => {
+                Obstacle::new(format!("only the {version} version calls '{name}', whose source is missing"))
+                    .with_help(format!("add the source of '{name}' to the paths"))
+            }
+            CallKind::Known((file, id)) if is_one_sided() => {
+                let path = ProgramUnit { file: self.runner.program(side).file(file)?, id }.path();
+                let cause = self.runner.environments[side].opaque.get(&path)?;
+                Obstacle::new(format!("only the {version} version calls '{name}', in which {cause}"))
+            }
+            _ => return None,
+        };
+        Some(obstacle.at(side, call.site))
+    }
+
+    /// Objects to an input that only one version reads and that the program cannot choose freely, or to an unlikely
+    /// value of a constant whose declaration is missing.
+    fn unknown_value(&self, side: usize, inputs: &[&Input], is_fault: bool) -> Option<Obstacle> {
+        let (other, version) = (&self.runs[1 - side], VERSION_NAMES[side]);
+        let other_variables = OnceCell::new();
+        let is_own = |variable: &str| {
+            let variables = || FxHashSet::from_iter(other.inputs.iter().map(|input| &*input.element.variable));
+            self.is_one_sided(variable) && !other_variables.get_or_init(variables).contains(variable)
+        };
+        let is_switch = |input: &Input| {
+            input.element.origin == Origin::Undeclared && input.id.is_some_and(|id| self.runner.inputs.is_switch(id))
+        };
+        let is_size = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_size(id));
+        let is_missing =
+            |name: &str| other.calls.iter().any(|call| call.kind == CallKind::Missing && &*call.name == name);
+        inputs.iter().find_map(|input| {
+            let (element, name) = (&input.element, &*input.element.variable);
+            let is_unlikely = || match input.data {
+                Data::Real(number, _) => number.float <= 0.0,
+                Data::Integer(..) => {
+                    is_switch(input)
+                        && inputs.iter().any(|own| {
+                            is_switch(own) && own.id != input.id && own.data.to_float() == input.data.to_float()
+                        })
+                }
+                _ => false,
+            };
+            let obstacle = match element.origin {
+                _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => {
+                    Obstacle::new(format!("the result depends on '{name}', which only the {version} version has"))
+                }
+                Origin::Undeclared if is_own(name) => {
+                    Obstacle::new(format!("only the {version} version uses '{name}', whose declaration is missing"))
+                        .with_help(format!(
+                            "add the file that declares '{name}' to the paths, or define the macro with -D"
+                        ))
+                }
+                Origin::Undeclared
+                    if element.subscripts.is_empty()
+                        && is_unlikely()
+                        && self.words()[1][side].contains(last_name(name)) =>
+                {
+                    Obstacle::new(format!(
+                        "the difference needs a particular value of '{name}', whose declaration is missing"
+                    ))
+                }
+                Origin::Result
+                    if let Some(name) =
+                        name.strip_suffix("(…)").filter(|&name| is_fault && is_size(input) && is_missing(name)) =>
+                {
+                    Obstacle::new(format!("the fault depends on a size from '{name}', whose source is missing"))
+                        .with_help(format!(
+                            "add the source of '{name}' to the paths, or the directory of its header with -I"
+                        ))
+                }
+                Origin::Shared
+                    if matches!(input.data, Data::Integer(..)) && !element.subscripts.is_empty() && is_own(name) =>
+                {
+                    return Some(
+                        Obstacle::new(format!(
+                            "only the {version} version reads the table '{name}', whose values the program computes"
+                        ))
+                        .with_help(format!("state the values of '{name}' under `[guard] assume` in camfort.toml")),
+                    );
+                }
+                _ => return None,
+            };
+            Some(match self.mention(side, name) {
+                Some(site) => obstacle.at(side, site),
+                None => obstacle,
+            })
+        })
+    }
+
+    /// Returns whether the change is one of plain arithmetic and the reals are the usual ones. Such a change shows for
+    /// nearly all values, and so cannot rely on a property that the program gives them.
+    fn is_general(&self) -> bool {
+        let is_particular = |word: &String| {
+            !word.starts_with(char::is_alphabetic)
+                || CONTROL_WORDS.contains(&word.as_str())
+                || intrinsics::function(word).is_some()
+        };
+        self.runner.inputs.scenario().reals == Reals::Positive
+            && !self.runner.environments[NEW].one_sided_words.iter().any(is_particular)
+    }
+
+    /// Objects to values from skipped code, if the difference may need particular ones.
+    fn skipped_values(&self, side: usize, calls: &[(usize, &Call)]) -> Option<Obstacle> {
+        let (_, call) = calls.iter().find(|(index, call)| call.kind == CallKind::Skipped && *index != usize::MAX)?;
+        let is_general =
+            self.is_general() && !self.runs[side].skipped_results.iter().any(|name| self.is_one_sided(name));
+        let line = location(self.runner.program(side).file(call.site.file)?, call.site.statement).start.line;
+        let reason = format!(
+            "the difference may need particular values from line {line} of the {} version, which cannot be run",
+            VERSION_NAMES[side]
+        );
+        (!is_general).then(|| Obstacle::new(reason).at(side, call.site))
+    }
+
+    /// Objects to a configuration that sets a macro which may have been renamed.
+    fn renamed_macro(&self) -> Option<Obstacle> {
+        let (macros, overrides) = (
+            &self.runner.variant.pair.surroundings.exchanged_macros,
+            &self.runner.program(NEW).configuration().overrides,
+        );
+        overrides.iter().find(|own| macros.iter().any(|names| names.contains(&own.name)))?;
+        let [old, new] = macros.each_ref().map(|names| join_with_and(names.iter().take(3).cloned().collect()));
+        Some(
+            Obstacle::new(format!("only the old version tests {old}, and only the new one {new}"))
+                .with_help("if a macro was renamed, define both names with -D, or undefine both with -U"),
+        )
+    }
+
+    /// Objects to kinds that the runs had to guess, unless both versions have the same.
+    fn missing_kind(&self) -> Option<Obstacle> {
+        let kind = self.runs[OLD].missing_kinds.symmetric_difference(&self.runs[NEW].missing_kinds).next()?;
+        let is_single = self.runner.inputs.scenario().reals == Reals::Signed;
+        is_single.then(|| {
+            Obstacle::new(format!("only one version uses the kind '{kind}', whose declaration is missing"))
+                .with_help(format!("add the module that declares '{kind}' to the paths"))
+        })
+    }
+
+    /// Objects to values of missing types that come from the same variables, and so differ only by operations.
+    fn untyped_values(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let (new, site) = match difference {
+            Difference::Call(_, new, Some(old)) => (changed_argument(old, new)?.new?, new.site),
+            Difference::Value(_, new) => (new, self.runs[NEW].traces.step(new.value.trace).site()?),
+            _ => return None,
+        };
+        let [old_inputs, new_inputs] = self
+            .sources(difference.traces(), false)
+            .map(|own| BTreeSet::from_iter(own.inputs.iter().map(|input| input.element.key)));
+        let is_computed = old_inputs == new_inputs && old_inputs.len() > 1 && new.element.origin != Origin::Result;
+        (matches!(new.value.data, Data::Token(_)) && is_computed)
+            .then(|| Obstacle::new("an operation on values whose declarations are missing has changed").at(NEW, site))
+    }
+
+    /// Objects to a call that gets an array with guessed bounds in place of one whose bounds are known, or the reverse.
+    fn guessed_argument(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let Difference::Call(_, new, Some(old)) = difference else { return None };
+        let sites = [old.site, new.site];
+        let words = [OLD, NEW].map(|side| {
+            self.runner
+                .program(side)
+                .file(sites[side].file)
+                .map(|file| statement_words(file, [sites[side].statement]))
+                .unwrap_or_default()
+        });
+        let guessed = |side: usize| {
+            let mut names = self.runs[side].guessed_bounds.iter().map(|(name, _)| &**name);
+            names.find(|name| words[side].contains(last_name(name)) && !words[1 - side].contains(last_name(name)))
+        };
+        let is_exchange = !words[OLD].is_subset(&words[NEW]) && !words[NEW].is_subset(&words[OLD]);
+        guessed(OLD).xor(guessed(NEW)).filter(|_| is_exchange).map(guessed_bounds)
+    }
+
+    /// Objects if a dummy array has an assumed shape in only one version, and the runs gave it two different shapes.
+    /// No shape explains a fault, because the assumed one is adapted to the subscripts, or another lower bound.
+    fn guessed_shape(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let [old, new] = self.runs.each_ref().map(|run| &run.dummy_shapes);
+        let pairs = new.iter().filter_map(|(position, new)| Some((old.get(position)?, new)));
+        let mut changed = pairs.filter(|(old, new)| old.is_assumed != new.is_assumed);
+        if matches!(difference, Difference::Fault(..))
+            || changed.clone().any(|(old, new)| old.lower_bounds != new.lower_bounds)
+        {
+            return None;
+        }
+        let name = &changed.find(|(old, new)| old.extents != new.extents)?.1.name;
+        Some(
+            Obstacle::new(format!(
+                "only one version takes the shape of '{name}' from its caller, and that had to be guessed"
+            ))
+            .with_help(format!("check that every caller passes '{name}' in the shape that the other version declares")),
+        )
+    }
+
+    /// Objects if a statement has moved across a call that may, or may not, change its operands.
+    fn crossed_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let has_moved =
+            self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values()).any(|goal| goal.is_moved);
+        let (true, Difference::Value(..)) = (has_moved, difference) else { return None };
+        let [old, new] = self.sources(difference.traces(), false).map(|own| own.calls);
+        let is_shared = |call: &Call| old.iter().any(|own| Some(own.0) == call.counterpart);
+        let only_new =
+            new.iter().filter(|(_, call)| call.counterpart.is_some() && !is_shared(call)).map(|own| (NEW, own.1));
+        let only_old = old
+            .iter()
+            .filter(|(index, _)| self.paired.contains(index) && new.iter().all(|own| own.1.counterpart != Some(*index)))
+            .map(|own| (OLD, own.1));
+        let (side, call) = only_new
+            .chain(only_old)
+            .find(|(_, call)| call.kind == CallKind::Missing && call.side_effects != SideEffects::None)?;
+        let reason = format!("a statement has moved across a call of '{}', whose source is missing", call.name);
+        Some(
+            Obstacle::new(reason)
+                .with_help(format!("add the source of '{}' to the paths", call.name))
+                .at(side, call.site),
+        )
+    }
+
+    /// Objects to a run that went on after a conditional call of a procedure that is named like an error handler.
+    fn fatal_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let traces = difference.traces();
+        let side = if traces[NEW] == Trace::NONE { OLD } else { NEW };
+        let (graph, goals) = (&self.runs[side].traces, &self.runner.coverage[side].goals);
+        let is_changed = |own: &Trace| graph.step(*own).site().is_some_and(|site| goals.contains_key(&site));
+        let first_change = graph.slice([traces[side]]).into_iter().find(is_changed).unwrap_or(traces[side]);
+        let is_conditional = |site: Site| {
+            self.runner.program(side).file(site.file).is_some_and(|file| {
+                let construct = file.tree.constructs_around(site.statement).next();
+                file.tree.statements[site.statement].kind.action().is_some()
+                    || construct.is_some_and(|own| own.kind != ConstructKind::Do)
+            })
+        };
+        let is_fatal = |(index, call): &(usize, &Call)| {
+            matches!(call.kind, CallKind::Known(_) | CallKind::Missing)
+                && call.side_effects == SideEffects::Ordered
+                && call.trace < first_change
+                && (if side == NEW { call.counterpart.is_some() } else { self.paired.contains(index) })
+                && is_named_like_stop(&call.name)
+                && is_conditional(call.site)
+        };
+        let (_, call) = self.runs[side].calls.iter().enumerate().find(is_fatal).filter(|_| !self.is_general())?;
+        Some(
+            Obstacle::new(format!(
+                "the versions differ only after a call of '{}', which may end the program",
+                call.name
+            ))
+            .at(side, call.site),
+        )
+    }
+
+    /// Objects to a loop that stopped early, if work may have moved into it or out of it, or if its length may matter.
+    fn shortened_loop(&self) -> Option<Obstacle> {
+        let variant = &self.runner.variant;
+        let mut places = BTreeSet::new();
+        for side in [OLD, NEW] {
+            let header = self.runs[side].shortened_loop?;
+            let unit = variant.unit_at(side, header)?;
+            places.extend(
+                variant
+                    .changed_statements(side, unit)
+                    .iter()
+                    .map(|own| unit.file.extent(header.statement).contains(&own.id)),
+            );
+        }
+        let reason = format!(
+            "a long loop was stopped after {MAX_ITERATIONS} iterations, and a statement outside it may rely on its full length"
+        );
+        (places.contains(&false) && (places.contains(&true) || !self.is_general())).then(|| Obstacle::new(reason))
+    }
+
+    /// Objects to inputs for which only the old version would compute NaN.
+    fn invalid_argument(&self) -> Option<Obstacle> {
+        let reason = "the versions differ only if the old one calls a function such as SQRT outside its domain";
+        (!self.runs[OLD].mirrored.is_subset(&self.runs[NEW].mirrored) && !self.is_general()).then(|| {
+            Obstacle::new(reason).with_help("state the ranges of the inputs under `[guard] assume` in camfort.toml")
+        })
+    }
+}

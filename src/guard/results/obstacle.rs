@@ -1,0 +1,102 @@
+//! The reasons why a procedure is not compared, and their findings.
+
+use std::collections::BTreeSet;
+
+use camfort_diagnostics::Finding;
+use camfort_interpreter::program::{File, ProgramUnit, Site};
+use camfort_source::join_with_and;
+use camfort_syntax::StatementId;
+use camfort_syntax::visit::walk_references;
+
+use super::blame::Edit;
+use super::changes::location;
+use super::variant::Variant;
+use super::versions::NEW;
+use super::witness::{heading, spelling};
+use crate::rules;
+
+/// The advice if nothing that the user could supply would let the runs decide.
+const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";
+/// The number of missing modules that a message names.
+const MAX_MODULES: usize = 3;
+
+/// A reason why a procedure is not compared.
+#[derive(Clone, Debug)]
+pub(super) struct Obstacle {
+    /// A clause.
+    pub(super) reason: String,
+    /// The step that would decide the comparison, in the imperative.
+    pub(super) help: Option<String>,
+    /// The version and the statement that it concerns.
+    pub(super) place: Option<(usize, Site)>,
+    /// The difference that would be an error, if it were credible.
+    pub(super) difference: Option<Box<Finding>>,
+}
+
+impl Obstacle {
+    /// Creates an obstacle that concerns no single statement.
+    pub(super) fn new(reason: impl Into<String>) -> Self {
+        Obstacle { reason: reason.into(), help: None, place: None, difference: None }
+    }
+
+    pub(super) fn at(self, side: usize, site: Site) -> Self {
+        Obstacle { place: Some((side, site)), ..self }
+    }
+
+    pub(super) fn with_help(self, help: impl Into<String>) -> Self {
+        Obstacle { help: Some(help.into()), ..self }
+    }
+
+    /// Returns the full reason, and the finding.
+    pub(super) fn report(self, variant: &Variant<'_>) -> (String, Finding) {
+        let Obstacle { mut reason, mut help, place, difference } = self;
+        let (unit, file) =
+            (variant.units[NEW], place.and_then(|(side, site)| variant.pair.programs[side].file(site.file)));
+        let modules =
+            place.zip(file).map(|((_, site), file)| missing_modules(file, site.statement)).unwrap_or_default();
+        if !modules.is_empty() {
+            let names = join_with_and(modules.iter().take(MAX_MODULES).map(|name| format!("'{name}'")).collect());
+            let (noun, verb) = if modules.len() == 1 { ("module", "is") } else { ("modules", "are") };
+            reason = format!("{reason}; the {noun} {names} {verb} missing");
+            help = Some(format!("add the source of {noun} {names} to the paths"));
+        }
+        let mut finding = not_compared(unit, &reason, help.as_deref());
+        if let Some(difference) = difference {
+            let Finding { location, marks, notes, records, .. } = *difference;
+            return (reason, Finding { location, marks, notes, records, ..finding });
+        }
+        match place.zip(file) {
+            Some(((side, site), _)) if let Some(edit) = Edit::at(variant, side, site) => {
+                edit.mark(&mut finding, "is not fully tested")
+            }
+            Some(((NEW, site), file)) => finding.location = location(file, site.statement),
+            Some(((side, site), file)) => match variant.twin(side, site) {
+                Some((unit, id)) => finding.location = location(unit.file, id),
+                None => {
+                    let old = location(file, site.statement);
+                    let name = old.path.file_name().unwrap_or_default().to_string_lossy();
+                    finding.add_remark(format!("This concerns line {} of the old {name}", old.start.line));
+                }
+            },
+            None => {}
+        }
+        (reason, finding)
+    }
+}
+
+/// Returns the finding for a procedure that is not compared, at the procedure's name.
+pub(super) fn not_compared(unit: ProgramUnit<'_>, reason: &str, help: Option<&str>) -> Finding {
+    let message = format!("The results of '{}' are not compared: {reason}", spelling(unit));
+    let mut finding = Finding::new(&rules::RESULTS_NOT_COMPARED, heading(unit), message);
+    finding.set_help(help.unwrap_or(OTHER_TEST));
+    finding
+}
+
+/// Returns the missing modules that may declare the names and types in a statement.
+fn missing_modules(file: &File, id: StatementId) -> BTreeSet<String> {
+    let mut modules = BTreeSet::new();
+    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
+        modules.extend(file.names.unknown_reason(&file.tree, id, reference).into_iter().flat_map(|own| own.modules));
+    });
+    modules
+}

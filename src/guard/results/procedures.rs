@@ -1,0 +1,179 @@
+//! Finds the procedures that changed.
+
+use std::cell::LazyCell;
+
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
+use camfort_project::workspace::program::SourceFile;
+use camfort_source::{BranchModel, PrescanOptions};
+use camfort_syntax::directives::Directives;
+use camfort_syntax::{Intent, UnitKind};
+use rustc_hash::FxHashMap;
+
+use super::changes::called_names;
+use super::directives::{ParallelCode, removed_safeguard};
+use super::liveness::Liveness;
+use super::variant::Variant;
+use super::versions::{NEW, OLD, ProgramPair, is_procedure, units};
+
+/// A procedure that both versions have, and that changed itself or calls one in its file that did.
+pub(super) struct ChangedProcedure<'p> {
+    /// The procedure in each configuration in which it has changed statements. If there is none, the first in which it
+    /// exists.
+    pub(super) variants: Vec<Variant<'p>>,
+    pub(super) has_new_arguments: bool,
+    /// A change that no run can test, as a clause.
+    pub(super) untestable_change: Option<String>,
+    pub(super) has_changed_statements: bool,
+    /// Whether the procedure only counts as changed, to test the comparison itself.
+    pub(super) is_unchanged: bool,
+    pub(super) has_changed_directives: bool,
+    /// The edited procedures of the same file that this one calls directly, unless its own statements changed.
+    pub(super) edited_callees: Vec<ProgramUnit<'p>>,
+}
+
+impl ChangedProcedure<'_> {
+    fn is_edited(&self) -> bool {
+        self.has_changed_statements || self.has_new_arguments || self.untestable_change.is_some()
+    }
+
+    /// Returns the procedure in the new version.
+    pub(super) fn unit(&self) -> ProgramUnit<'_> {
+        self.variants[0].units[NEW]
+    }
+}
+
+/// Returns the changed procedures of a file of the new version, given its configurations. With `takes_all`, every
+/// procedure counts as changed.
+pub(super) fn changed_procedures<'p>(
+    source: &SourceFile,
+    pairs: &[&'p ProgramPair<'p>],
+    takes_all: bool,
+) -> Vec<ChangedProcedure<'p>> {
+    let is_compared = |unit: ProgramUnit<'_>| {
+        is_procedure(unit) && unit.host_procedure().is_none()
+            || unit.file.tree.units[unit.id].kind == UnitKind::BlockData
+    };
+    let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
+    for &pair in pairs {
+        let paths = pair.surroundings.paths_of(source);
+        let [old_file, new_file] = [OLD, NEW].map(|side| pair.programs[side].file_at(paths[side]?));
+        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit)) {
+            let Some(old) = pair.counterpart(NEW, unit, old_file) else { continue };
+            let variant = Variant { pair, units: [old, unit] };
+            match all_variants.iter_mut().find(|variants| variants[0].units[NEW].path() == unit.path()) {
+                Some(variants) => variants.push(variant),
+                None => all_variants.push(vec![variant]),
+            }
+        }
+    }
+    let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
+    let mut parallel_code = |unit: ProgramUnit<'_>| {
+        ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
+    };
+    let describe = |mut variants: Vec<Variant<'p>>| {
+        let initial_values =
+            |unit: ProgramUnit<'p>| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id)));
+        let untestable_change = match variants[0].units {
+            [old, new] if !is_procedure(new) => {
+                (initial_values(old) != initial_values(new)).then_some("the initial values in COMMON may have changed")
+            }
+            _ => (uncompiled_lines(&variants, OLD) != uncompiled_lines(&variants, NEW))
+                .then_some("lines changed that no preprocessor configuration compiles"),
+        };
+        let (mut untestable_change, mut has_changed_directives) = (untestable_change.map(str::to_owned), false);
+        for &Variant { pair, units } in &variants {
+            untestable_change = untestable_change.or_else(|| unassigned_result(&pair.programs[NEW], units));
+            let code = units.map(&mut parallel_code);
+            has_changed_directives |= code[OLD].differs_from(&code[NEW]);
+            let whole_change = || [OLD, NEW].map(|side| ParallelCode::in_files(pair.edited_files(side)));
+            untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
+        }
+        let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
+        let is_changed =
+            |variant: &Variant<'p>| variant.own_changes(OLD).chain(variant.own_changes(NEW)).next().is_some();
+        let has_changed_statements = variants.iter().any(is_changed);
+        if has_changed_statements {
+            variants.retain(is_changed)
+        } else {
+            variants.truncate(1)
+        }
+        ChangedProcedure {
+            variants,
+            has_new_arguments,
+            untestable_change,
+            has_changed_statements: has_changed_statements || takes_all,
+            is_unchanged: takes_all && !has_changed_statements,
+            has_changed_directives,
+            edited_callees: Vec::new(),
+        }
+    };
+    let mut procedures = Vec::from_iter(all_variants.into_iter().map(describe));
+    let edited_units =
+        Vec::from_iter(procedures.iter().filter(|own| own.is_edited()).map(|own| own.variants[0].units[NEW]));
+    for caller in procedures.iter_mut().filter(|own| !own.has_changed_statements) {
+        let unit = caller.variants[0].units[NEW];
+        let names = called_names(unit);
+        let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
+        let callees = edited_units.iter().filter(|_| unit.file.tree.subprogram(unit.id).is_some()).filter(is_called);
+        caller.edited_callees = callees.copied().collect();
+    }
+    procedures.retain(|own| own.is_edited() || own.has_changed_directives || !own.edited_callees.is_empty());
+    procedures
+}
+
+/// Returns a clause about a scalar argument that has become INTENT(OUT), although a path does not assign it.
+fn unassigned_result<'p>(program: &'p Program<'p>, [old, new]: [ProgramUnit<'p>; 2]) -> Option<String> {
+    let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
+    let pairs = old.dummies().into_iter().zip(new.dummies()).filter_map(|(old, new)| old.zip(new));
+    let mut results = pairs.filter_map(|(old, new)| (is_out(new) && !is_out(old)).then_some(new));
+    let liveness = LazyCell::new(|| Liveness::new(program, new));
+    let result = results.find(|own| own.symbol().shape.is_none() && liveness.may_stay_unassigned(own.id))?;
+    Some(format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()))
+}
+
+/// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.
+/// Lines that no build can compile, such as those after `#if 0`, are omitted.
+fn uncompiled_lines(variants: &[Variant<'_>], side: usize) -> Vec<Vec<u8>> {
+    let unit = variants[0].units[side];
+    let (tree, text) = (&unit.file.tree, unit.file.tree.source.texts.root());
+    let [first, last] = [tree.units[unit.id].first, tree.units[unit.id].last].map(|id| tree.statements[id].span);
+    if !tree.source.texts.is_in_root(first) || !tree.source.texts.is_in_root(last) {
+        return Vec::new();
+    }
+    let is_inactive = |&line: &u32| {
+        let offset = text.line_start(line);
+        variants.iter().all(|variant| {
+            variant.units[side]
+                .file
+                .tree
+                .source
+                .inactive_spans
+                .iter()
+                .any(|span| (span.start..span.end).contains(&offset))
+        })
+    };
+    let is_comment = |line: &[u8]| {
+        tree.source.form == camfort_source::SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*'))
+    };
+    let code = |line: &[u8]| {
+        Vec::from_iter(
+            line.iter()
+                .take_while(|&&byte| byte != b'!')
+                .filter(|byte| !byte.is_ascii_whitespace())
+                .map(u8::to_ascii_lowercase),
+        )
+    };
+    // The model gets no macros and no headers, so that only the file's own text can disable a line.
+    let model =
+        LazyCell::new(|| BranchModel::new(&text.path, &text.bytes, tree.source.form, &PrescanOptions::default()));
+    let may_run = |line: &u32| !model.disabled_lines().any(|lines| lines.contains(line));
+    let lines = (text.line_at(first.start)..text.line_at(last.start))
+        .filter(is_inactive)
+        .filter(may_run)
+        .map(|line| text.line(line));
+    lines
+        .filter(|line| !is_comment(line))
+        .map(code)
+        .filter(|line| !line.is_empty() && !line.starts_with(b"#"))
+        .collect()
+}

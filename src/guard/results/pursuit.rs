@@ -1,0 +1,106 @@
+//! Repairs the inputs of a scenario, one test after another, until a run reaches a changed statement and goes on to
+//! the end. Unlike a forced comparison, this gives inputs on which a compiled program takes the same path.
+
+use camfort_interpreter::execution::Decision;
+use camfort_interpreter::inputs::Scenario;
+use camfort_interpreter::program::Site;
+use camfort_interpreter::trace::Step;
+use camfort_interpreter::{Execution, HaltKind};
+
+use super::changes::is_jump;
+use super::coverage::{deciding_inputs, decision_in_the_way, obstacle};
+use super::goal::Gap;
+use super::runner::Runner;
+
+/// The maximum number of repairs in one pursuit, and of those for one statement.
+const MAX_REPAIRS: usize = 32;
+const MAX_REPEATS: usize = 6;
+/// The number of comparisons after a statement that may have discarded its value.
+const MAX_LATER_COMPARISONS: usize = 3;
+
+impl Runner<'_> {
+    /// Changes a scenario so that it comes closer to testing a statement of `side`.
+    pub(super) fn pursue(&mut self, side: usize, site: Site, scenario: &mut Scenario) {
+        let (Some(file), mut repaired) = (self.program(side).file(site.file), Vec::new()) else { return };
+        while repaired.len() < MAX_REPAIRS && !self.is_spent() {
+            let Some(run) = self.run_alone(side, scenario) else { return };
+            let is_fresh = |test: &Site| repaired.iter().filter(|&own| own == test).count() < MAX_REPEATS;
+            let exit = self.early_exit(side, &run);
+            let test = match run.executed.contains_key(&site) {
+                false if run.halt.is_some() => exit,
+                false => obstacle(file, site.statement, &run).map(|id| file.site(id)),
+                true => match exit.filter(is_fresh) {
+                    None => return self.vary_outcome(side, site, &run, scenario),
+                    exit => exit,
+                },
+            };
+            let decision = test.filter(is_fresh).and_then(|test| run.decisions.get(&test));
+            let is_first = test.is_some_and(|test| !repaired.contains(&test));
+            if !decision.is_some_and(|&decision| self.reverse(decision, &run, scenario, is_first)) {
+                return;
+            }
+            repaired.extend(test);
+        }
+    }
+
+    /// Returns the test that ended a run, by a STOP, a fault or a jump.
+    pub(super) fn early_exit(&self, side: usize, run: &Execution) -> Option<Site> {
+        let (test, outcome) = run.last_decision?;
+        let file = self.program(side).file(test.file)?;
+        let construct =
+            file.tree.constructs_around(test.statement).next().filter(|own| own.headers.contains(&test.statement));
+        let branch =
+            test.statement.index()..=construct.map_or(test.statement, |own| own.branch_end(test.statement)).index();
+        let jumps = outcome && branch.map(camfort_syntax::StatementId::new).any(|id| is_jump(file, id));
+        let has_stopped =
+            run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
+        (jumps || has_stopped).then_some(test)
+    }
+
+    /// Reverses one of the tests that may keep a statement which has run from having an effect, or else none.
+    fn vary_outcome(&mut self, side: usize, site: Site, run: &Execution, scenario: &mut Scenario) {
+        let (Some(file), Some(goal)) = (self.program(side).file(site.file), self.coverage[side].goals.get(&site))
+        else {
+            return;
+        };
+        let gap = goal.gap(&file.tree.statements[site.statement].kind).unwrap_or(Gap::NoInfluence(None));
+        let mut decisions = Vec::from_iter(
+            decision_in_the_way(goal, gap, (file, site), run).map(|own| own.1).filter(Decision::is_variable),
+        );
+        if let Gap::NoInfluence(_) | Gap::OtherValues = gap {
+            let is_own =
+                |step: &Step| step.site() == Some(site) || matches!(step, Step::Operand(id, _) if goal.watches(*id));
+            let later = run.traces.dependent_comparisons(&is_own, MAX_LATER_COMPARISONS);
+            decisions.extend(later.into_iter().map(|trace| Decision { trace, ..Decision::default() }));
+        }
+        if let Some(&decision) = decisions.get(self.random() as usize % (decisions.len() + 1)) {
+            self.reverse(decision, run, scenario, false);
+        }
+    }
+
+    /// Changes an input of a scenario so that a decision may get its other outcome. Returns false if there is no such
+    /// input. The most promising change is taken if `is_first`, and otherwise a random one.
+    fn reverse(&mut self, decision: Decision, run: &Execution, scenario: &mut Scenario, is_first: bool) -> bool {
+        let (repairs, inputs) =
+            (run.traces.repairs(decision.trace), deciding_inputs(run, &self.inputs, decision.trace));
+        let choice = if is_first { 0 } else { self.random() as usize };
+        match decision.boundary {
+            Some((input, value)) if repairs.is_empty() || choice % 3 == 1 => {
+                let distance = value.saturating_sub(self.inputs.value(input));
+                let offset = if distance == 0 { [1, -1][choice % 2] } else { [0, distance.signum()][choice / 2 % 2] };
+                self.inputs.make_uniform(scenario, input, value.saturating_add(offset));
+            }
+            _ if !repairs.is_empty() && (inputs.is_empty() || choice % 3 != 2) => {
+                scenario.adjustments.add(repairs[choice / 3 % repairs.len()])
+            }
+            _ if inputs.is_empty() => return false,
+            _ => {
+                let input = inputs[choice % inputs.len()];
+                scenario.pinned.insert(input, self.inputs.value(input));
+                self.change(scenario, input);
+                self.inputs.make_uniform(scenario, input, scenario.pinned[&input]);
+            }
+        }
+        true
+    }
+}

@@ -1,0 +1,81 @@
+//! Weighs the differences between two runs: each gets a finding, the strength of its evidence, and any objection.
+
+use camfort_diagnostics::Finding;
+use camfort_interpreter::Execution;
+use camfort_interpreter::program::Site;
+use rustc_hash::FxHashSet;
+
+use super::blame::Suspects;
+use super::credibility::Critic;
+use super::differences::Difference;
+use super::obstacle::Obstacle;
+use super::runner::Runner;
+use super::versions::NEW;
+use super::witness::Witness;
+use crate::rules;
+
+/// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Evidence {
+    /// Rounding alone decided a comparison, so the difference may be one of rounding.
+    RoundedDecision,
+    /// A compiled program would take another path, or compute NaN.
+    Forced,
+    /// The run is real, but does not single out a value that the old version never computes, so the blame is vague.
+    Unlocated,
+    True,
+}
+
+/// A difference between two runs, with the judgement on it.
+pub(super) struct Report {
+    pub(super) evidence: Evidence,
+    pub(super) finding: Finding,
+    pub(super) objection: Option<Obstacle>,
+    /// The statement of the new version that the finding marks.
+    pub(super) edit: Option<Site>,
+    /// Whether ordinary inputs must still confirm the difference.
+    pub(super) is_forced: bool,
+}
+
+/// Reports the causes of some differences, or the differences themselves if they have no earlier cause.
+pub(super) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &[Difference<'_>]) -> Vec<Report> {
+    if differences.is_empty() {
+        return Vec::new();
+    }
+    let (critic, is_forced) = (Critic::new(runner, runs), runs.iter().any(|run| run.is_forced));
+    let witness = Witness { runner, runs, suspects: Suspects::new(&runner.variant, runs) };
+    let evidence = match is_forced || !runs[NEW].mirrored.is_empty() {
+        _ if runs.iter().any(|run| run.has_rounded_decision) => Evidence::RoundedDecision,
+        true => Evidence::Forced,
+        false => Evidence::True,
+    };
+    // If many inputs are equal, a wrong value may also be one that the old version computes elsewhere.
+    let has_coincidences = runner.inputs.scenario().reals.has_coincidences();
+    let mut seen = FxHashSet::default();
+    let report = |(difference, objection): (Difference<'_>, Option<Obstacle>)| {
+        let (finding, edit) = witness.explain(difference);
+        let evidence = match difference {
+            Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
+                evidence.min(Evidence::Unlocated)
+            }
+            _ => evidence,
+        };
+        // Rounding does not depend on the way in which a statement was reached.
+        Report { evidence, objection, edit, is_forced: is_forced && finding.rule != &rules::ROUNDING_DIFFERS, finding }
+    };
+    // Of the values that one edit changes, the first shows its effect best.
+    let mut differences = differences.to_vec();
+    differences.sort_by_key(|own| if let Difference::Value(_, new) = own { Some(new.value.trace) } else { None });
+    differences
+        .into_iter()
+        .map(|own| critic.review(own))
+        .filter(|(own, _)| seen.insert(own.traces()))
+        .map(report)
+        .collect()
+}
+
+/// Returns whether two findings have the same rule and line.
+pub(super) fn is_alike(first: &Finding, second: &Finding) -> bool {
+    first.rule == second.rule
+        && (&first.location.path, first.location.start.line) == (&second.location.path, second.location.start.line)
+}

@@ -1,0 +1,190 @@
+//! Makes runs possible that are too long or that reject all inputs, by the same shortcuts in both versions.
+//!
+//! In the order in which they are tried: named sizes shrink, a time loop stops early, and unchanged code is skipped.
+
+use camfort_interpreter::program::{File, ProgramUnit, Site};
+use camfort_interpreter::{Environment, Execution};
+use camfort_semantics::names::ExpressionContext;
+use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::*;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::changes::{is_jump, statement_words};
+use super::environment::OtherVersion;
+use super::variant::Variant;
+use super::versions::{NEW, OLD};
+
+/// The number of iterations after which a time loop stops.
+pub(super) const MAX_ITERATIONS: u32 = 4;
+/// The greatest constant that never shrinks. The kinds of reals are no greater.
+const MAX_SMALL_CONSTANT: i64 = 16;
+/// The distance within which a number in a changed statement may stand for a constant, as 191 does for `nx - 1`.
+const MAX_OFFSET: u64 = 8;
+
+/// The functions with which a large number has an effect only on large sizes.
+const LIMITS: [&str; 6] = ["max", "max0", "min", "min0", "mod", "modulo"];
+
+/// The shortcuts in one version.
+#[derive(Default)]
+pub(super) struct Shortcuts {
+    /// The values near which constants keep their size, or `None` as long as all do.
+    kept_values: Option<Vec<i64>>,
+    /// The headers of the loops that stop early.
+    shortened: FxHashSet<Site>,
+    /// The first statements of the code that is skipped without an attempt.
+    pub(super) skipped: FxHashSet<Site>,
+}
+
+impl Shortcuts {
+    pub(super) fn may_shrink(&self, value: i64) -> bool {
+        let is_far = |kept: &Vec<i64>| kept.iter().all(|own| own.abs_diff(value) > MAX_OFFSET);
+        value > MAX_SMALL_CONSTANT && self.kept_values.as_ref().is_some_and(is_far)
+    }
+
+    pub(super) fn max_iterations(&self, header: Site) -> Option<u32> {
+        self.shortened.contains(&header).then_some(MAX_ITERATIONS)
+    }
+}
+
+/// Lets the named constants that are only sizes shrink. Returns false if they already may, or if that could hide
+/// the change.
+pub(super) fn shrink_constants(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2]) -> bool {
+    if versions[OLD].shortcuts.kept_values.is_some() || has_other_integer_kinds(variant) {
+        return false;
+    }
+    let [old, new] = [OLD, NEW].map(|side| large_numbers(variant.units[side].file, variant.own_changes(side)));
+    let has_limit = || variant.changed_words().iter().flatten().any(|word| LIMITS.contains(&word.as_str()));
+    if old != new && has_limit() {
+        return false;
+    }
+    // If each version has numbers of its own, one may stand for the other.
+    let is_exchange = !old.is_subset(&new) && !new.is_subset(&old);
+    let kept = Vec::from_iter(old.symmetric_difference(&new).map(|(_, value)| *value).filter(|_| is_exchange));
+    versions.iter_mut().for_each(|version| version.shortcuts.kept_values = Some(kept.clone()));
+    true
+}
+
+/// Returns whether an integer in a changed statement has another kind than before. It may overflow only in a full run.
+fn has_other_integer_kinds(variant: &Variant<'_>) -> bool {
+    let kinds = |side: usize| {
+        let (file, mut kinds) = (variant.units[side].file, FxHashMap::default());
+        for id in variant.own_changes(side) {
+            walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
+                let type_ =
+                    file.names.symbol_at(id, reference.parts[0].name.name).and_then(|own| file.names.symbol(own).type_);
+                kinds.extend(
+                    type_
+                        .filter(|own| own.is_integer())
+                        .map(|own| (file.text(reference.parts[0].name.name), own.bytes())),
+                );
+            });
+        }
+        kinds
+    };
+    let new_kinds = kinds(NEW);
+    kinds(OLD).iter().any(|(name, bytes)| new_kinds.get(name).is_some_and(|own| own != bytes))
+}
+
+/// Returns the large integer literals and named constants in some statements, each with its text.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the walk visits the operands of any other expression")]
+fn large_numbers(file: &File, statements: impl Iterator<Item = StatementId>) -> FxHashSet<(String, i64)> {
+    let mut numbers = FxHashSet::default();
+    for statement in statements {
+        let context = ExpressionContext { tree: &file.tree, resolved: &file.names, statement };
+        walk_expressions(&file.tree.names, &file.tree.statements[statement].kind, &mut |expression| {
+            let value = match &expression.kind {
+                ExpressionKind::Literal(literal) => {
+                    file.text(literal.text).split(['.', '_']).next().and_then(|own| own.parse().ok())
+                }
+                ExpressionKind::Reference(_) => context.integer_constant(expression),
+                _ => None,
+            };
+            let large = value.filter(|&value| value > MAX_SMALL_CONSTANT - MAX_OFFSET as i64);
+            numbers.extend(large.map(|value| (context.text(expression.span).to_lowercase(), value)));
+        });
+    }
+    numbers
+}
+
+/// Stops the first time loop early that was long in a run of the old version. Returns false if there is none.
+pub(super) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], run: &Execution) -> bool {
+    let is_long = |&(&header, &count): &(&Site, &u32)| {
+        let body = run.executed.get(&Site { statement: header.statement + 1, ..header });
+        body.is_some_and(|&own| own > count.saturating_mul(MAX_ITERATIONS))
+            && !versions[OLD].shortcuts.shortened.contains(&header)
+    };
+    let mut headers = Vec::from_iter(run.executed.iter().filter(is_long).map(|(&header, &count)| (count, header)));
+    headers.sort_unstable();
+    let is_time_loop = |pair: &[(ProgramUnit<'_>, StatementId); 2]| {
+        [OLD, NEW].into_iter().all(|side| is_time_loop(variant, side, pair[side]))
+    };
+    let Some(pair) = headers
+        .into_iter()
+        .filter_map(|(_, header)| twins(variant, header))
+        .find(is_time_loop)
+        .filter(|_| !has_other_integer_kinds(variant))
+    else {
+        return false;
+    };
+    for (version, (unit, header)) in versions.iter_mut().zip(pair) {
+        version.shortcuts.shortened.insert(unit.file.site(header));
+    }
+    true
+}
+
+/// Returns an unchanged statement of the old version and its twin, each with its unit.
+fn twins<'v>(variant: &'v Variant<'_>, site: Site) -> Option<[(ProgramUnit<'v>, StatementId); 2]> {
+    Some([(variant.unit_at(OLD, site)?, site.statement), variant.twin(OLD, site)?])
+}
+
+/// Returns whether a statement opens a loop whose counter is not a subscript, and whose end no changed statement
+/// decides.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other statement neither opens a loop nor assigns its bounds")]
+fn is_time_loop(variant: &Variant<'_>, side: usize, (unit, header): (ProgramUnit<'_>, StatementId)) -> bool {
+    let (file, tree, extent) = (unit.file, &unit.file.tree, unit.file.extent(header));
+    let counter = match &tree.statements[header].kind {
+        StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => Some(variable.parts[0].name.name),
+        StatementKind::Do { control: DoControl::While(_) | DoControl::Forever, .. } => None,
+        _ => return false,
+    };
+    let (mut controls, mut has_subscript) = (vec![header], false);
+    for &id in unit.statements().iter().filter(|&id| extent.contains(id)) {
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
+            let symbol = file.names.symbol_at(id, reference.parts[0].name.name).map(|own| file.names.symbol(own));
+            let is_array = reference.parts.len() > 1 || symbol.is_some_and(|own| own.shape.is_some());
+            visit::walk_indices(reference, &mut |index| {
+                has_subscript |= is_array && counter.is_some() && forms::as_name(index) == counter
+            });
+        });
+        if is_jump(file, id) {
+            let conditions = tree.constructs_around(id).take_while(|own| own.kind != ConstructKind::Do);
+            controls.extend(conditions.flat_map(|own| &own.headers).chain([&id]));
+        }
+    }
+    let control_words = statement_words(file, controls.iter().copied());
+    let decides = |id: StatementId| match tree.statements[id].kind.executed_statement() {
+        StatementKind::Assignment { target, .. } => control_words.contains(file.text(target.parts[0].name.name)),
+        _ => controls.contains(&id),
+    };
+    !has_subscript
+        && variant
+            .changes(side, unit)
+            .is_some_and(|changes| !changes.within(side, tree.units[unit.id].first..=*extent.end()).any(decides))
+}
+
+/// Skips a statement of the old version and its twin, with the unchanged loops around them. Returns false if that is
+/// not allowed, or has been tried.
+pub(super) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], site: Site) -> bool {
+    let Some(unit) = variant.unit_at(OLD, site) else { return false };
+    let constructs = || unit.file.tree.constructs_around(site.statement);
+    let own = constructs()
+        .next()
+        .filter(|own| own.headers.contains(&site.statement))
+        .map_or(site.statement, |own| own.headers[0]);
+    let loops = constructs().filter(|own| own.kind == ConstructKind::Do).map(|own| own.headers[0]);
+    let outermost =
+        [own].into_iter().chain(loops).take_while(|&id| versions[OLD].may_skip(unit, unit.file.extent(id))).last();
+    outermost.and_then(|id| twins(variant, unit.file.site(id))).is_some_and(|pair| {
+        [OLD, NEW].map(|side| versions[side].shortcuts.skipped.insert(pair[side].0.file.site(pair[side].1)))[OLD]
+    })
+}

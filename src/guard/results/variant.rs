@@ -1,0 +1,124 @@
+//! The two versions of one procedure, and of the units that it calls.
+
+use std::sync::Arc;
+
+use camfort_interpreter::program::{Entity, ProgramUnit, Site};
+use camfort_semantics::names::ExpressionContext;
+use camfort_syntax::*;
+use rustc_hash::FxHashSet;
+
+use super::changes::{ChangedStatement, UnitChanges, callees_at, control_statements, running_units, statement_words};
+use super::meaning::Meanings;
+use super::operands::{OperandCounts, is_constant};
+use super::versions::{NEW, OLD, ProgramPair, with_internal_procedures};
+
+/// Both versions of a procedure in one configuration.
+#[derive(Clone, Copy)]
+pub(super) struct Variant<'p> {
+    pub(super) pair: &'p ProgramPair<'p>,
+    pub(super) units: [ProgramUnit<'p>; 2],
+}
+
+impl<'p> Variant<'p> {
+    /// Returns the statements of a unit of `side` that differ from the other version. All do if that lacks the unit.
+    pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Vec<ChangedStatement> {
+        if let Some(changes) = self.changes(side, unit) {
+            return changes.statements[side].clone();
+        }
+        let (meanings, mut ids) = (Meanings::new(unit, side, self.pair.surroundings), control_statements(unit));
+        ids.retain(|&id| unit.file.is_executable(id));
+        ChangedStatement::all(&meanings, &ids, [&OperandCounts::new(&meanings, &ids), &OperandCounts::default()])
+    }
+
+    /// Returns the changes of a unit of `side`, or `None` if the other version lacks the unit.
+    pub(super) fn changes(&self, side: usize, unit: ProgramUnit<'_>) -> Option<Arc<UnitChanges>> {
+        let other = self.counterpart(side, unit)?;
+        Some(self.pair.changes(if side == OLD { [unit, other] } else { [other, unit] }))
+    }
+
+    pub(super) fn counterpart(&self, side: usize, unit: ProgramUnit<'_>) -> Option<ProgramUnit<'_>> {
+        let (own, other) = (self.units[side], self.units[1 - side]);
+        match unit.host_procedure() {
+            _ if unit.key() == own.key() => Some(other),
+            Some(host) if host.key() == own.key() => {
+                with_internal_procedures(other).skip(1).find(|inner| inner.name() == unit.name())
+            }
+            _ => self.pair.counterpart(side, unit, Some(other.file)),
+        }
+    }
+
+    /// Returns whether a statement only allocates or deallocates variables that the other version lacks or does not
+    /// allocate. All their uses have changed then, and the runs that test those take the bounds from this statement.
+    pub(super) fn allocates_own_variables(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId) -> bool {
+        let (StatementKind::Allocate { objects, .. } | StatementKind::Deallocate { objects, .. }) =
+            unit.file.tree.statements[id].kind.executed_statement()
+        else {
+            return false;
+        };
+        objects.iter().all(|object| self.is_own_variable(side, unit, id, object) == Some(true))
+    }
+
+    /// Returns whether a statement gives such a module variable a constant value, or calls a helper that can change
+    /// only such variables, as one that allocates them does.
+    pub(super) fn prepares_own_variables(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId) -> bool {
+        let (file, kind) = (unit.file, unit.file.tree.statements[id].kind.executed_statement());
+        if let StatementKind::Assignment { target, value } = kind {
+            let is_shared = file
+                .names
+                .symbol_at(id, target.parts[0].name.name)
+                .is_some_and(|own| file.names.symbol(own).use_associated);
+            return is_shared
+                && self.is_own_variable(side, unit, id, target) == Some(true)
+                && is_constant(ExpressionContext { tree: &file.tree, resolved: &file.names, statement: id }, value);
+        }
+        let StatementKind::Call { procedure } = kind else { return false };
+        let program = &self.pair.programs[side];
+        let callees = Vec::from_iter(
+            callees_at(file, id).into_iter().filter_map(|name| program.procedure(file, unit.scope(), name)),
+        );
+        let is_own = |argument: &Argument| {
+            argument.reference().and_then(|own| self.is_own_variable(side, unit, id, own)) == Some(true)
+        };
+        let is_only_read = |position: usize, callee: &ProgramUnit<'_>| {
+            callee.dummies().get(position).copied().flatten().is_none_or(|own| own.symbol().intent == Some(Intent::In))
+        };
+        let is_harmless = |(position, argument): (usize, &Argument)| {
+            is_own(argument)
+                || argument.reference().is_none()
+                || !callees.is_empty() && callees.iter().all(|callee| is_only_read(position, callee))
+        };
+        procedure.arguments().any(is_own) && procedure.arguments().enumerate().all(is_harmless)
+    }
+
+    /// Returns whether a variable is allocatable or a pointer only in this version.
+    fn is_own_variable(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId, object: &Reference) -> Option<bool> {
+        let symbol = unit.file.names.symbol_at(id, object.parts[0].name.name)?;
+        let variable = self.pair.programs[side].home(Entity { file: unit.file, id: symbol });
+        let other = self.counterpart(side, variable.owner()?)?.declared(variable.name());
+        let is_dynamic = |own: Entity<'_>| own.symbol().is_allocatable || own.symbol().is_pointer;
+        Some(object.parts.len() == 1 && is_dynamic(variable) && !other.is_some_and(is_dynamic))
+    }
+
+    /// Returns the changed statements of the procedure and its internal procedures in one version.
+    pub(super) fn own_changes(&self, side: usize) -> impl Iterator<Item = StatementId> {
+        let units = running_units(self.units[side]).into_iter();
+        units.flat_map(move |unit| self.changed_statements(side, unit)).map(|statement| statement.id)
+    }
+
+    /// Returns the words in the changed statements of each version.
+    pub(super) fn changed_words(&self) -> [FxHashSet<String>; 2] {
+        [OLD, NEW].map(|side| statement_words(self.units[side].file, self.own_changes(side)))
+    }
+
+    /// Returns the other version of an unchanged statement of `side`, with its unit.
+    pub(super) fn twin(&self, side: usize, site: Site) -> Option<(ProgramUnit<'_>, StatementId)> {
+        let unit = self.unit_at(side, site)?;
+        Some((self.counterpart(side, unit)?, self.changes(side, unit)?.twin(side, site.statement)?))
+    }
+
+    /// Returns the unit that contains a statement of `side`.
+    pub(super) fn unit_at(&self, side: usize, site: Site) -> Option<ProgramUnit<'p>> {
+        let file = self.pair.programs[side].file(site.file)?;
+        Some(ProgramUnit { file, id: file.tree.unit_of[site.statement]? })
+    }
+}

@@ -1,0 +1,485 @@
+//! Invents the arguments and the module, COMMON and saved variables of a procedure.
+
+use std::rc::Rc;
+
+use camfort_math::exact::Exact;
+use camfort_project::program::definitions::Variable;
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::intrinsics::wrap_to_kind;
+use rustc_hash::FxHashSet;
+
+use super::observe::Root;
+use super::relations::Shared;
+use super::{Arguments, Layout, Machine, Result};
+use crate::execution::{Element, Input, Origin};
+use crate::hash::{hash_text, mix};
+use crate::inputs::{InputId, InputKind, Stress};
+use crate::machine::calls::{Callee, undeclared_type};
+use crate::machine::memory::{Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
+use crate::machine::records::RecordType;
+use crate::machine::variables::DeclaredBounds;
+use crate::program::{Component, Declaration, Entity, ProgramUnit, TypeKey};
+use crate::trace::{Sample, Step, Trace};
+use crate::value::{Data, Fingerprint, Integer, Number, RecordId, Type, Value};
+
+/// The length of an invented string whose declaration gives none.
+const STRING_LENGTH: u32 = 16;
+/// That length in a run with large values. It exceeds the usual buffers.
+const LONG_STRING_LENGTH: u32 = 1100;
+
+/// The number of components after which a chain of invented objects ends. A linked list would otherwise be endless.
+const MAX_CHAIN: usize = 10;
+/// The cost of inventing a value, in steps.
+const STEPS_PER_INPUT: usize = 2;
+
+/// The name of a variable or a component, with the hashes from which its values are invented.
+#[derive(Clone, Debug)]
+pub(super) struct Source {
+    pub(super) name: Rc<str>,
+    /// The hash of the name without any subscripts.
+    pub(super) variable: u64,
+    /// The hash of the name with the subscripts of the objects that contain it.
+    pub(super) key: u64,
+    pub(super) origin: Origin,
+    pub(super) is_property: bool,
+    /// Whether the values are undefined until they are assigned.
+    pub(super) is_undefined: bool,
+    pub(super) unshared: Option<u64>,
+    pub(super) layout: Option<Rc<Layout>>,
+    /// The hash and origin of the call that produced the values, if they are not inputs.
+    pub(super) salt: Option<(Fingerprint, Trace)>,
+}
+
+impl Source {
+    pub(super) fn new(name: &str, key: u64) -> Source {
+        Source {
+            name: name.into(),
+            variable: key,
+            key,
+            origin: Origin::Argument,
+            is_property: false,
+            is_undefined: false,
+            unshared: None,
+            layout: None,
+            salt: None,
+        }
+    }
+
+    pub(super) fn component(&self, name: &str, is_shared: bool, layout: Option<Rc<Layout>>) -> Source {
+        let hash = hash_text(name);
+        let variable = mix(self.variable, hash);
+        let unshared = if is_shared { self.unshared } else { Some(variable) };
+        Source {
+            name: format!("{}%{name}", self.name).into(),
+            variable,
+            key: mix(self.key, hash),
+            origin: if self.origin == Origin::Argument { Origin::Shared } else { self.origin },
+            unshared,
+            layout,
+            ..*self
+        }
+    }
+
+    /// Returns the name of a property of the variable, such as `size(a,1)`.
+    pub(super) fn property(&self, function: &str, dimension: Option<usize>) -> Source {
+        let hash = mix(hash_text(function), dimension.map_or(0, |dimension| self.shared_position(dimension) as u64));
+        let dimension = dimension.map_or_else(String::new, |dimension| format!(",{}", dimension + 1));
+        let name = format!("{function}({}{dimension})", self.name).into();
+        Source {
+            name,
+            variable: mix(self.variable, hash),
+            key: mix(self.key, hash),
+            is_property: true,
+            layout: None,
+            salt: None,
+            ..*self
+        }
+    }
+
+    /// Returns the position of a dimension in the order that both versions share.
+    fn shared_position(&self, dimension: usize) -> usize {
+        let position =
+            self.layout.as_ref().and_then(|layout| layout.dimensions.iter().position(|own| own.0 == dimension));
+        position.unwrap_or(dimension)
+    }
+
+    pub(super) fn is_shifted(&self, dimension: usize) -> bool {
+        self.layout.as_ref().is_some_and(|layout| layout.dimensions.contains(&(dimension, true)))
+    }
+
+    /// Names the element with this index in array element order.
+    pub(super) fn element(&self, view: &View, index: usize) -> Element {
+        let subscripts = view.subscripts(index);
+        let (mut key, mut sum) = (self.key, 0_i64);
+        for position in 0..subscripts.len() {
+            let shared = self.layout.as_ref().and_then(|layout| layout.dimensions.get(position).copied());
+            let (dimension, is_shifted) = shared.filter(|own| own.0 < subscripts.len()).unwrap_or((position, false));
+            let origin = if is_shifted { view.dimensions[dimension].lower.value - 1 } else { 0 };
+            key = mix(key, (subscripts[dimension] - origin) as u64);
+            sum = sum.wrapping_add(subscripts[dimension] - origin);
+        }
+        Element {
+            key,
+            variable: Rc::clone(&self.name),
+            origin: self.origin,
+            position: sum as i32,
+            is_property: self.is_property,
+            subscripts,
+            unshared: self.unshared,
+        }
+    }
+
+    pub(super) fn scalar(&self) -> Element {
+        self.element(&View::contiguous(0, Type::Unknown, &[]), 0)
+    }
+
+    /// Returns the name of the object in one element of an array.
+    pub(super) fn object(&self, element: &Element) -> Source {
+        Source { name: element.to_string().into(), key: element.key, layout: None, ..*self }
+    }
+}
+
+/// The addresses of one input variable.
+#[derive(Debug)]
+pub(super) struct Region {
+    pub(super) view: Rc<View>,
+    pub(super) source: Source,
+    pub(super) is_written: bool,
+    /// Whether the initial values in the declarations apply, in place of invented ones.
+    pub(super) is_initialised: bool,
+    /// The variable, if the program's set-up may define its elements.
+    pub(super) shared: Option<Shared>,
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn region_at(&self, address: usize) -> Option<usize> {
+        let regions = &self.world.regions;
+        let index = regions.partition_point(|region| region.view.offset as usize <= address).checked_sub(1)?;
+        (address < regions[index].view.offset as usize + regions[index].view.length()).then_some(index)
+    }
+
+    pub(super) fn run_with_invented_arguments(&mut self, procedure: ProgramUnit<'p>, call: u64) -> Result<()> {
+        self.nested(|machine| {
+            machine.enter_procedure(procedure, None, Arguments::Entry(call))?;
+            machine.check_assumptions()?;
+            machine.run_statements(procedure)?;
+            if let Some(result) = machine.program.result_of(procedure) {
+                let slot = machine.slot_of(result.id)?;
+                machine.world.roots.push(Root {
+                    source: Source::new(result.name(), hash_text("result")),
+                    slot,
+                    storage: None,
+                    is_global: false,
+                });
+            }
+            machine.observe_roots(call)
+        })
+    }
+
+    pub(super) fn layout_of(&self, entity: Entity<'p>) -> Option<Rc<Layout>> {
+        self.world.environment.layout(&entity.qualified_name()).map(Rc::new)
+    }
+
+    /// Invents a module variable or a saved variable.
+    pub(super) fn invent_static(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
+        let (is_shared, is_local) = (self.world.environment.shares_variable(entity), !entity.symbol().use_associated);
+        let is_constant = declaration.is_initialised()
+            && match entity.owner() {
+                Some(owner) if is_local => !self.program.effects(owner).changed_locals.contains(&entity.id),
+                _ => self.keeps_initial_value(entity),
+            };
+        // A saved variable of only one version starts as the program starts it, and a second call then tests it.
+        if is_constant || is_local && !is_shared {
+            self.world.execution.has_own_state |= !is_constant;
+            return self.initialised_variable(entity, declaration);
+        }
+        // A variable that moved to another module is recognised by its own name.
+        let key = hash_text(if is_shared { entity.qualified_name() } else { entity.name().to_owned() });
+        let source = Source { unshared: (!is_shared).then_some(key), ..Source::new(entity.name(), key) };
+        let slot = self.invent_root(entity, declaration, source)?;
+        if is_local
+            && self.world.inputs.scenario.is_first_call
+            && let Some((region, _)) = self.memory.slots[slot].input
+        {
+            self.world.regions[region].is_initialised = true;
+            let view = Rc::clone(&self.world.regions[region].view);
+            self.initial_value(declaration)?.map_or(Ok(()), |initial| self.initialise_all(&view, &initial))?;
+        }
+        Ok(slot)
+    }
+
+    pub(super) fn invent_common_member(
+        &mut self,
+        entity: Entity<'p>,
+        declaration: &Declaration<'p>,
+        offset: i64,
+    ) -> Result<SlotId> {
+        // A block in a header changes for all its users at once. One in a procedure must keep matching the others.
+        let is_in_header = declaration
+            .common
+            .is_some_and(|(id, _)| !self.file.tree.source.texts.is_in_root(self.file.tree.statements[id].span));
+        let key =
+            if is_in_header { hash_text(entity.qualified_name()) } else { mix(entity.storage_key(), offset as u64) };
+        self.invent_root(entity, declaration, Source::new(entity.name(), key))
+    }
+
+    fn invent_root(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>, mut source: Source) -> Result<SlotId> {
+        let storage = entity.storage_key();
+        source.origin = Origin::Shared;
+        source.layout = self.layout_of(entity);
+        source.salt = self.world.salts.get(&storage).copied();
+        let mut slot = self.entity_slot(entity, declaration)?;
+        if matches!(entity.symbol().kind, SymbolKind::Variable) {
+            slot = self.invent_variable(slot, declaration, self.shared(entity), source.clone())?;
+        } else {
+            slot = self.invent_procedure(&source);
+        }
+        let slot = self.add_slot(slot)?;
+        let is_global = entity.symbol().use_associated || entity.symbol().in_common;
+        if let Some(salt) =
+            self.world.unknown_change.filter(|change| is_global && source.salt.is_none_or(|own| own.1 < change.1))
+        {
+            self.change_slot(slot, salt, &source, &mut FxHashSet::default())?;
+        }
+        self.world.roots.push(Root { source, slot, storage: Some(storage), is_global });
+        Ok(slot)
+    }
+
+    /// Invents a name without a declaration: a constant of a library, or else a value that can only be passed on.
+    pub(super) fn invent_undeclared(&mut self, entity: Entity<'p>) -> Result<Slot<'p>> {
+        let slot = Slot::empty(undeclared_type(entity.name()), 0, Storage::Fixed);
+        let source = Source { origin: Origin::Undeclared, ..Source::new(entity.name(), hash_text(entity.name())) };
+        self.invent_with_bounds(slot, Vec::new(), source)
+    }
+
+    /// Invents a procedure pointer, whose target is unknown.
+    pub(super) fn invent_procedure(&mut self, source: &Source) -> Slot<'p> {
+        let allocation = self.invent_status(&source.property("associated", None));
+        Slot { allocation, procedure: Some(Box::new(Callee::unknown(&source.name))), ..Slot::procedure_pointer() }
+    }
+
+    /// Returns the name of a component of the object with the name `parent`.
+    pub(super) fn component_source(&self, parent: &Source, type_: &RecordType<'p>, position: usize) -> Source {
+        let (component, environment) = (&type_.components[position], self.world.environment);
+        let mut counterparts = self.world.counterparts.borrow_mut();
+        let (is_shared, layout) = counterparts.entry((type_.ancestry[0].key(), position)).or_insert_with(|| {
+            let array = format!("{}%{}", component.owner.name(), component.name);
+            (environment.shares_component(component), environment.layout(&array).map(Rc::new))
+        });
+        parent.component(component.name, *is_shared, layout.clone())
+    }
+
+    /// Invents a component, if its object is an input. `slot` is `None` for a procedure pointer.
+    pub(super) fn invent_component(
+        &mut self,
+        record: RecordId,
+        position: usize,
+        slot: Option<&Slot<'p>>,
+    ) -> Result<Option<Slot<'p>>> {
+        let (type_, object) = (Rc::clone(&self.memory.records[record].type_), self.world.objects.get(&record));
+        let Some(source) = object.map(|object| self.component_source(object, &type_, position)) else {
+            return Ok(None);
+        };
+        let Some(slot) = slot else { return Ok(Some(self.invent_procedure(&source))) };
+        let Component { owner, name, declaration } = type_.components[position];
+        let module = owner.file.tree.module_name(owner.owner().id).map(|module| owner.file.text(module));
+        let shared = module.map(|module| Shared {
+            variable: Variable::component(module, owner.name(), name),
+            object: Some((record, type_.ancestry[0].key())),
+            is_in_both_versions: source.unshared.is_none(),
+        });
+        self.invent_variable(slot.clone(), &declaration, shared, source).map(Some)
+    }
+
+    /// Invents an object, whose components are invented on first use.
+    pub(super) fn invent_object(&mut self, key: TypeKey, source: Source) -> Result<Data> {
+        let type_ = self.record_type(key)?;
+        let record = self.add_record(type_)?;
+        self.world.objects.insert(record, source);
+        Ok(Data::Record(record, key))
+    }
+
+    /// Invents a variable. If it is `shared`, the program's set-up may give it its bounds and values.
+    pub(super) fn invent_variable(
+        &mut self,
+        slot: Slot<'p>,
+        declaration: &Declaration<'p>,
+        shared: Option<Shared>,
+        source: Source,
+    ) -> Result<Slot<'p>> {
+        let mut bounds = self.declared_bounds(declaration)?;
+        if let Some(shared) = shared.as_ref().filter(|_| slot.storage != Storage::Fixed && slot.rank > 0) {
+            self.add_allocated_bounds(shared, &source, &mut bounds);
+        }
+        let slot = self.invent_with_bounds(slot, bounds, source)?;
+        let is_plain = !matches!(slot.declared_type, Type::Character(_) | Type::Derived(_) | Type::Unknown);
+        if let Some((region, _)) = slot.input.filter(|_| is_plain) {
+            self.world.regions[region].shared = shared.filter(|shared| self.may_have_relation(shared));
+        }
+        Ok(slot)
+    }
+
+    pub(super) fn invent_with_bounds(
+        &mut self,
+        mut slot: Slot<'p>,
+        declared: Vec<DeclaredBounds>,
+        source: Source,
+    ) -> Result<Slot<'p>> {
+        let mut bounds = Vec::new();
+        for (dimension, (lower, upper)) in declared.into_iter().enumerate() {
+            let lower = match lower {
+                None if slot.storage != Storage::Fixed => {
+                    self.invent_integer(&source.property("lbound", Some(dimension)), InputKind::LowerBound)
+                }
+                _ => lower.unwrap_or(Integer::constant(1)),
+            };
+            let upper = upper.unwrap_or_else(|| {
+                let (kind, is_extent) =
+                    (InputKind::UpperBound(source.shared_position(dimension) as u8), source.is_shifted(dimension));
+                let bound = self
+                    .invent_integer(&source.property(if is_extent { "size" } else { "ubound" }, Some(dimension)), kind);
+                let form = self.forms.combination((bound.form, 1), (lower.form, is_extent.into()));
+                if slot.storage != Storage::Fixed {
+                    self.world
+                        .execution
+                        .guessed_bounds
+                        .extend(self.forms.terms(bound.form).iter().map(|term| (Rc::clone(&source.name), term.0)));
+                }
+                Integer {
+                    value: if is_extent { bound.value.saturating_add(lower.value) - 1 } else { bound.value },
+                    form,
+                }
+            });
+            bounds.push((lower, upper));
+        }
+        let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
+            let is_long = self.world.inputs.scenario.stress == Some(Stress::LargeValues);
+            Type::Character(if is_long { LONG_STRING_LENGTH } else { STRING_LENGTH })
+        } else {
+            slot.declared_type
+        };
+        let view = self.new_view(type_, &bounds)?;
+        if slot.storage != Storage::Fixed {
+            let function = if slot.storage == Storage::Pointer { "associated" } else { "allocated" };
+            let ends_chain = matches!(type_, Type::Derived(_)) && source.name.matches('%').count() >= MAX_CHAIN;
+            slot.allocation =
+                if ends_chain { Status::known(false) } else { self.invent_status(&source.property(function, None)) };
+        }
+        slot.input = Some((self.world.regions.len(), slot.allocation.holds));
+        self.world.execution.unshared.extend(source.unshared);
+        let region = Region {
+            view: Rc::clone(&view),
+
+            source: source.clone(),
+            is_written: false,
+            is_initialised: false,
+            shared: None,
+        };
+        self.world.regions.push(region);
+        self.apply_assumed_definition(&view, &source)?;
+        slot.view = Some(view);
+        Ok(slot)
+    }
+
+    fn record_input(&mut self, element: Element, data: Data, id: Option<InputId>) -> Trace {
+        self.world.execution.inputs.push(Input { element, data, id });
+        self.traces.add(Step::Input(self.world.execution.inputs.len() as u32 - 1), [Trace::NONE; 2])
+    }
+
+    fn invent_integer(&mut self, source: &Source, kind: InputKind) -> Integer {
+        let id = self.world.inputs.input(source.variable, source.key, kind);
+        Integer { value: self.world.inputs.value(id), form: self.forms.input(id) }
+    }
+
+    pub(super) fn invent_status(&mut self, source: &Source) -> Status {
+        let id = self.world.inputs.input(source.variable, source.key, InputKind::Status);
+        let holds = self.world.inputs.value(id) > 0;
+        Status { holds, input: Some(id), trace: self.record_input(source.scalar(), Data::Logical(holds), Some(id)) }
+    }
+
+    pub(super) fn invent_element(&mut self, region: usize, address: usize) -> Result<Value> {
+        let Region { view, source, .. } = &self.world.regions[region];
+        let (element, type_, source) =
+            (source.element(view, address - view.offset as usize), view.type_, source.clone());
+        if source.is_undefined && source.salt.is_none() && !matches!(type_, Type::Derived(_)) {
+            return Ok(Data::Undefined(type_).into());
+        }
+        self.defined_value(region, &element).map_or_else(|| self.invent_value(&source, element, type_), Ok)
+    }
+
+    pub(super) fn invent_value(&mut self, source: &Source, element: Element, type_: Type) -> Result<Value> {
+        if let Type::Derived(key) = type_ {
+            return self.invent_object(key, source.object(&element)).map(Value::from);
+        }
+        self.spend(STEPS_PER_INPUT)?;
+        self.memory.count(size_of::<Input>());
+        let (data, id) = self.invent_data(source, &element, type_);
+        if let Data::Token(token) = data {
+            self.world.tokens.name(token, source, &element);
+        }
+        let (position, is_element) = (element.position, !element.subscripts.is_empty());
+        let mut trace = match source.salt {
+            Some((_, call)) if id.is_none() && source.origin != Origin::Undeclared => call,
+            salt => {
+                let input = self.record_input(element, data.clone(), id);
+                self.join(input, salt.map_or(Trace::NONE, |(_, call)| call))
+            }
+        };
+        if let (Data::Real(number, _), false) = (&data, source.origin == Origin::Random) {
+            let sample = Sample { variable: source.variable, value: number.float, position, is_element };
+            trace = self.traces.add(Step::Real(sample), [trace, Trace::NONE]);
+        }
+        Ok(Value { data, trace })
+    }
+
+    /// Returns the value of an input that is not a record, and its id unless it is a real.
+    pub(super) fn invent_data(&mut self, source: &Source, element: &Element, type_: Type) -> (Data, Option<InputId>) {
+        let salt = source.salt.map(|(salt, _)| salt);
+        let real = |part: u64, kind: u8| {
+            let key = mix(element.key, salt.map_or(part, |salt| mix(salt.exact, part)));
+            let number = self.world.inputs.real(source.variable, key, element);
+            let Some(salt) = salt else { return number.rounded(kind) };
+            // Arguments that differ by rounding give results that differ by rounding.
+            let epsilon = if kind == 4 { f32::EPSILON.into() } else { f64::EPSILON };
+            let float = number.float * (1.0 + (mix(salt.bits, key) % 64) as f64 * epsilon);
+            Number { float, exact: if float == 0.0 { number.exact } else { Exact::from_hash(key) } }.rounded(kind)
+        };
+        let kind = match type_ {
+            Type::Real(kind) => return (Data::Real(real(0, kind), kind), None),
+            Type::Complex(kind) => return (Data::Complex([real(0, kind), real(1, kind)], kind), None),
+            Type::Derived(_) | Type::Unknown => {
+                return (Data::Token(mix(element.key, salt.map_or(0, |salt| salt.exact))), None);
+            }
+            Type::Integer(_) => InputKind::Integer,
+            Type::Logical => InputKind::Logical,
+            Type::Character(_) => InputKind::Text,
+        };
+        let mut id = self.world.inputs.input(source.variable, element.key, kind);
+        if let (Some(salt), Some(Stress::ChangedByCalls), false) =
+            (salt, self.world.inputs.scenario.stress, self.world.inputs.is_size(id))
+        {
+            id = self.world.inputs.input(source.variable, mix(element.key, salt.exact), kind);
+        }
+        let data = match type_ {
+            Type::Integer(kind) => {
+                let value = wrap_to_kind(self.world.inputs.value(id).into(), kind) as i64;
+                Data::Integer(Integer { value, form: self.forms.input(id) }, kind)
+            }
+            Type::Character(length) => Data::Text(self.world.inputs.text(id, length as usize).into()),
+            _ => Data::Logical(self.world.inputs.value(id) > 0),
+        };
+        (data, Some(id))
+    }
+
+    /// Evaluates a relation between inputs. Returns `None` if it is circular or cannot be evaluated.
+    pub(super) fn as_definition<T>(
+        &mut self,
+        source: &Source,
+        evaluate: impl FnOnce(&mut Self) -> Result<T>,
+    ) -> Option<T> {
+        self.world.defining.push(Rc::clone(&source.name));
+        let result = self.nested(evaluate);
+        self.world.defining.pop();
+        result.ok()
+    }
+}

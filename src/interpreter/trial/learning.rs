@@ -1,0 +1,139 @@
+//! Records the events of a run, and learns the roles of its inputs from them.
+
+use super::Machine;
+use crate::execution::Hazard;
+use crate::hash::mix;
+use crate::inputs::Form;
+use crate::machine::Event;
+use crate::machine::memory::SlotId;
+use crate::program::Entity;
+use crate::trace::Trace;
+use crate::value::{Data, Integer, Number, Value};
+
+/// The largest constant bound of a local array that a long run exceeds. Such a work array may be too short.
+const MAX_BUFFER: i64 = 128;
+/// The number of nodes that are searched for the inputs from which a string comes.
+const STRING_SEARCH: usize = 24;
+
+impl Machine<'_> {
+    #[inline]
+    pub(super) fn learn(&mut self, event: Event<'_>) {
+        let (site, inputs) = (self.site(), &mut *self.world.inputs);
+        match event {
+            Event::Statement => {
+                self.world.boundary = None;
+                *self.world.execution.executed.entry(site).or_default() += 1;
+            }
+            Event::Decision(outcome, condition) => self.learn_decision(outcome, condition),
+            Event::Store(index, value) => self.add_to_digest(mix(index as u64, value)),
+            Event::FirstStore(address) => {
+                self.region_at(address).into_iter().for_each(|region| self.world.regions[region].is_written = true)
+            }
+            Event::Range(lower, upper, is_loop) => {
+                inputs.observe_range(self.forms.terms(lower.form), self.forms.terms(upper.form), is_loop)
+            }
+            Event::ShortLoop(extent) => inputs.observe_short_loop(self.forms.terms(extent.form), extent.value),
+            Event::Subscript(index) => {
+                if let (&[(input, 1)], true) = (self.forms.terms(index.form), index.form.is_exact) {
+                    inputs.observe_subscript(input);
+                }
+            }
+            Event::Modulus(index, size) if size.form == Form::CONSTANT => {
+                inputs.observe_modulus(self.forms.terms(index.form), index.value, size.value)
+            }
+            Event::Buffer(upper) if !upper.form.has_terms() && upper.value <= MAX_BUFFER => {
+                inputs.observe_tile_size(upper.value)
+            }
+            Event::Modulus(..) | Event::Buffer(_) => {}
+            Event::BitField(field) => inputs.observe_bit_field(self.forms.terms(field.form)),
+            Event::Query(status) => inputs.observe_query(status),
+            Event::WholeAssignment(slot) => self.learn_whole_assignment(slot),
+            Event::Order(operands, promoted) => self.learn_order(operands, promoted),
+            Event::RealTest(difference) => self.record_comparison(difference),
+            Event::SignTest => inputs.observe_threshold(Number::from_float(0.0)),
+            Event::DivisionByZero => self.record_hazard(|| "an integer is divided by zero".to_owned()),
+            Event::Static(entity, slot) => self.learn_static(entity, slot),
+        }
+    }
+
+    pub(super) fn record_hazard(&mut self, message: impl FnOnce() -> String) {
+        let site = self.site();
+        self.world.execution.hazard.get_or_insert_with(|| Hazard { site, message: message() });
+    }
+
+    fn learn_decision(&mut self, outcome: bool, condition: Trace) {
+        self.add_to_digest(outcome.into());
+        let site = self.site();
+        let decision = self.world.execution.decisions.entry(site).or_default();
+        decision.outcomes[usize::from(outcome)] = true;
+        if condition != Trace::NONE {
+            if !decision.is_variable() {
+                decision.first_trace = condition;
+            }
+            (decision.trace, decision.boundary) = (condition, self.world.boundary.take());
+            self.world.execution.last_decision = Some((site, outcome));
+        }
+    }
+
+    /// Invented bounds mean that no ALLOCATE statement is known, so an assignment may be the allocation.
+    fn learn_whole_assignment(&mut self, slot: SlotId) {
+        let slot = &self.memory.slots[slot];
+        let mut terms =
+            slot.view.iter().flat_map(|view| &view.dimensions).flat_map(|own| self.forms.terms(own.upper.form));
+        if let Some(status) = slot.allocation.input.filter(|_| terms.any(|term| self.world.inputs.is_bound(term.0))) {
+            self.world.inputs.observe_whole_assignment(status);
+        }
+    }
+
+    fn learn_order(&mut self, [left, right]: [&Value; 2], promoted: &(Data, Data)) {
+        let (inputs, are_constant) =
+            (&mut *self.world.inputs, [left, right].map(|own| self.traces.is_constant(own.trace)));
+        match (promoted, are_constant) {
+            ((Data::Integer(first, _), Data::Integer(second, _)), _)
+                if first.form.has_terms() || second.form.has_terms() =>
+            {
+                let difference = self.forms.difference(*first, *second);
+                // A constant that decides a condition by itself is more than a size.
+                if are_constant == [true; 2] {
+                    inputs.keep_constants(self.forms.terms(difference.form));
+                }
+                self.world.boundary = inputs.observe_comparison(self.forms.terms(difference.form), difference.value);
+            }
+            ((Data::Real(constant, _), _), [true, false]) | ((_, Data::Real(constant, _)), [false, true]) => {
+                inputs.observe_threshold(*constant)
+            }
+            ((Data::Text(first), Data::Text(second)), _) => {
+                for (variable, constant) in [(left.trace, second), (right.trace, first)] {
+                    for input in self.traces.nearest_inputs(variable, STRING_SEARCH) {
+                        let id = self.world.execution.inputs[input as usize].id;
+                        id.into_iter().for_each(|id| inputs.observe_string(id, constant));
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Records a table of initial values, and turns a constant that may shrink into an input.
+    fn learn_static(&mut self, entity: Entity<'_>, slot: SlotId) {
+        let (declaration, view) = (entity.declaration(), self.memory.slots[slot].view.clone());
+        let Some(view) = view.filter(|_| declaration.is_initialised() && self.memory.slots[slot].input.is_none())
+        else {
+            return;
+        };
+        if !view.dimensions.is_empty() {
+            view.dimensions.iter().for_each(|own| self.world.inputs.keep_constants(self.forms.terms(own.upper.form)));
+            return self.observe_table(entity.name(), &view);
+        }
+        let address = view.address(0);
+        if let Some(&Data::Integer(Integer { value, form: Form::CONSTANT }, kind)) =
+            self.memory.cell(address).map(|cell| &cell.value.data)
+            && self.world.environment.may_shrink(entity, value)
+        {
+            let id = self.world.inputs.constant(value);
+            let integer = Integer { value: self.world.inputs.value(id), form: self.forms.input(id) };
+            self.world.execution.constants.push((entity.name().into(), id));
+            self.initialise(address, Data::Integer(integer, kind).into());
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! Runs one procedure on invented inputs. This is the [`World`](crate::machine::World) of such a run.
+//!
+//! - `invent` and `arguments` create the inputs, unless `relations` or `assumptions` give their values. `undeclared`
+//!   stands in for the values whose declarations are missing.
+//! - `opaque`, `transfers` and `skipping` stand in for calls, input/output and statements that are not executed.
+//! - `observe` collects the values that others can see, and `probing` watches operands.
+//! - `learning` passes the roles and constraints of the inputs on to later runs.
+//! - `world` connects all these to the machine.
+
+mod arguments;
+mod assumptions;
+mod invent;
+mod learning;
+mod observe;
+mod opaque;
+mod probing;
+mod relations;
+mod skipping;
+#[cfg(test)]
+mod tests;
+mod transfers;
+mod undeclared;
+mod world;
+
+use std::cell::RefCell;
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+use camfort_syntax::StatementId;
+use rustc_hash::FxHashMap;
+
+use self::invent::{Region, Source};
+use self::observe::Root;
+use self::opaque::CallLog;
+use self::undeclared::Tokens;
+use crate::execution::{Budget, Call, Execution};
+use crate::inputs::{Assumption, InputId, Inputs};
+use crate::machine::{Arguments, Frame, Result};
+use crate::probe::{Probes, Slip};
+use crate::program::{Component, Entity, Program, ProgramUnit, Site, TypeKey};
+use crate::trace::{Trace, Traces};
+use crate::value::{Fingerprint, Operand, RecordId};
+
+type Machine<'p> = crate::machine::Machine<'p, Invention<'p>>;
+
+/// The correspondence between the elements of an array and those of its other version.
+#[derive(Clone, Debug)]
+pub struct Layout {
+    /// For each dimension in an order that both versions share: its position in this version, and whether its indices
+    /// count from the lower bound, because they have shifted.
+    pub dimensions: Vec<(usize, bool)>,
+}
+
+/// The answers that a run needs about the other version of the program.
+pub trait Environment {
+    /// Returns whether the statements of a callee are executed. Otherwise its results are hashes of its inputs.
+    fn inlines(&self, callee: ProgramUnit<'_>) -> bool;
+    /// Returns whether the other version has this module or saved variable too.
+    fn shares_variable(&self, variable: Entity<'_>) -> bool;
+    /// Returns whether the other version has this component too.
+    fn shares_component(&self, component: &Component<'_>) -> bool;
+    /// Returns whether the changed statements of only one version have a lower-case name.
+    fn is_one_sided(&self, name: &str) -> bool;
+    /// Returns the other version.
+    fn other_program(&self) -> &Program<'_>;
+    /// Returns the old version's dummy argument at a position, if this is the new version of the tested procedure.
+    fn old_dummy(&self, position: usize) -> Option<Entity<'_>>;
+    /// Returns the layout of an array that changed, given its [qualified name](Entity::qualified_name) or
+    /// `type%component`.
+    fn layout(&self, array: &str) -> Option<Layout>;
+    /// Returns whether some statements of a unit may be skipped if they fail, because the other version has them too.
+    fn may_skip(&self, unit: ProgramUnit<'_>, statements: RangeInclusive<StatementId>) -> bool;
+    /// Returns whether a statement, with the construct that it opens, is skipped without an attempt to execute it.
+    fn skips(&self, statement: Site) -> bool;
+    /// Returns the number of iterations after which a loop stops, if it stops early.
+    fn max_iterations(&self, header: Site) -> Option<u32>;
+    /// Returns whether a named constant with this value may be made smaller if it is only a size.
+    fn may_shrink(&self, constant: Entity<'_>, value: i64) -> bool;
+}
+
+/// The setting of one run of a procedure.
+pub struct Trial<'r> {
+    /// The facts about the other version.
+    pub environment: &'r dyn Environment,
+    /// The inputs, with their values [chosen](Inputs::choose).
+    pub inputs: &'r mut Inputs,
+    /// The relations that the inputs must satisfy.
+    pub assumptions: &'r [Assumption],
+    /// The calls of the other version's run, if that came first. A call with the same arguments gets the same results.
+    pub earlier_calls: Option<&'r [Call]>,
+    /// The operands and statements to watch.
+    pub probes: &'r Probes,
+    /// The deliberate mistake of this run.
+    pub slip: Option<Slip>,
+    /// The resources that the run may use.
+    pub budget: Budget,
+}
+
+/// Runs a procedure on invented inputs. The thread needs a stack of several megabytes.
+///
+/// A run depends only on the code and on the trial. So if the earlier calls come from the same code and inputs, the
+/// two runs are the same.
+pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, trial: Trial<'p>) -> Execution {
+    let Trial { environment, inputs, assumptions, earlier_calls, probes, slip, budget } = trial;
+    let call_count = 1 + u64::from(inputs.scenario.is_called_twice);
+    let world = Invention {
+        entry: procedure,
+        environment,
+        inputs,
+        assumptions,
+        probes: Some(probes),
+        slip,
+        boundary: None,
+        regions: Vec::new(),
+        objects: FxHashMap::default(),
+        counterparts: RefCell::default(),
+        tokens: Tokens::default(),
+        roots: Vec::new(),
+        salts: FxHashMap::default(),
+        unknown_change: None,
+        defining: Vec::new(),
+        defined_arrays: FxHashMap::default(),
+        calls: CallLog::new(earlier_calls),
+        execution: Execution::default(),
+    };
+    let mut machine = Machine::new(program, procedure, world, Traces::recording(), budget);
+    let result = (0..call_count).try_for_each(|call| machine.run_with_invented_arguments(procedure, call));
+    let halt = result.err().map(|halt| *halt);
+    Execution { halt, traces: machine.traces, steps: machine.steps, ..machine.world.execution }
+}
+
+/// Whether the other version has a component, and the layout of that component there.
+type Counterpart = (bool, Option<Rc<Layout>>);
+
+/// The state of a run on invented inputs, apart from that of the language.
+struct Invention<'p> {
+    /// The tested procedure.
+    entry: ProgramUnit<'p>,
+    environment: &'p dyn Environment,
+    inputs: &'p mut Inputs,
+    assumptions: &'p [Assumption],
+    /// The probes, unless an operand is being evaluated only to check it.
+    probes: Option<&'p Probes>,
+    slip: Option<Slip>,
+    /// The [boundary](crate::execution::Decision::boundary) of the present statement's latest comparison.
+    boundary: Option<(InputId, i64)>,
+    /// The input variables, in the order of their addresses.
+    regions: Vec<Region>,
+    /// The names of the objects that are inputs.
+    objects: FxHashMap<RecordId, Source>,
+    /// The counterpart of each component, by its type and position.
+    counterparts: RefCell<FxHashMap<(TypeKey, usize), Counterpart>>,
+    tokens: Tokens,
+    /// The variables that outlive the procedure.
+    roots: Vec<Root>,
+    /// For module variables and COMMON blocks, the latest call that may have changed them.
+    salts: FxHashMap<u64, (Fingerprint, Trace)>,
+    /// The latest call that may have changed any module or COMMON variable, if the run assumes that it did.
+    unknown_change: Option<(Fingerprint, Trace)>,
+    /// The variables whose initial values are being computed from other inputs.
+    defining: Vec<Rc<str>>,
+    /// The value of each assignment that defines a region, by the last call that may have changed that region.
+    defined_arrays: FxHashMap<(usize, Site, Option<Trace>), Rc<Operand>>,
+    calls: CallLog<'p>,
+    execution: Execution,
+}

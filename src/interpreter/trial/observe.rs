@@ -1,0 +1,174 @@
+//! Collects the values that code outside the procedure can see.
+
+use rustc_hash::FxHashSet;
+
+use super::invent::Source;
+use super::{Machine, Result};
+use crate::execution::Output;
+use crate::hash::mix;
+use crate::machine::memory::{SlotId, Storage, View};
+use crate::trace::Trace;
+use crate::value::{Data, RecordId, Type, Value};
+
+/// A variable that outlives the procedure.
+#[derive(Clone, Debug)]
+pub(super) struct Root {
+    pub(super) source: Source,
+    pub(super) slot: SlotId,
+    /// The [storage key](crate::program::Entity::storage_key) of a variable that is not an argument.
+    pub(super) storage: Option<u64>,
+    /// Whether the variable is in a module or in COMMON, and so is not a saved local variable.
+    pub(super) is_global: bool,
+}
+
+/// A list of values in the making.
+#[derive(Default)]
+pub(super) struct Observation {
+    pub(super) outputs: Vec<Output>,
+    /// The objects that were visited, because pointers may form a cycle.
+    visited: FxHashSet<RecordId>,
+}
+
+impl Observation {
+    pub(super) fn add(&mut self, source: &Source, data: Data, trace: Trace, initial: Option<Data>) {
+        self.outputs.push(Output { element: source.scalar(), value: Value { data, trace }, initial });
+    }
+}
+
+impl Machine<'_> {
+    /// Records the outputs of one call of the tested procedure.
+    pub(super) fn observe_roots(&mut self, call: u64) -> Result<()> {
+        let mut observation = Observation::default();
+        for Root { source, slot, .. } in self.world.roots.clone() {
+            self.observe_slot(slot, &source, &mut observation)?;
+            let region = self.memory.slots[slot].input.map(|(region, _)| region).filter(|_| source.is_undefined);
+            if region.is_some_and(|own| {
+                self.memory.filled_addresses(&self.world.regions[own].view).len()
+                    < self.world.regions[own].view.length()
+            }) {
+                self.record_hazard(|| format!("'{}' has become INTENT(OUT), but is only partly assigned", source.name));
+            }
+        }
+        observation.outputs.iter_mut().for_each(|output| output.element.key = mix(output.element.key, call));
+        self.world.execution.outputs.append(&mut observation.outputs);
+        self.world.roots.retain(|root| root.storage.is_some());
+        Ok(())
+    }
+
+    /// Records the extents that place the elements of an explicit-shape argument in the caller's storage. Elements are
+    /// matched by their position in each dimension, so a changed leading dimension would otherwise go unnoticed.
+    pub(super) fn observe_storage(&mut self, view: &View, source: &Source) {
+        let (mut observation, trace) = (Observation::default(), self.statement_trace(Trace::NONE));
+        for (position, dimension) in view.dimensions.iter().enumerate().rev().skip(1) {
+            let extent = Data::integer(dimension.length());
+            observation.add(&source.property("size", Some(position)), extent.clone(), trace, Some(extent));
+        }
+        self.world.execution.outputs.append(&mut observation.outputs);
+    }
+
+    /// Records the values of a constant array, because a run may read only some of them.
+    pub(super) fn observe_table(&mut self, name: &str, view: &View) {
+        let cells = (0..view.length()).filter_map(|index| self.memory.cell(view.address(index)));
+        let hash = cells.fold(0, |hash, cell| hash ^ mix(cell.value.data.fingerprint().bits, hash));
+        self.world.execution.tables.push((name.into(), view.length(), hash));
+    }
+
+    /// Returns whether a slot certainly still holds its input.
+    pub(super) fn is_untouched(&self, slot: SlotId) -> bool {
+        let slot = &self.memory.slots[slot];
+        let is_written = slot.input.map_or(slot.view.is_some(), |(region, _)| self.world.regions[region].is_written);
+        !slot.is_reassociated && !is_written && !matches!(slot.declared_type, Type::Derived(_))
+    }
+
+    /// Adds the parts of a variable that are not its inputs any more.
+    pub(super) fn observe_slot(&mut self, id: SlotId, source: &Source, observation: &mut Observation) -> Result<()> {
+        let slot = self.memory.slots[id].clone();
+        let input = slot.input.filter(|_| !slot.is_reassociated);
+        if let Some((region, _)) = input {
+            return self.observe_input(region, source, observation);
+        }
+        let trace = slot.allocation.trace;
+        if slot.is_reassociated {
+            let status =
+                source.property(if slot.storage == Storage::Pointer { "associated" } else { "allocated" }, None);
+            let was_allocated = slot.input.is_some_and(|(_, was_allocated)| was_allocated);
+            observation.add(&status, Data::Logical(slot.allocation.holds), trace, Some(Data::Logical(was_allocated)));
+            if let Some(callee) = &slot.procedure {
+                observation.add(source, Data::Text(callee.name.as_bytes().into()), trace, None);
+            }
+        }
+        let Some(view) = slot.view.filter(|_| slot.allocation.holds) else { return Ok(()) };
+        for (position, dimension) in view.dimensions.iter().enumerate().filter(|_| slot.is_reassociated) {
+            let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value };
+            let bounds = format!("{lower}:{}", lower + dimension.length() - 1);
+            observation.add(
+                &source.property("bounds", Some(position)),
+                Data::Text(bounds.as_bytes().into()),
+                trace,
+                None,
+            );
+        }
+        self.observe_view(&view, source, observation)
+    }
+
+    fn observe_input(&mut self, region: usize, source: &Source, observation: &mut Observation) -> Result<()> {
+        let (view, own_source) = (self.world.regions[region].view.clone(), self.world.regions[region].source.clone());
+        for address in self.memory.filled_addresses(&self.world.regions[region].view) {
+            let Some(cell) = self.memory.cell(address).cloned() else { continue };
+            let index = address - view.offset as usize;
+            if let Data::Record(record, _) = cell.value.data {
+                self.observe_record(record, &source.object(&source.element(&view, index)), observation)?;
+            } else if cell.is_written {
+                self.spend(1)?;
+                let (initial, _) = self.invent_data(&own_source, &own_source.element(&view, index), view.type_);
+                observation.outputs.push(Output {
+                    element: source.element(&view, index),
+                    value: cell.value,
+                    initial: Some(initial),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds all elements of a view.
+    pub(super) fn observe_view(&mut self, view: &View, source: &Source, observation: &mut Observation) -> Result<()> {
+        self.spend(view.length())?;
+        for index in 0..view.length() {
+            let (element, value) = (source.element(view, index), self.load(view, index)?);
+            let Data::Record(record, _) = value.data else {
+                observation.outputs.push(Output { element, value, initial: None });
+                continue;
+            };
+            let object = source.object(&element);
+            // An input object is identified by its name, and only its changes are listed.
+            if let Some(input) = self.world.objects.get(&record) {
+                let (salt, trace) = input.salt.unwrap_or_default();
+                observation.add(&object, Data::Token(mix(input.key, salt.exact)), trace, None);
+            }
+            self.observe_record(record, &object, observation)?;
+        }
+        Ok(())
+    }
+
+    fn observe_record(&mut self, record: RecordId, source: &Source, observation: &mut Observation) -> Result<()> {
+        if !observation.visited.insert(record) {
+            return Ok(());
+        }
+        let (type_, is_input) = (self.memory.records[record].type_.clone(), self.world.objects.contains_key(&record));
+        self.nested(|machine| {
+            for position in 0..type_.components.len() {
+                let slot = match machine.memory.records[record].slots[position] {
+                    Some(slot) => slot,
+                    None if is_input => continue,
+                    None => machine.component(record, position)?,
+                };
+                if !machine.is_untouched(slot) {
+                    let component = machine.component_source(source, &type_, position);
+                    machine.observe_slot(slot, &component, observation)?;
+                }
+            }
+            Ok(())
+        })
+    }
+}

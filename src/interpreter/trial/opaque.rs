@@ -1,0 +1,472 @@
+//! Stands in for a call that is not inlined: records what the callee can read, and fills what it may write with hashes
+//! of that.
+//!
+//! The second version's call gets the hash of the first version's call that it agrees with. Hashing its own arguments
+//! would not do, because it may define elements that were undefined before. A call with the very same arguments comes
+//! first, so a run that repeats another is paired with it call by call.
+
+use std::rc::Rc;
+
+use camfort_syntax::Intent;
+use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::invent::Source;
+use super::observe::Observation;
+use super::{Layout, Machine, Result};
+use crate::execution::{Agreement, Call, CallKind, HaltKind, Origin, Output, OutputPair, SideEffects};
+use crate::hash::{hash_text, mix};
+use crate::inputs::Stress;
+use crate::machine::calls::{Actual, Callee, Dummy};
+use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
+use crate::machine::references::{Referent, whole_parts};
+use crate::program::{Effects, always_aborts};
+use crate::trace::{Step, Trace};
+use crate::value::{Data, Fingerprint, RecordId, Type};
+
+/// The maximum number of calls of the first version with which one call is compared element by element.
+const MAX_CANDIDATES: usize = 40;
+/// The intrinsic procedures whose results are at least 0 and less than 1.
+const RANDOM_INTRINSICS: [&str; 3] = ["ran", "rand", "random_number"];
+
+/// The state for pairing the calls of two runs.
+pub(super) struct CallLog<'p> {
+    earlier: Option<&'p [Call]>,
+    /// The earlier calls by callee, by the exact hash of their arguments, and by their [`identity`].
+    candidates: FxHashMap<u64, Vec<usize>>,
+    taken: FxHashSet<usize>,
+    /// The number of times that each hash has occurred in this run.
+    counts: FxHashMap<u64, u64>,
+    labels: FxHashMap<u64, u64>,
+}
+
+impl<'p> CallLog<'p> {
+    pub(super) fn new(earlier: Option<&'p [Call]>) -> Self {
+        let mut candidates: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
+        for (index, call) in earlier.into_iter().flatten().enumerate() {
+            let hash = digest(&call.name, &call.arguments, |_| true);
+            for hash in [hash_text(&*call.name), hash.exact, identity(hash, call.side_effects)] {
+                candidates.entry(hash).or_default().push(index);
+            }
+        }
+        CallLog {
+            earlier,
+            candidates,
+            taken: FxHashSet::default(),
+            counts: FxHashMap::default(),
+            labels: FxHashMap::default(),
+        }
+    }
+
+    pub(super) fn next_count(&mut self, hash: u64) -> u64 {
+        let count = self.counts.entry(hash).or_default();
+        std::mem::replace(count, *count + 1)
+    }
+
+    /// Returns the earlier call that a call repeats, and how well their arguments agree.
+    fn counterpart(&self, name: &str, [identity, hash]: [u64; 2], arguments: &[Output]) -> Option<(usize, Agreement)> {
+        let earlier = self.earlier?;
+        let unused =
+            |hash: u64| self.candidates.get(&hash).into_iter().flatten().filter(|index| !self.taken.contains(index));
+        if let Some(&index) = unused(identity).next() {
+            return Some((index, Agreement::Same));
+        }
+        unused(hash).take(1).chain(unused(hash_text(name)).take(MAX_CANDIDATES)).find_map(|&index| {
+            let pairs = OutputPair::all(&earlier[index].arguments, arguments);
+            let agreement = pairs.iter().map(OutputPair::agreement).max().unwrap_or(Agreement::Same);
+            (agreement <= Agreement::Rounding).then_some((index, agreement))
+        })
+    }
+}
+
+/// Returns the hash of everything from which the results of a call are invented.
+fn identity(arguments: Fingerprint, side_effects: SideEffects) -> u64 {
+    mix(mix(arguments.exact, arguments.bits), side_effects as u64)
+}
+
+/// Hashes the selected values, in any order. A value that equals its input does not count.
+fn digest(name: &str, values: &[Output], is_selected: impl Fn(&Data) -> bool) -> Fingerprint {
+    let mut sum = Fingerprint::uniform(hash_text(name));
+    for Output { element, value, initial } in values {
+        let fingerprint = value.data.fingerprint();
+        if is_selected(&value.data) && initial.as_ref().is_none_or(|initial| initial.fingerprint() != fingerprint) {
+            let term = Fingerprint::uniform(element.key).mixed(fingerprint);
+            sum = Fingerprint { exact: sum.exact.wrapping_add(term.exact), bits: sum.bits.wrapping_add(term.bits) };
+        }
+    }
+    sum
+}
+
+impl<'p> Machine<'p> {
+    /// Makes a call without executing the callee. `result` is an empty slot for the result of a function.
+    pub(super) fn call_opaque(
+        &mut self,
+        callee: &Callee<'p>,
+        actuals: &[Actual<'p>],
+        result: Option<Slot<'p>>,
+    ) -> Result<Option<Referent<'p>>> {
+        let effects = callee.body.map(|body| self.program.effects(body));
+        let (dummies, library) = (callee.dummies(effects.as_deref()), library_procedure(&callee.name));
+        let mut observation = Observation::default();
+        let mut targets = Vec::new();
+        for (index, actual) in actuals.iter().enumerate() {
+            let position =
+                actual.keyword.map_or(Some(index), |keyword| dummies.iter().position(|dummy| dummy.name == keyword));
+            let dummy = position.and_then(|position| dummies.get(position));
+            let name = dummy
+                .map(|dummy| dummy.name)
+                .or(actual.keyword)
+                .map_or_else(|| format!("argument {}", index + 1), str::to_owned);
+            let shown_name = actual.name.filter(|_| dummy.is_none()).unwrap_or(&name);
+            let source = Source::new(shown_name, position.map_or(hash_text(&name), |position| position as u64));
+            let takes_sequence = dummy.map_or(callee.takes_sequences, |dummy| dummy.is_array);
+            if dummy.is_some_and(|dummy| !dummy.is_used && !dummy.may_change) {
+                continue;
+            }
+            let known_count = observation.outputs.len();
+            let view = self.observe_argument(&actual.referent, takes_sequence, &source, &mut observation)?;
+            if let Some(view) = view.as_ref().filter(|_| dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out))) {
+                // The callee cannot use the values that are left in the argument.
+                observation.outputs.truncate(known_count);
+                observation.add(&source.property("size", None), Data::integer(view.length() as i64), Trace::NONE, None);
+            }
+            // Without an interface, nothing converts an argument whose kind has changed.
+            if let (None, true, Some((Type::Integer(kind) | Type::Real(kind), _))) =
+                (dummy, callee.takes_sequences, self.describe(&actual.referent))
+            {
+                observation.add(&source.property("kind", None), Data::integer(kind.into()), Trace::NONE, None);
+            }
+            let may_change = match (dummy, library) {
+                (Some(dummy), _) => dummy.may_change,
+                (None, Some(LibraryProcedure::ChangesOnly(positions))) => positions.contains(&index),
+                (None, _) => result.is_none() || library.is_some(),
+            };
+            if may_change && actual.is_definable {
+                targets.push((actual.referent.clone(), view, source, dummy.copied()));
+            } else if let Some(whole) =
+                actual.undeclared_part.filter(|_| may_change).and_then(|parts| self.modelled_part(whole_parts(parts)))
+            {
+                targets.push((whole.clone(), Some(self.view_of(&whole)?), source, None));
+            }
+        }
+        if &*callee.name == "random_number" {
+            let position = self.world.calls.next_count(hash_text("random_number"));
+            observation.add(
+                &Source::new("the number of earlier calls", u64::MAX),
+                Data::integer(position as i64),
+                Trace::NONE,
+                None,
+            );
+        }
+        let is_known = effects
+            .as_ref()
+            .map_or(library.is_some() || !callee.takes_sequences || callee.is_pure(), |effects| !effects.is_incomplete);
+        let context = self.observe_variables(effects.as_deref(), is_known, &mut observation)?;
+        let side_effects = match &effects {
+            _ if callee.is_pure() && result.is_some() => SideEffects::None,
+            Some(effects) if effects.is_impure || effects.is_incomplete => SideEffects::Ordered,
+            None if !callee.is_pure() => SideEffects::Ordered,
+            Some(effects) if !effects.changed.is_empty() => SideEffects::Known,
+            _ if result.is_none() && targets.is_empty() => SideEffects::Known,
+            _ => SideEffects::None,
+        };
+        let kind = match callee.body {
+            Some(body) => CallKind::Known(body.key()),
+            None if callee.is_intrinsic && callee.is_pure => CallKind::Operation,
+            None if callee.is_intrinsic => CallKind::Intrinsic,
+            None => CallKind::Missing,
+        };
+        let call = self.record_call((&callee.name, kind), observation.outputs, context, side_effects);
+        if effects.as_ref().map_or_else(|| always_aborts(&callee.name), |effects| effects.never_returns) {
+            return Err(self.halt(HaltKind::Stop(1)));
+        }
+        for (referent, view, source, dummy) in targets {
+            self.change_argument(&referent, view, &call.result(&source), dummy)?;
+        }
+        self.change_variables(effects.as_deref(), is_known || callee.is_pure(), &call)?;
+        let Some(slot) = result else { return Ok(None) };
+        let (source, bounds) = (call.result(&Source::new("", u64::MAX)), vec![(None, None); slot.rank]);
+        let slot = self.invent_with_bounds(slot, bounds, source)?;
+        self.add_slot(slot).map(|slot| Some(Referent::Whole(slot)))
+    }
+
+    /// Changes the variables that a callee may change. Unless `is_known`, one kind of run changes all the others too.
+    pub(super) fn change_variables(
+        &mut self,
+        effects: Option<&Effects>,
+        is_known: bool,
+        call: &CallResults,
+    ) -> Result<()> {
+        let changed = Vec::from_iter(effects.iter().flat_map(|effects| &effects.changed).copied());
+        self.world.salts.extend(changed.iter().map(|&storage| (storage, call.salt)));
+        let changes_all = !is_known && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
+        self.world.unknown_change = changes_all.then_some(call.salt).or(self.world.unknown_change);
+        for index in 0..self.world.roots.len() {
+            let root = &self.world.roots[index];
+            if root.storage.is_some_and(|storage| changed.contains(&storage) || changes_all && root.is_global) {
+                let (slot, source) = (root.slot, root.source.clone());
+                self.change_slot(slot, call.salt, &source, &mut FxHashSet::default())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the values that a callee can read through an argument, and returns the cells that it can reach.
+    pub(super) fn observe_argument(
+        &mut self,
+        referent: &Referent<'p>,
+        takes_sequence: bool,
+        source: &Source,
+        observation: &mut Observation,
+    ) -> Result<Option<Rc<View>>> {
+        let procedure = match referent {
+            Referent::Procedure(callee) => Some(&**callee),
+            Referent::Whole(slot) => self.memory.slots[*slot].procedure.as_deref(),
+            Referent::Part(_) | Referent::Value(_) => None,
+        };
+        if let Some(callee) = procedure {
+            observation.add(source, Data::Text(callee.name.as_bytes().into()), Trace::NONE, None);
+            return Ok(None);
+        }
+        if let Referent::Whole(slot) = referent {
+            let Slot { presence, allocation, .. } = self.memory.slots[*slot];
+            if !presence.holds || !allocation.holds {
+                return Ok(None);
+            }
+        }
+        let mut view = self.view_of(referent)?;
+        if takes_sequence && view.parent.is_some() {
+            view = self.rest_of_array(&view);
+        }
+        // The callee sees positions, and not the caller's subscripts. A sequence has no shape either.
+        let flat = (view.assumed_size.is_some() && view.is_contiguous()).then(|| {
+            let bounds = [(crate::value::Integer::constant(1), crate::value::Integer::constant(view.length() as i64))];
+            View { dimensions: View::contiguous(0, view.type_, &bounds).dimensions, ..View::clone(&view) }
+        });
+        let layout = Layout { dimensions: (0..view.dimensions.len()).map(|dimension| (dimension, true)).collect() };
+        let source = Source { layout: Some(Rc::new(layout)), ..source.clone() };
+        let start = observation.outputs.len();
+        self.observe_view(flat.as_ref().unwrap_or(&view), &source, observation)?;
+        if !matches!(view.type_, Type::Derived(_)) && !view.dimensions.is_empty() {
+            observation.outputs[start..]
+                .iter_mut()
+                .zip(0..)
+                .for_each(|(output, index)| output.element.key = mix(source.key, index));
+        }
+        Ok(Some(view))
+    }
+
+    /// Adds the changed variables that a callee mentions. Unless `is_known`, returns a hash of all other changed ones.
+    pub(super) fn observe_variables(
+        &mut self,
+        effects: Option<&Effects>,
+        is_known: bool,
+        observation: &mut Observation,
+    ) -> Result<Option<u64>> {
+        let mut others = Observation::default();
+        let is_mentioned = |storage: u64| effects.is_some_and(|effects| effects.mentioned.contains(&storage));
+        for index in 0..self.world.roots.len() {
+            let root = &self.world.roots[index];
+            let Some(storage) =
+                root.storage.filter(|&storage| is_mentioned(storage) || !is_known && root.source.unshared.is_none())
+            else {
+                continue;
+            };
+            let (slot, source) = (root.slot, root.source.clone());
+            if !self.is_untouched(slot) {
+                self.observe_slot(slot, &source, if is_mentioned(storage) { observation } else { &mut others })?;
+            }
+        }
+        for (&storage, &(salt, trace)) in self.world.salts.iter().filter(|&(&storage, _)| is_mentioned(storage)) {
+            observation.add(
+                &Source::new("a module or COMMON variable", mix(storage, hash_text("salt"))),
+                Data::Token(salt.exact),
+                trace,
+                None,
+            );
+        }
+        Ok((!is_known).then(|| digest("", &others.outputs, Data::is_usable).exact))
+    }
+
+    /// Records a call, and returns the hashes for its results.
+    pub(super) fn record_call(
+        &mut self,
+        (name, kind): (&str, CallKind),
+        arguments: Vec<Output>,
+        context: Option<u64>,
+        side_effects: SideEffects,
+    ) -> CallResults {
+        let has_side_effects = side_effects != SideEffects::None;
+        let hash = digest(name, &arguments, |_| true);
+        let counterpart = self.world.calls.counterpart(name, [identity(hash, side_effects), hash.exact], &arguments);
+        let (salt, label) = match counterpart.zip(self.world.calls.earlier) {
+            Some(((index, agreement), earlier)) => {
+                self.world.calls.taken.extend(has_side_effects.then_some(index));
+                let Call { salt, label, .. } = earlier[index];
+                (if agreement == Agreement::Same { salt } else { Fingerprint { bits: hash.bits, ..salt } }, label)
+            }
+            None if self.world.calls.earlier.is_some() => (hash.mixed(Fingerprint::uniform(u64::MAX)), hash.exact),
+            None => {
+                // A procedure with a state gives other results when it is called again.
+                let salt = hash.mixed(Fingerprint::uniform(if has_side_effects {
+                    self.world.calls.next_count(hash.exact)
+                } else {
+                    0
+                }));
+                let stable = digest(name, &arguments, |data| matches!(data, Data::Text(_))).exact;
+                let label = self.world.calls.labels.get(&salt.exact).copied();
+                let label = label.unwrap_or_else(|| mix(stable, self.world.calls.next_count(mix(stable, 0))));
+                (salt, *self.world.calls.labels.entry(salt.exact).or_insert(label))
+            }
+        };
+        let operands = self.join_all(arguments.iter().map(|output| output.value.trace));
+        let (site, context_trace) = (self.site(), self.context());
+        let step = Step::Call(site, self.world.execution.calls.len() as u32);
+        self.memory.count(arguments.len() * size_of::<Output>());
+        let trace = self.traces.add(step, [operands, context_trace]);
+        let counterpart = counterpart.map(|(index, _)| index);
+        self.world.execution.calls.push(Call {
+            name: name.into(),
+            kind,
+            site,
+            arguments,
+            context,
+            side_effects,
+            counterpart,
+            trace,
+            salt,
+            label,
+        });
+        CallResults { name: name.into(), salt: (salt, trace), label }
+    }
+
+    /// Gives an argument the values that a callee may leave in it.
+    pub(super) fn change_argument(
+        &mut self,
+        referent: &Referent<'p>,
+        view: Option<Rc<View>>,
+        source: &Source,
+        dummy: Option<Dummy<'p>>,
+    ) -> Result<()> {
+        let Some(view) = view else {
+            // The callee may allocate an argument that is not allocated.
+            if let Referent::Whole(id) = *referent
+                && let slot = self.memory.slots[id].clone()
+                && slot.presence.holds
+                && slot.storage != Storage::Fixed
+                && slot.procedure.is_none()
+                && dummy.is_none_or(|dummy| dummy.may_be_allocated)
+            {
+                let bounds = vec![(None, None); slot.rank];
+                let slot = self.invent_with_bounds(slot, bounds, source.clone())?;
+                self.memory.slots[id] = Slot { allocation: Status::known(true), is_reassociated: false, ..slot };
+            }
+            return Ok(());
+        };
+        let is_replaced = dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out));
+        self.change_view(&view, source, is_replaced, &mut FxHashSet::default())
+    }
+
+    /// Returns whether a callee is taken to keep a value that it may change. A value that is not a real is usually a
+    /// size or a switch, so only one kind of run changes it.
+    fn is_kept_by_calls(&self, data: &Data) -> bool {
+        let is_stressed = self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
+        match data {
+            Data::Integer(integer, _) => {
+                !is_stressed || self.forms.terms(integer.form).iter().any(|term| self.world.inputs.is_size(term.0))
+            }
+            Data::Logical(_) | Data::Text(_) => !is_stressed,
+            Data::Undefined(_) | Data::Real(..) | Data::Complex(..) | Data::Record(..) | Data::Token(_) => false,
+        }
+    }
+
+    /// Fills a view with the results of a call. `is_replaced` says that the callee keeps no value.
+    fn change_view(
+        &mut self,
+        view: &View,
+        source: &Source,
+        is_replaced: bool,
+        visited: &mut FxHashSet<RecordId>,
+    ) -> Result<()> {
+        self.spend(view.length())?;
+        for index in 0..view.length() {
+            let mut element = source.element(view, index);
+            element.key = mix(source.key, index as u64);
+            match self.load(view, index)?.data {
+                Data::Record(record, _) => self.change_record(record, &source.object(&element), visited)?,
+                Data::Token(token) => {
+                    let value = self.changed_token(token, source.salt)?;
+                    self.store(view, index, value)?;
+                }
+                data if !is_replaced && self.is_kept_by_calls(&data) => {}
+                _ => {
+                    let value = self.invent_value(source, element, view.type_)?;
+                    self.store(view, index, value)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn change_record(&mut self, record: RecordId, source: &Source, visited: &mut FxHashSet<RecordId>) -> Result<()> {
+        let Some(salt) = source.salt.filter(|_| visited.insert(record)) else { return Ok(()) };
+        let type_ = Rc::clone(&self.memory.records[record].type_);
+        self.world.objects.entry(record).and_modify(|input| input.salt = Some(salt));
+        self.nested(|machine| {
+            for position in 0..type_.components.len() {
+                if let Some(slot) = machine.memory.records[record].slots[position] {
+                    let component = machine.component_source(source, &type_, position);
+                    machine.change_slot(slot, salt, &component, visited)?;
+                }
+            }
+            Ok(())
+        })
+    }
+
+    /// Changes a variable or component. An input gets a new salt, because the other version may not have used it yet.
+    pub(super) fn change_slot(
+        &mut self,
+        id: SlotId,
+        salt: (Fingerprint, Trace),
+        source: &Source,
+        visited: &mut FxHashSet<RecordId>,
+    ) -> Result<()> {
+        let (slot, source) = (self.memory.slots[id].clone(), Source { salt: Some(salt), ..source.clone() });
+        let Some((region, _)) = slot.input.filter(|_| !slot.is_reassociated) else {
+            return slot
+                .view
+                .filter(|_| slot.allocation.holds)
+                .map_or(Ok(()), |view| self.change_view(&view, &source, false, visited));
+        };
+        self.world.regions[region].source.salt = Some(salt);
+        for address in self.memory.filled_addresses(&self.world.regions[region].view) {
+            match self.memory.cell(address).map(|cell| &cell.value.data) {
+                Some(&Data::Record(record, _)) => self.change_record(record, &source, visited)?,
+                data if data.is_none_or(|data| self.is_kept_by_calls(data)) => {}
+                _ => *self.memory.cell_mut(address) = None,
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The hashes from which the results of one call are invented.
+pub(super) struct CallResults {
+    name: Rc<str>,
+    salt: (Fingerprint, Trace),
+    label: u64,
+}
+
+impl CallResults {
+    /// Names the value that the call leaves in an argument, or its result if the argument has no name.
+    pub(super) fn result(&self, argument: &Source) -> Source {
+        let name = if argument.name.is_empty() {
+            format!("{}(…)", self.name)
+        } else {
+            format!("{} of {}", argument.name, self.name)
+        };
+        let variable = mix(hash_text(&*self.name), argument.key);
+        let origin = if RANDOM_INTRINSICS.contains(&&*self.name) { Origin::Random } else { Origin::Result };
+        Source { variable, origin, salt: Some(self.salt), ..Source::new(&name, mix(variable, self.label)) }
+    }
+}

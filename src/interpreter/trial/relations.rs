@@ -1,0 +1,285 @@
+//! Gives shared variables the values and bounds that the program's set-up gives them, in place of invented ones.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use camfort_project::program::definitions::{
+    AllocatingCall, AllocationSite, Answer, Place, Relation, RelationKind, Variable,
+};
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::forms::as_name;
+use camfort_syntax::*;
+
+use super::invent::Source;
+use super::{Frame, Machine, Result};
+use crate::execution::Element;
+use crate::machine::memory::{Slot, Storage, View};
+use crate::machine::variables::DeclaredBounds;
+use crate::program::{Entity, File, Program, TypeKey};
+use crate::value::{Data, Integer, Operand, RecordId, Value};
+
+/// A module variable, a COMMON variable or a component of an invented object.
+#[derive(Clone, Debug)]
+pub(super) struct Shared {
+    pub(super) variable: Variable,
+    /// The object of a component.
+    pub(super) object: Option<(RecordId, TypeKey)>,
+    /// Whether the other version has the variable too.
+    pub(super) is_in_both_versions: bool,
+}
+
+/// A statement of a set-up routine.
+type Located<'p> = (&'p File, StatementId);
+
+impl<'p> Machine<'p> {
+    pub(super) fn shared(&self, entity: Entity<'p>) -> Option<Shared> {
+        let variable = Variable::of(&entity.file.tree, &entity.file.names, entity.id)?;
+        let is_in_both_versions = entity.symbol().in_common || self.world.environment.shares_variable(entity);
+        Some(Shared { variable, object: None, is_in_both_versions })
+    }
+
+    /// Returns whether a variable always has the initial value in its declaration, and a run should use that.
+    pub(super) fn keeps_initial_value(&mut self, entity: Entity<'p>) -> bool {
+        let shared = self.shared(entity).filter(|own| !own.is_in_both_versions || self.is_one_sided(own));
+        shared.and_then(|own| self.relation(&own, &[])).is_some_and(|relation| relation.kind == RelationKind::Initial)
+    }
+
+    /// Returns whether some element of a variable may have a relation.
+    pub(super) fn may_have_relation(&mut self, shared: &Shared) -> bool {
+        let obstacle = self.program.definitions.common_obstacle(self.program.project, &shared.variable);
+        self.answered(shared, obstacle.map_or(Ok(Arc::new(())), Err)).is_some()
+    }
+
+    fn is_one_sided(&self, shared: &Shared) -> bool {
+        self.world.environment.is_one_sided(shared.variable.name())
+    }
+
+    /// Returns the relation in an answer. Otherwise notes the obstacle, if the change may rely on a relation.
+    fn answered<T>(&mut self, shared: &Shared, answer: Answer<T>) -> Option<Arc<T>> {
+        if let Err(Some(obstacle)) = &answer
+            && self.is_one_sided(shared)
+        {
+            self.world.execution.obstacles.insert(shared.variable.name().to_owned(), obstacle.to_string());
+        }
+        answer.ok()
+    }
+
+    /// Returns the relation that a run uses for an element.
+    fn relation(&mut self, shared: &Shared, element: &[i64]) -> Option<Arc<Relation>> {
+        let reader = self.world.entry.path();
+        let look_up =
+            |program: &Program<'_>| program.definitions.value(program.project, &shared.variable, element, &reader);
+        let relation = self.answered(shared, look_up(self.program))?;
+        if !shared.is_in_both_versions {
+            return Some(relation);
+        }
+        // Invented values cover more cases than a constant, which a user of the program may edit or set.
+        let is_constant_needed = || {
+            self.is_one_sided(shared)
+                && (relation.is_protected || self.program.definitions.has_main_program(self.program.project))
+        };
+        let is_formula = relation.kind == RelationKind::Formula;
+        // An invented value in one version would differ from a defined one in the other.
+        let is_alike = |other: Arc<Relation>| (other.kind == RelationKind::Formula) == is_formula;
+        let is_used =
+            (is_formula || is_constant_needed()) && look_up(self.world.environment.other_program()).is_ok_and(is_alike);
+        is_used.then_some(relation)
+    }
+
+    /// Returns the value that the set-up gives an element of a region, unless the tested procedure may be the set-up.
+    pub(super) fn defined_value(&mut self, region: usize, element: &Element) -> Option<Value> {
+        let shared = self.world.regions[region].shared.clone()?;
+        let (view, source) = (Rc::clone(&self.world.regions[region].view), self.world.regions[region].source.clone());
+        let relation = self.relation(&shared, &element.subscripts).filter(|own| own.kind != RelationKind::Initial)?;
+        let locate_all = |steps: &Vec<(Place, usize)>| {
+            steps.iter().map(|(place, loops)| Some((self.program.locate(place)?, *loops))).collect::<Option<Vec<_>>>()
+        };
+        let sequences = Vec::from_iter(relation.sequences.iter().filter_map(locate_all));
+        let is_running = |&((file, id), _): &(Located<'p>, usize)| {
+            let unit = file.tree.unit_of[id].map(|unit| (file.id, unit));
+            unit.is_some_and(|unit| unit == self.world.entry.key() || self.callees.contains(&unit))
+        };
+        if sequences.iter().flatten().any(is_running) || self.world.defining.contains(&source.name) {
+            return None;
+        }
+        let evaluate = |machine: &mut Self| {
+            for &(statement, loops) in sequences.first().into_iter().flatten().rev() {
+                let assigned =
+                    |machine: &mut Self| machine.assigned_value((region, &shared), loops, &element.subscripts);
+                if let Some(value) = machine.in_set_up(statement, assigned)? {
+                    let Value { data, trace } = machine.typed(value, view.type_)?;
+                    return Ok(Some(Value { data: machine.convert(data, view.type_)?, trace }));
+                }
+            }
+            Ok(None)
+        };
+        // A quotient of sizes, such as the points for each process, would make the grid vanish.
+        let is_size = element.subscripts.is_empty() && relation.kind == RelationKind::Formula;
+        self.as_definition(&source, evaluate)?.filter(|value| match &value.data {
+            Data::Integer(integer, _) if is_size => integer.form.has_terms(),
+            data => !matches!(data, Data::Undefined(_)),
+        })
+    }
+
+    /// Returns the value that the present assignment gives an element of a region, unless it does not assign that
+    /// element. It is in `loop_count` loops over the elements.
+    fn assigned_value(
+        &mut self,
+        (region, shared): (usize, &Shared),
+        loop_count: usize,
+        element: &[i64],
+    ) -> Result<Option<Value>> {
+        let (file, id, view) = (self.file, self.statement, Rc::clone(&self.world.regions[region].view));
+        let StatementKind::Assignment { target, value } = file.tree.statements[id].kind.executed_statement() else {
+            return self.not_modelled("a definition in another configuration");
+        };
+        self.bind_object(target, shared)?;
+        let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
+        let headers = file.tree.constructs_around(id).take(loop_count).map(|construct| construct.headers[0]);
+        let mut ranges = Vec::new();
+        for (counter, first, last, step) in headers.flat_map(|id| file.tree.statements[id].kind.loop_controls()) {
+            let is_counter = |(own, _): &(&Argument, &i64)| own.expression().and_then(as_name) == Some(counter.name);
+            let Some((_, &index)) = subscripts.iter().zip(element).find(is_counter) else { return Ok(None) };
+            self.bind_value(file.names.symbol_at(id, counter.name), Data::integer(index).into())?;
+            let is_descending = step.and_then(|step| file.names.integer_constant(&file.tree, id, step)) == Some(-1);
+            ranges.push(if is_descending { (last, index, first) } else { (first, index, last) });
+        }
+        for (lower, index, upper) in ranges {
+            if !(self.integer(lower)?.value..=self.integer(upper)?.value).contains(&index) {
+                return Ok(None);
+            }
+        }
+        let Some((position, shape)) = self.position_in_section(&view, subscripts, element)? else { return Ok(None) };
+        let key = (region, file.site(id), self.world.regions[region].source.salt.map(|(_, call)| call));
+        let values = match self.world.defined_arrays.get(&key) {
+            Some(values) => Rc::clone(values),
+            None => Rc::new(self.evaluate(value)?),
+        };
+        if !values.shape().is_empty() && !values.shape().iter().map(|extent| extent.value).eq(shape) {
+            return self.not_modelled("a definition with another shape");
+        }
+        let value = values.element(position);
+        self.world.defined_arrays.extend((loop_count == 0).then_some((key, values)));
+        Ok(Some(value))
+    }
+
+    /// Returns the position of an element in a section of an array, and the section's shape, if it is part of that.
+    fn position_in_section(
+        &mut self,
+        array: &View,
+        subscripts: &'p [Argument],
+        element: &[i64],
+    ) -> Result<Option<(usize, Vec<i64>)>> {
+        let (mut position, mut shape) = (0, Vec::new());
+        for (dimension, (bounds, &index)) in array.dimensions.iter().zip(element).enumerate() {
+            let [lower, upper] = match subscripts.get(dimension).map(|own| &own.value) {
+                None => [None; 2],
+                Some(ArgumentValue::Section(range)) if range.stride.is_none() => {
+                    [&range.lower, &range.upper].map(Option::as_deref)
+                }
+                Some(ArgumentValue::Expression(own)) if self.integer(own)?.value == index => continue,
+                Some(ArgumentValue::Expression(_)) => return Ok(None),
+                Some(_) => return self.not_modelled("a definition with a stride"),
+            };
+            let lower = lower.map_or(Ok(bounds.lower), |own| self.integer(own))?.value;
+            let upper = upper.map_or(Ok(bounds.upper), |own| self.integer(own))?.value;
+            if !(lower..=upper).contains(&index) {
+                return Ok(None);
+            }
+            let stride = shape.iter().fold(1, |stride: i64, &extent| stride.saturating_mul(extent));
+            position = stride.saturating_mul(index.saturating_sub(lower)).saturating_add(position);
+            shape.push(upper.saturating_sub(lower).saturating_add(1));
+        }
+        Ok(Some((position as usize, shape)))
+    }
+
+    /// Fills in the bounds with which the program allocates an array, as far as they are known.
+    pub(super) fn add_allocated_bounds(&mut self, shared: &Shared, source: &Source, bounds: &mut [DeclaredBounds]) {
+        let answer = self.program.definitions.bounds(self.program.project, &shared.variable);
+        let Some(allocation) = self.answered(shared, answer).filter(|own| own.is_known.len() == bounds.len()) else {
+            return;
+        };
+        let Some((site, statement)) =
+            allocation.sites.iter().find_map(|own| Some((own, self.program.locate(&own.place)?)))
+        else {
+            return;
+        };
+        for (dimension, bounds) in bounds.iter_mut().enumerate() {
+            let [lower, upper] = [0, 1].map(|side| {
+                let evaluate = |machine: &mut Self| machine.allocated_bound(shared, site, statement, (dimension, side));
+                allocation.is_known[dimension][side].then(|| self.as_definition(source, evaluate))??
+            });
+            *bounds = (lower, upper);
+            if let (Some(lower), Some(upper)) = *bounds {
+                self.observe_range(lower, upper, false);
+            }
+        }
+    }
+
+    /// Evaluates the lower (0) or upper (1) bound of one dimension in an ALLOCATE statement.
+    fn allocated_bound(
+        &mut self,
+        shared: &Shared,
+        site: &AllocationSite,
+        (file, id): Located<'p>,
+        (dimension, side): (usize, usize),
+    ) -> Result<Option<Integer>> {
+        let StatementKind::Allocate { objects, .. } = file.tree.statements[id].kind.executed_statement() else {
+            return Ok(None);
+        };
+        let Some(object) = objects.get(site.object) else { return Ok(None) };
+        let item = object.parts.last().and_then(|part| part.lists.first()?.items.get(dimension));
+        let Some(bound) = item.and_then(|item| item.allocation_bounds()[side]) else {
+            return Ok((side == 0).then_some(Integer::constant(1)));
+        };
+        let mut arguments = Vec::new();
+        if let Some(AllocatingCall { place, array, dummies }) = &site.call {
+            let Some(call) = self.program.locate(place) else { return Ok(None) };
+            let StatementKind::Call { procedure } = call.0.tree.statements[call.1].kind.executed_statement() else {
+                return Ok(None);
+            };
+            let actual = |position: usize| procedure.arguments().nth(position);
+            self.in_set_up(call, |machine| {
+                actual(*array)
+                    .and_then(Argument::reference)
+                    .map_or(Ok(()), |array| machine.bind_object(array, shared))?;
+                for (name, value) in dummies.iter().filter_map(|(name, at)| Some((name, actual(*at)?.expression()?))) {
+                    let dummy = file.tree.names.get(name).and_then(|name| file.names.symbol_at(id, name));
+                    arguments.push((dummy, machine.evaluate(value)?.element(0)));
+                }
+                Ok(())
+            })?;
+        }
+        self.in_set_up((file, id), |machine| {
+            machine.bind_object(object, shared)?;
+            arguments.into_iter().try_for_each(|(dummy, value)| machine.bind_value(dummy, value))?;
+            machine.integer(bound).map(Some)
+        })
+    }
+
+    /// Runs `action` at a statement of a set-up routine that is not running. Invented bounds and statuses need not suit
+    /// that statement, so it records no violations.
+    fn in_set_up<T>(&mut self, (file, id): Located<'p>, action: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
+        let known_violations = self.world.execution.violations.len();
+        let result = self.nested(|machine| {
+            machine.enter(Frame::without_unit(file));
+            machine.statement = id;
+            action(machine)
+        });
+        self.world.execution.violations.truncate(known_violations);
+        result
+    }
+
+    /// Lets the `g` in a designator `g%dx` stand for the object of a component.
+    fn bind_object(&mut self, designator: &Reference, shared: &Shared) -> Result<()> {
+        let ([object, _], Some((record, key))) = (&designator.parts[..], shared.object) else { return Ok(()) };
+        let symbol = self.file.names.symbol_at(self.statement, object.name.name).filter(|_| object.lists.is_empty());
+        self.bind_value(symbol, Data::Record(record, key).into())
+    }
+
+    fn bind_value(&mut self, symbol: Option<SymbolId>, value: Value) -> Result<()> {
+        let view = self.temporary(&Operand::Scalar(value))?;
+        let slot = Slot::empty(view.type_, 0, Storage::Fixed);
+        symbol.map_or(Ok(()), |symbol| self.bind(symbol, Slot { view: Some(view), ..slot }).map(drop))
+    }
+}

@@ -1,0 +1,268 @@
+//! Stands in for unchanged statements that cannot be executed, as `opaque` does for a callee: records the variables
+//! that they mention, and invents those that they may change. Both versions then go on from the same state.
+
+use std::ops::RangeInclusive;
+
+use camfort_semantics::flow::{Jumps, may_jump};
+use camfort_semantics::names::SymbolKind;
+use camfort_source::Span;
+use camfort_syntax::print::{Style, statement_text};
+use camfort_syntax::visit::{Access, walk_references, walk_subexpressions};
+use camfort_syntax::*;
+
+use super::invent::Source;
+use super::observe::Observation;
+use super::opaque::CallResults;
+use super::{Machine, Result};
+use crate::execution::{CallKind, Halt, HaltKind, SideEffects};
+use crate::hash::{hash_text, mix};
+use crate::machine::calls::Dummy;
+use crate::machine::control::{Flow, leaving_flow};
+use crate::machine::memory::{SlotId, Storage};
+use crate::machine::references::{Referent, whole_parts};
+use crate::program::ProgramUnit;
+use crate::trace::Trace;
+use crate::value::{Data, Type, Value};
+
+/// A variable or component that skipped code mentions.
+struct Mention<'p> {
+    statement: StatementId,
+    /// The parts of the designator up to its first subscripts.
+    parts: &'p [Part],
+    name: String,
+
+    is_assigned: bool,
+    /// Whether the variable is an actual argument or a selector, and so may change.
+    is_passed: bool,
+    /// Whether the variable is, or is part of, an argument with INTENT(IN). That does not protect a pointer's target.
+    has_intent_in: bool,
+}
+
+impl<'p> Machine<'p> {
+    fn unit(&self) -> Option<ProgramUnit<'p>> {
+        Some(ProgramUnit { file: self.file, id: self.file.tree.unit_of[self.statement]? })
+    }
+
+    /// Returns whether skipping some statements of the running unit is the remedy for a halt in them.
+    pub(super) fn is_skippable(&self, halt: &Halt, statements: RangeInclusive<StatementId>) -> bool {
+        matches!(halt.kind, HaltKind::NotModelled(_))
+            && halt.callees.len() == self.callees.len()
+            && self.world.defining.is_empty()
+            && self.unit().is_some_and(|unit| self.world.environment.may_skip(unit, statements))
+    }
+
+    /// Skips the present statement with its construct. Returns `None` if their effects cannot be invented.
+    pub(super) fn skip_statement(&mut self) -> Result<Option<Flow>> {
+        let (file, extent, Some(unit)) = (self.file, self.file.extent(self.statement), self.unit()) else {
+            return Ok(None);
+        };
+        let statements = Vec::from_iter(unit.statements().iter().copied().filter(|id| extent.contains(id)));
+        let mut references = Vec::new();
+        for &id in &statements {
+            walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+                references.push((id, reference, access))
+            });
+        }
+        if statements.iter().any(|&id| !self.is_understood(id)) {
+            return Ok(None);
+        }
+        let Some(call) = self.stand_in(unit, &statements, &references)? else { return Ok(None) };
+        for (number, exit) in (1..).zip(exits(unit, &statements)) {
+            let Value { data, trace } = self.invent_outcome(&call, number)?;
+            let is_taken = matches!(data, Data::Logical(true));
+            self.control = self.decide(is_taken, trace);
+            if is_taken {
+                return Ok(Some(exit));
+            }
+        }
+        Ok(Some(Flow::After(*extent.end())))
+    }
+
+    /// Skips a condition of the present statement, and returns its invented outcome.
+    pub(super) fn skip_condition(&mut self, condition: &'p Expression) -> Result<Option<Value>> {
+        let (id, mut references, Some(unit)) = (self.statement, Vec::new(), self.unit()) else { return Ok(None) };
+        walk_subexpressions(condition, &mut |operand| {
+            if let ExpressionKind::Reference(reference) = &operand.kind {
+                references.push((id, reference, Access::Read));
+            }
+        });
+        self.stand_in(unit, &[id], &references)?.map(|call| self.invent_outcome(&call, 0)).transpose()
+    }
+
+    /// Returns whether the variables that a statement names are all that it can reach, apart from those of callees.
+    fn is_understood(&self, id: StatementId) -> bool {
+        use StatementKind as Kind;
+        let (tree, names) = (&*self.file.tree, &self.file.names);
+        match tree.statements[id].kind.executed_statement() {
+            // A new alias of a modelled variable would go unnoticed.
+            Kind::PointerAssignment { value: Expression { kind: ExpressionKind::Reference(target), .. }, .. } => {
+                names.unknown_reason(tree, id, target).is_some()
+            }
+            Kind::Unparsed(_) | Kind::MacroStatement(_) | Kind::AssignedGoTo(..) | Kind::PointerAssignment { .. } => {
+                false
+            }
+            _ => true,
+        }
+    }
+
+    fn invent_outcome(&mut self, call: &CallResults, number: u64) -> Result<Value> {
+        let source = call.result(&Source::new("", mix(hash_text("outcome"), number)));
+        let source = Source { name: "a skipped condition".into(), ..source };
+        self.invent_value(&source, source.scalar(), Type::Logical)
+    }
+
+    /// Records skipped statements as a call, and invents their effects. Returns `None` if they have an effect on a
+    /// modelled variable that cannot be invented.
+    fn stand_in(
+        &mut self,
+        unit: ProgramUnit<'p>,
+        statements: &[StatementId],
+        references: &[(StatementId, &'p Reference, Access)],
+    ) -> Result<Option<CallResults>> {
+        let (tree, first) = (&*self.file.tree, self.statement);
+        let (mut observation, mut targets, mut has_hidden_state) = (Observation::default(), Vec::new(), false);
+        let has_cray_pointer = |&id: &StatementId| matches!(tree.statements[id].kind, StatementKind::CrayPointer(_));
+        let Some(mentions) = self.mentions(references).filter(|_| !unit.statements().iter().any(has_cray_pointer))
+        else {
+            return Ok(None);
+        };
+        for mention in mentions {
+            self.statement = mention.statement;
+            let referent = self.modelled_part(mention.parts);
+            self.statement = first;
+            let is_modelled =
+                referent.as_ref().is_some_and(|own| !matches!(self.describe(own), Some((Type::Unknown, _))));
+            has_hidden_state |= !is_modelled;
+            let Some(referent) = referent else { continue };
+            let is_pointer =
+                matches!(referent, Referent::Whole(slot) if self.memory.slots[slot].storage == Storage::Pointer);
+            let is_changed = mention.is_assigned || mention.is_passed && (is_pointer || !mention.has_intent_in);
+            let source = Source::new(&mention.name, hash_text(&mention.name));
+            if let (Referent::Whole(slot), false) = (&referent, is_changed)
+                && self.observe_input_array(*slot, &source, &mut observation)?
+            {
+                continue;
+            }
+            // An assignment may not happen, so the old value of its target counts too.
+            let view = self.observe_argument(&referent, false, &source, &mut observation)?;
+            for (position, dimension) in view.iter().flat_map(|view| view.dimensions.iter().enumerate()) {
+                for (name, bound) in [("lbound", dimension.lower), ("ubound", dimension.upper)] {
+                    observation.add(
+                        &source.property(name, Some(position)),
+                        Data::integer(bound.value),
+                        Trace::NONE,
+                        None,
+                    );
+                }
+            }
+            targets.extend(is_changed.then_some((referent, view, source, mention.is_assigned)));
+        }
+        let text =
+            |&id: &StatementId| hash_text(statement_text(&tree.statements[id].kind, &tree.names, Style::Fortran));
+        let code = statements.iter().map(text).fold(0, mix);
+        let effects = self.program.statement_effects(unit, statements);
+        let is_known = !effects.is_incomplete && !has_hidden_state;
+        let context = self.observe_variables(Some(&effects), is_known, &mut observation)?;
+        // The variables that are not modelled have changed with each earlier statement that was skipped for them.
+        let history = if has_hidden_state { self.world.calls.next_count(hash_text("hidden state")) } else { 0 };
+        observation.add(&Source::new("the skipped code", 0), Data::Token(mix(code, history)), self.control, None);
+        let side_effects = if is_known && !effects.is_impure { SideEffects::Known } else { SideEffects::Ordered };
+        let name = format!("{code:016x}");
+        let call = self.record_call((&name, CallKind::Skipped), observation.outputs, context, side_effects);
+        self.change_variables(Some(&effects), is_known, &call)?;
+        for (referent, view, source, is_assigned) in targets {
+            let intent = is_assigned.then_some(Intent::Out);
+            let dummy =
+                Dummy { name: "", intent, is_array: false, is_used: true, may_change: true, may_be_allocated: true };
+            let result = Source { name: source.name.clone(), ..call.result(&source) };
+            self.change_argument(&referent, view, &result, Some(dummy))?;
+            self.world.execution.skipped_results.insert(source.name);
+        }
+        Ok(Some(call))
+    }
+
+    /// Adds an array that is an input by its name and its changed elements, because a table may be large. Returns false
+    /// for any other variable.
+    fn observe_input_array(&mut self, id: SlotId, source: &Source, observation: &mut Observation) -> Result<bool> {
+        let slot = &self.memory.slots[id];
+        let Some((region, _)) = slot.input.filter(|_| slot.rank > 0 && !slot.is_reassociated) else { return Ok(false) };
+        let input = &self.world.regions[region].source;
+        let (salt, trace) = input.salt.unwrap_or_default();
+        observation.add(source, Data::Token(mix(input.key, salt.exact)), trace, None);
+        if !self.is_untouched(id) {
+            self.observe_slot(id, source, observation)?;
+        }
+        Ok(true)
+    }
+
+    /// Returns the spans of the arguments in a reference, if it calls a function that may change any of them.
+    fn changed_arguments(&self, id: StatementId, call: &Reference) -> Vec<Span> {
+        let (file, name) = (self.file, call.parts[0].name.name);
+        let is_function = file.names.symbol_at(id, name).is_some_and(|own| {
+            matches!(file.names.symbol(own).kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure)
+        });
+        let body =
+            is_function.then(|| self.program.procedure(file, file.names.scope_of(id), file.text(name))).flatten();
+        let changes = body.is_some_and(|body| {
+            let effects = self.program.effects(body);
+            body.dummies().iter().flatten().any(|dummy| effects.changed_locals.contains(&dummy.id))
+        });
+        call.arguments().filter(|_| changes).filter_map(|argument| Some(argument.reference()?.span())).collect()
+    }
+
+    /// Returns the variables in some references. Returns `None` if one that is modelled loses its storage.
+    fn mentions(&self, references: &[(StatementId, &'p Reference, Access)]) -> Option<Vec<Mention<'p>>> {
+        let (file, mut mentions) = (self.file, Vec::<Mention<'p>>::new());
+        let changed_arguments =
+            Vec::from_iter(references.iter().flat_map(|&(id, call, _)| self.changed_arguments(id, call)));
+        for &(statement, reference, access) in references {
+            let Some(symbol) = file.names.symbol_at(statement, reference.parts[0].name.name) else { continue };
+            let symbol = file.names.symbol(symbol);
+            match (&symbol.kind, access) {
+                (SymbolKind::Namelist | SymbolKind::StatementFunction { .. }, _) => return None,
+                (_, Access::Deallocated | Access::Nullified)
+                    if file.names.unknown_reason(&file.tree, statement, reference).is_none() =>
+                {
+                    return None;
+                }
+                (_, Access::Called) if reference.parts.len() == 1 => continue,
+                (SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown, _) => {}
+                _ => continue,
+            }
+            let parts = whole_parts(&reference.parts);
+            let name = Vec::from_iter(parts.iter().map(|part| file.text(part.name.name))).join("%");
+            let is_assigned = access.requires_variable()
+                || access == Access::OutputUnit && symbol.type_.is_some_and(|own| own.is_character());
+            let is_passed = matches!(access, Access::Argument | Access::Selector | Access::Called)
+                || changed_arguments.contains(&reference.span());
+            match mentions.iter_mut().find(|known| known.name == name) {
+                Some(known) => {
+                    (known.is_assigned, known.is_passed) =
+                        (known.is_assigned || is_assigned, known.is_passed || is_passed)
+                }
+                None => {
+                    let has_intent_in = symbol.intent == Some(Intent::In);
+                    mentions.push(Mention { statement, parts, name, is_assigned, is_passed, has_intent_in });
+                }
+            }
+        }
+        Some(mentions)
+    }
+}
+
+/// Returns the places outside some consecutive statements of a unit to which they may jump.
+fn exits(unit: ProgramUnit<'_>, statements: &[StatementId]) -> Vec<Flow> {
+    let (tree, mut exits) = (&*unit.file.tree, Vec::new());
+    let jumps = std::cell::LazyCell::new(|| Jumps::new(tree, unit.statements()));
+    for &id in statements {
+        let returns = matches!(tree.statements[id].kind.executed_statement(), StatementKind::Return(_));
+        let labels = may_jump(tree, id).then(|| jumps.targets(id).map(Flow::Jump)).into_iter().flatten();
+        for flow in labels.chain(leaving_flow(tree, id)).chain(returns.then_some(Flow::Return)) {
+            let stays = matches!(flow, Flow::Jump(target) | Flow::Leave(target, _) if statements.contains(&target));
+            if !stays && !exits.contains(&flow) {
+                exits.push(flow);
+            }
+        }
+    }
+    exits
+}

@@ -1,0 +1,108 @@
+//! Records input/output statements as calls. Nothing is read or written.
+
+use camfort_syntax::*;
+
+use super::invent::Source;
+use super::observe::Observation;
+use super::{Machine, Result};
+use crate::execution::{CallKind, SideEffects};
+use crate::machine::calls::Dummy;
+use crate::machine::references::Referent;
+use crate::trace::Trace;
+use crate::value::{Data, Value};
+
+/// The specifiers that a statement other than INQUIRE assigns.
+const RESULT_SPECIFIERS: &[&str] = &["iostat", "iomsg", "size", "newunit", "id"];
+
+/// A value that an input statement assigns.
+const RESULT: Dummy<'static> = Dummy {
+    name: "",
+    intent: Some(Intent::Out),
+    is_array: false,
+    is_used: true,
+    may_change: true,
+    may_be_allocated: false,
+};
+
+impl<'p> Machine<'p> {
+    pub(super) fn record_stop(&mut self, code: Option<&Value>) {
+        let mut observation = Observation::default();
+        code.iter().for_each(|code| observation.add(&Source::new("the code", 0), code.data.clone(), code.trace, None));
+        self.record_call(("STOP", CallKind::Stop), observation.outputs, None, SideEffects::Known);
+    }
+
+    pub(super) fn transfer(&mut self, statement: &'p InputOutput) -> Result<()> {
+        let specifiers = self.specifiers(statement);
+        let (_, is_internal) = self.unit_of(&specifiers)?;
+        let is_output = matches!(statement.operation, IoOperation::Write | IoOperation::Print);
+
+        let (mut observation, mut results) = (Observation::default(), Vec::new());
+        for &(keyword, value) in &specifiers {
+            let source = Source::new(keyword, crate::hash::hash_text(keyword));
+            let is_result = RESULT_SPECIFIERS.contains(&keyword)
+                || statement.operation == IoOperation::Inquire && !matches!(keyword, "unit" | "file");
+            match (keyword, self.namelist(value)) {
+                (_, Some(members)) => self.transfer_namelist(&members, is_output, &mut observation, &mut results)?,
+                ("fmt", _) => self
+                    .format_text(value)?
+                    .into_iter()
+                    .for_each(|text| observation.add(&source, text.data, text.trace, None)),
+                // The jumps for errors are never taken, so changed statements that only they reach are not compared.
+                ("err" | "end" | "eor", _) => observation.add(&source, Data::Logical(true), Trace::NONE, None),
+                _ if matches!(value.kind, ExpressionKind::Star) => {}
+                _ if is_result || keyword == "unit" && is_internal && is_output => {
+                    results.push((self.refer_expression(value)?, source))
+                }
+                _ => {
+                    let referent = self.refer_expression(value)?;
+                    self.observe_argument(&referent, false, &source, &mut observation)?;
+                }
+            }
+        }
+        // Items are numbered by element, so that an array agrees with an implied DO over its elements.
+        let mut count = 0;
+        self.for_each_item(&statement.items, &mut |machine, item| {
+            let referent = machine.refer_expression(item)?;
+            let view = machine.view_of(&referent)?;
+            machine.spend(view.length())?;
+            for index in 0..view.length() {
+                count += 1;
+                let (element, source) = (view.element(index), Source::new(&format!("item {count}"), count));
+                if is_output {
+                    machine.observe_view(&element, &source, &mut observation)?
+                } else {
+                    results.push((Referent::Part(element.into()), source))
+                }
+            }
+            Ok(())
+        })?;
+        observation.add(&Source::new("the number of items", u64::MAX), Data::integer(count as i64), Trace::NONE, None);
+        let name = if is_output { "WRITE".to_owned() } else { statement.operation.keywords().to_uppercase() };
+        let side_effects = if is_internal { SideEffects::None } else { SideEffects::Ordered };
+        let call = self.record_call((&name, CallKind::Transfer), observation.outputs, None, side_effects);
+        for (referent, source) in results {
+            let view = self.view_of(&referent)?;
+            self.change_argument(&referent, Some(view), &call.result(&source), Some(RESULT))?;
+        }
+        Ok(())
+    }
+
+    fn transfer_namelist(
+        &mut self,
+        members: &[&'p Entity],
+        is_output: bool,
+        observation: &mut Observation,
+        results: &mut Vec<(Referent<'p>, Source)>,
+    ) -> Result<()> {
+        for member in members {
+            let name = self.file.text(member.name.name);
+            let Some(symbol) = self.file.names.symbol_at(self.statement, member.name.name) else { continue };
+            let (referent, source) =
+                (Referent::Whole(self.slot_of(symbol)?), Source::new(name, crate::hash::hash_text(name)));
+            // A file need not give every member, so the values before a READ matter too.
+            self.observe_argument(&referent, false, &source, observation)?;
+            results.extend((!is_output).then_some((referent, source)));
+        }
+        Ok(())
+    }
+}

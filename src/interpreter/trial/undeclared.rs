@@ -1,0 +1,139 @@
+//! Values whose declarations are missing, because a library's modules or a generated file are not in the project.
+//!
+//! Such a value is a token, which is keyed by the designator that it stands for: `g%dx(2,3)` is the same token wherever
+//! and whenever it is read. It becomes an input of a definite type where its use leaves no choice: in a condition, a
+//! subscript, an assignment, or beside a real. A sum, difference or product of tokens waits for that type. Any other
+//! operation is a call that is not inlined, and so agrees only with the same operation in the other version.
+
+use camfort_source::Span;
+use camfort_syntax::BinaryOperator;
+use rustc_hash::FxHashMap;
+
+use super::invent::Source;
+use super::{Machine, Result};
+use crate::execution::{Element, Origin};
+use crate::hash::{hash_text, mix};
+use crate::machine::calls::Actual;
+use crate::machine::references::Referent;
+use crate::trace::Trace;
+use crate::value::{Data, Fingerprint, Operand, Type, Value};
+
+/// The meaning of a token.
+#[derive(Clone, Debug)]
+enum Token {
+    Named(Source, Element),
+    Operation(BinaryOperator, [Value; 2], Span),
+}
+
+/// The tokens of one run, by their hashes.
+#[derive(Default)]
+pub(super) struct Tokens {
+    meanings: FxHashMap<u64, Token>,
+    /// The inputs that named tokens stand for in each type.
+    inputs: FxHashMap<(u64, Type), Value>,
+}
+
+impl Tokens {
+    /// Records the variable or element that a token stands for.
+    pub(super) fn name(&mut self, token: u64, source: &Source, element: &Element) {
+        self.meanings.entry(token).or_insert_with(|| Token::Named(source.clone(), element.clone()));
+    }
+
+    /// Returns the variable or element that a token stands for. A slip or an operation has only its hash.
+    fn designator(&self, token: u64) -> (Source, Element) {
+        let (mut source, mut element) = match self.meanings.get(&token) {
+            Some(Token::Named(source, element)) => (source.clone(), element.clone()),
+            _ => (Source::new("an expression", token), Source::new("an expression", token).scalar()),
+        };
+        if source.origin != Origin::Result {
+            (source.origin, element.origin) = (Origin::Undeclared, Origin::Undeclared);
+        }
+        (source, element)
+    }
+}
+
+impl<'p> Machine<'p> {
+    /// Returns the input of a type that a token stands for, and any other value unchanged.
+    pub(super) fn typed(&mut self, value: Value, type_: Type) -> Result<Value> {
+        let (&Data::Token(token), false) = (&value.data, matches!(type_, Type::Unknown | Type::Derived(_))) else {
+            return Ok(value);
+        };
+        let typed = match self.world.tokens.meanings.get(&token) {
+            Some(Token::Operation(operator, operands, span)) if matches!(type_, Type::Integer(_) | Type::Real(_)) => {
+                let (operator, [left, right], span) = (*operator, operands.clone(), *span);
+                let [left, right] =
+                    self.nested(|machine| Ok([machine.typed(left, type_)?, machine.typed(right, type_)?]))?;
+                self.binary(operator, Operand::Scalar(left), Operand::Scalar(right), span)?.element(0)
+            }
+            _ => {
+                let (source, element) = self.world.tokens.designator(token);
+                self.input_for(token, &source, element, type_)?
+            }
+        };
+        Ok(Value { trace: self.traces.select(typed.trace, value.trace), ..typed })
+    }
+
+    /// Invents the value of an element once for each hash and type.
+    fn input_for(&mut self, hash: u64, source: &Source, element: Element, type_: Type) -> Result<Value> {
+        if let Some(known) = self.world.tokens.inputs.get(&(hash, type_)) {
+            return Ok(known.clone());
+        }
+        let value = self.invent_value(source, element, type_)?;
+        Ok(self.world.tokens.inputs.entry((hash, type_)).or_insert(value).clone())
+    }
+
+    /// Returns a component or an element of a token. Returns `None` if the list after it is not one of subscripts.
+    pub(super) fn part_of_token(
+        &mut self,
+        object: &Referent<'p>,
+        component: Option<&str>,
+        subscripts: &[Actual<'p>],
+    ) -> Result<Option<Value>> {
+        let is_subscript = |actual: &Actual<'p>| {
+            actual.keyword.is_none() && matches!(self.describe(&actual.referent), Some((Type::Integer(_), 0)))
+        };
+        if self.describe(object) != Some((Type::Unknown, 0)) || !subscripts.iter().all(is_subscript) {
+            return Ok(None);
+        }
+        let Value { data: Data::Token(token), mut trace } = self.value_of(object.clone())?.element(0) else {
+            return Ok(None);
+        };
+        let (whole, element) = self.world.tokens.designator(token);
+        let whole = whole.object(&element);
+        let source = component.map_or_else(|| whole.clone(), |name| whole.component(name, true, None));
+        let mut element = source.scalar();
+        for actual in subscripts {
+            let subscript = self.value_of(actual.referent.clone())?.element(0);
+            let index = self.as_integer(&subscript)?.value;
+            element.subscripts.push(index);
+            (element.key, element.position) =
+                (mix(element.key, index as u64), element.position.wrapping_add(index as i32));
+            trace = self.join(trace, subscript.trace);
+        }
+        let part = self.input_for(mix(token, element.key), &source, element, Type::Unknown)?;
+        Ok(Some(Value { trace: self.join(part.trace, trace), ..part }))
+    }
+
+    /// Returns the token for a sum, difference or product of tokens and integers.
+    pub(super) fn defer(&mut self, operator: BinaryOperator, operands: [&Value; 2], span: Span) -> Option<Value> {
+        let is_token = |value: &&Value| matches!(value.data, Data::Token(_));
+        let is_number = |value: &&Value| is_token(value) || matches!(value.data, Data::Integer(..));
+        let [left, right] = operands.map(|operand| operand.data.fingerprint().exact);
+        let hash = match operator {
+            _ if !operands.iter().all(is_number) || !operands.iter().any(is_token) => return None,
+            BinaryOperator::Add => mix(mix(hash_text("+"), left.min(right)), left.max(right)),
+            BinaryOperator::Multiply => mix(mix(hash_text("*"), left.min(right)), left.max(right)),
+            BinaryOperator::Subtract => mix(mix(hash_text("-"), left), right),
+            _ => return None,
+        };
+        self.world.tokens.meanings.insert(hash, Token::Operation(operator, operands.map(Value::clone), span));
+        Some(Value { data: Data::Token(hash), trace: self.join(operands[0].trace, operands[1].trace) })
+    }
+
+    /// Returns the value that a call may leave in place of a token. It stands for the same variable, so that the sizes
+    /// and switches in that variable are kept.
+    pub(super) fn changed_token(&mut self, token: u64, salt: Option<(Fingerprint, Trace)>) -> Result<Value> {
+        let (source, element) = self.world.tokens.designator(token);
+        self.invent_value(&Source { salt, ..source }, element, Type::Unknown)
+    }
+}

@@ -1,0 +1,277 @@
+//! Answers the machine's questions about the world, for a run on invented inputs.
+
+use std::cmp::Ordering;
+use std::rc::Rc;
+
+use camfort_semantics::names::ExpressionContext;
+use camfort_source::{Span, limits};
+use camfort_syntax::{BinaryOperator, Expression, InputOutput, UnitKind};
+
+use super::invent::Source;
+use super::{Invention, Machine, Result};
+use crate::execution::{Halt, Violation};
+use crate::hash::{hash_text, mix};
+use crate::inputs::{Comparisons, Reals};
+use crate::machine::calls::{Actual, Callee};
+use crate::machine::control::Flow;
+use crate::machine::memory::{Dimension, Slot, SlotId, Storage, View};
+use crate::machine::references::Referent;
+use crate::machine::{Event, World};
+use crate::probe::Slip;
+use crate::program::{Declaration, Entity, ProgramUnit};
+use crate::trace::Trace;
+use crate::value::{Integer, Number, Operand, RecordId, Type, Value};
+
+/// The number of violations after which a run is given up.
+const MAX_VIOLATIONS: usize = 4000;
+
+impl<'p> World<'p> for Invention<'p> {
+    // Negating a comparison is a common step, and changes its outcome only for NaN.
+    const IS_NAN_UNDEFINED: bool = true;
+    const CHECKS_ARGUMENT_SIZES: bool = true;
+
+    fn observe(machine: &mut Machine<'p>, event: Event<'_>) {
+        machine.learn(event);
+    }
+
+    fn input_output(machine: &mut Machine<'p>, statement: &'p InputOutput) -> Result<()> {
+        machine.transfer(statement)
+    }
+
+    fn stop(machine: &mut Machine<'p>, code: Option<&Value>) {
+        machine.record_stop(code);
+    }
+
+    fn violation(machine: &mut Machine<'p>, slack: Integer, message: String) -> Result<()> {
+        if limits::exceeds!(machine.world.execution.violations.len(), MAX_VIOLATIONS) {
+            return machine.fault(message);
+        }
+        let terms = machine.forms.terms(slack.form);
+        let remedy = machine.world.inputs.increase(terms, slack.value.saturating_neg(), slack.form.is_exact);
+        let (site, trace) = (machine.site(), machine.context());
+        let violation = Violation { site, message, trace, is_tolerable: false, real_test: Trace::NONE, remedy };
+        machine.world.execution.violations.push(violation);
+        Ok(())
+    }
+
+    fn stray_subscript(machine: &mut Machine<'p>, subscript: Trace, distance: f64) {
+        let is_lenient = machine.world.inputs.is_lenient;
+        if let Some(violation) =
+            machine.world.execution.violations.last_mut().filter(|own| is_lenient && !own.remedy.is_general)
+        {
+            violation.remedy.terms.clear();
+        }
+        if let Some(violation) = machine.world.execution.violations.last_mut().filter(|own| own.remedy.terms.is_empty())
+        {
+            violation.real_test = machine.traces.compare([subscript, Trace::NONE], distance);
+        }
+    }
+
+    /// Invents the data, so that the run can show further violations. An element is undefined if no sizes avoid it.
+    fn out_of_bounds(machine: &mut Machine<'p>, type_: Type, dimensions: &[Dimension]) -> Result<Rc<View>> {
+        let violation = machine.world.execution.violations.last_mut().filter(|own| own.remedy.terms.is_empty());
+        if let Some(violation) = violation.filter(|_| dimensions.is_empty()) {
+            violation.is_tolerable = true;
+            return machine.new_view(type_, &[]);
+        }
+        let bounds = dimensions.iter().map(|own| (Some(Integer::constant(1)), Some(own.upper))).collect();
+        let slot = Slot::empty(type_, dimensions.len(), Storage::Fixed);
+        let slot = machine.invent_with_bounds(slot, bounds, Source::new("", 0))?;
+        slot.view.map_or_else(|| machine.fault("an element is out of bounds"), Ok)
+    }
+
+    fn static_variable(machine: &mut Machine<'p>, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
+        machine.invent_static(entity, declaration)
+    }
+
+    fn common_variable(
+        machine: &mut Machine<'p>,
+        entity: Entity<'p>,
+        declaration: &Declaration<'p>,
+        offset: i64,
+    ) -> Result<SlotId> {
+        machine.invent_common_member(entity, declaration, offset)
+    }
+
+    fn entry_argument(
+        machine: &mut Machine<'p>,
+        entity: Entity<'p>,
+        declaration: &Declaration<'p>,
+        call: u64,
+    ) -> Result<SlotId> {
+        machine.invent_argument(entity, declaration, call)
+    }
+
+    fn creates_early(machine: &Machine<'p>, entity: Entity<'p>) -> bool {
+        machine.becomes_undefined(entity)
+    }
+
+    fn input_component(
+        machine: &mut Machine<'p>,
+        record: RecordId,
+        position: usize,
+        slot: Option<&Slot<'p>>,
+    ) -> Result<Option<Slot<'p>>> {
+        machine.invent_component(record, position, slot)
+    }
+
+    fn input(machine: &mut Machine<'p>, address: usize) -> Result<Option<Value>> {
+        machine.region_at(address).map(|region| machine.invent_element(region, address)).transpose()
+    }
+
+    fn check_load(machine: &Machine<'p>, address: usize) -> Result<()> {
+        if !machine.world.defining.is_empty() && machine.region_at(address).is_some() {
+            return machine.not_modelled("a relation with a variable that has already changed");
+        }
+        Ok(())
+    }
+
+    fn takes_initial_value(machine: &Machine<'p>, address: usize) -> bool {
+        machine.region_at(address).is_none_or(|region| machine.world.regions[region].is_initialised)
+    }
+
+    fn missing_variable(machine: &mut Machine<'p>, entity: Entity<'p>) -> Result<Slot<'p>> {
+        machine.invent_undeclared(entity)
+    }
+
+    fn missing_type(_: &Machine<'p>, _: &str) -> Result<Type> {
+        Ok(Type::Unknown)
+    }
+
+    /// The build chooses such a kind. It is single precision in some runs, so that two such kinds can differ.
+    fn missing_kind(machine: &mut Machine<'p>, name: &str) -> Result<i64> {
+        machine.world.execution.missing_kinds.insert(name.to_ascii_lowercase());
+        let scenario = &machine.world.inputs.scenario;
+        let is_single = scenario.reals == Reals::Signed && mix(scenario.real_seed, hash_text(name)).is_multiple_of(2);
+        Ok(if is_single { 4 } else { 8 })
+    }
+
+    fn missing_part(
+        machine: &mut Machine<'p>,
+        object: &Referent<'p>,
+        component: Option<&str>,
+        subscripts: &[Actual<'p>],
+    ) -> Result<Option<Value>> {
+        machine.part_of_token(object, component, subscripts)
+    }
+
+    fn missing_operation(
+        machine: &mut Machine<'p>,
+        operator: BinaryOperator,
+        operands: [&Value; 2],
+        span: Span,
+    ) -> Option<Value> {
+        machine.defer(operator, operands, span)
+    }
+
+    fn typed(machine: &mut Machine<'p>, value: Value, type_: Type) -> Result<Value> {
+        machine.typed(value, type_)
+    }
+
+    fn executes(machine: &Machine<'p>, callee: ProgramUnit<'p>) -> bool {
+        machine.world.environment.inlines(callee)
+    }
+
+    fn call_outside(
+        machine: &mut Machine<'p>,
+        callee: &Callee<'p>,
+        actuals: &[Actual<'p>],
+        result: Option<Slot<'p>>,
+    ) -> Result<Option<Referent<'p>>> {
+        machine.call_opaque(callee, actuals, result)
+    }
+
+    fn omits(machine: &Machine<'p>) -> bool {
+        machine.world.slip == Some(Slip::Omission(machine.site()))
+    }
+
+    fn replace_statement(machine: &mut Machine<'p>) -> Result<Option<Flow>> {
+        if Self::omits(machine) {
+            return Ok(Some(Flow::After(*machine.file.extent(machine.statement).end())));
+        }
+        if machine.world.environment.skips(machine.site()) { machine.skip_statement() } else { Ok(None) }
+    }
+
+    fn recover(machine: &mut Machine<'p>, halt: Box<Halt>) -> Result<Flow> {
+        if machine.is_skippable(&halt, machine.file.extent(machine.statement)) {
+            machine.skip_statement()?.ok_or(halt)
+        } else {
+            Err(halt)
+        }
+    }
+
+    fn recover_condition(machine: &mut Machine<'p>, condition: &'p Expression, halt: Box<Halt>) -> Result<Value> {
+        if machine.is_skippable(&halt, machine.statement..=machine.statement) {
+            machine.skip_condition(condition)?.ok_or(halt)
+        } else {
+            Err(halt)
+        }
+    }
+
+    fn ends_loop(machine: &mut Machine<'p>, iterations: u32, length: Option<i64>) -> bool {
+        let site = machine.site();
+        let ends = machine.world.environment.max_iterations(site) == Some(iterations);
+        machine.world.execution.shortened_loop = machine.world.execution.shortened_loop.or(ends.then_some(site));
+        machine.world.execution.full_lengths.extend(length.filter(|_| ends));
+        ends
+    }
+
+    fn reverses_loop(machine: &mut Machine<'p>) -> bool {
+        machine.world.execution.has_reversed_loop = machine.world.inputs.scenario.reverses_concurrent_loops;
+        machine.world.execution.has_reversed_loop
+    }
+
+    /// Code such as `present(x) .and. x > 0` relies on an operand not being evaluated, as the standard allows.
+    fn skips_operand(machine: &mut Machine<'p>, operand: &'p Expression) -> bool {
+        let (file, statement) = (machine.file, machine.statement);
+        let is_scalar = !ExpressionContext { tree: &file.tree, resolved: &file.names, statement }.is_array(operand);
+        if is_scalar {
+            machine.check_skipped_operand(operand);
+        }
+        is_scalar
+    }
+
+    fn evaluated(machine: &mut Machine<'p>, expression: &Expression, operand: Operand) -> Result<Operand> {
+        machine.probe_value(expression, operand)
+    }
+
+    fn referred(machine: &mut Machine<'p>, expression: &Expression, referent: Referent<'p>) -> Result<Referent<'p>> {
+        machine.probe_referent(expression, referent)
+    }
+
+    fn real_order(machine: &mut Machine<'p>, left: Number, right: Number) -> Option<Ordering> {
+        let (order, is_equal) = (left.float.partial_cmp(&right.float)?, left.exact == right.exact);
+        // A main program may have no inputs, so that only this makes its forced outcomes vary.
+        let entry = machine.world.entry;
+        let is_reversed = entry.file.tree.units[entry.id].kind == UnitKind::MainProgram
+            && machine.world.inputs.scenario.real_seed % 2 == 1;
+        let forced = match machine.world.inputs.scenario.comparisons {
+            Comparisons::True => {
+                machine.world.execution.has_rounded_decision |= is_equal != order.is_eq();
+                return Some(order);
+            }
+            _ if is_equal => Ordering::Equal,
+            // A search for a maximum starts from a number such as `-huge(x)`, which must lose.
+            _ if left.float.abs().max(right.float.abs()) >= 1e19 => order,
+            Comparisons::Forced if (left.exact - right.exact).is_positive() != is_reversed => Ordering::Greater,
+            Comparisons::Forced => Ordering::Less,
+        };
+        machine.world.execution.is_forced |= forced != order;
+        machine.world.execution.forced_outcomes = mix(machine.world.execution.forced_outcomes, forced as u64);
+        Some(forced)
+    }
+
+    fn is_negative(machine: &mut Machine<'p>, number: Number) -> bool {
+        match machine.world.inputs.scenario.comparisons {
+            Comparisons::Forced => Self::real_order(machine, number, Number::from_float(0.0)) == Some(Ordering::Less),
+            // A zero has the sign with which it was computed, which the comparison of results ignores.
+            Comparisons::True => number.float < 0.0,
+        }
+    }
+
+    /// NaN would hide every difference in the values that are computed from it.
+    fn mirrors(machine: &mut Machine<'p>, argument: Number) -> bool {
+        machine.world.execution.mirrored.insert(argument.exact.residue());
+        true
+    }
+}

@@ -1,0 +1,107 @@
+//! Runs a whole program, which may only print.
+
+use camfort_syntax::format::FormatSpecification;
+use camfort_syntax::*;
+
+use crate::execution::{Budget, Halt};
+use crate::format;
+use crate::machine::references::Referent;
+use crate::machine::{Machine, Result, World};
+use crate::program::{File, Program, ProgramUnit};
+use crate::trace::Traces;
+use crate::value::{Data, Value};
+
+/// The budget of a whole program.
+const BUDGET: Budget = Budget { steps: 100_000_000, bytes: 400 << 20 };
+
+/// Runs the main program of a file, with every callee executed. Returns its standard output, and the reason why it
+/// ended early, if it did. Returns `None` if the file has no main program.
+pub fn run_program<'p>(program: &'p Program<'p>, file: &'p File) -> Option<(Vec<u8>, Option<Halt>)> {
+    let is_main = |&id: &UnitId| file.tree.units[id].kind == UnitKind::MainProgram && !file.tree.is_fragment(id);
+    let main = ProgramUnit { file, id: file.tree.units.indices().find(is_main)? };
+    let mut machine = Machine::new(program, main, Console::default(), Traces::default(), BUDGET);
+    machine.frames[0].unit = Some(main.id);
+    let result = machine.apply_block_data().and_then(|()| machine.run_statements(main));
+    Some((machine.world.printed, result.err().map(|halt| *halt)))
+}
+
+/// The world of a whole program.
+#[derive(Default)]
+struct Console {
+    printed: Vec<u8>,
+}
+
+impl<'p> World<'p> for Console {
+    fn input_output(machine: &mut Machine<'p, Self>, statement: &'p InputOutput) -> Result<()> {
+        machine.print(statement)
+    }
+}
+
+impl<'p> Machine<'p, Console> {
+    /// Executes a statement of a whole program, which may only write to standard output or to a string.
+    fn print(&mut self, statement: &'p InputOutput) -> Result<()> {
+        let (unit, is_internal) = self.unit_of(&self.specifiers(statement))?;
+        let (mut format, mut advances) = (None, true);
+        for (keyword, value) in self.specifiers(statement) {
+            match keyword {
+                "unit" => {}
+                "fmt" if self.namelist(value).is_none() => format = Some(self.format_text(value)?),
+                "advance" => {
+                    advances = !matches!(self.scalar(value)?.data, Data::Text(text) if text.trim_ascii_end().eq_ignore_ascii_case(b"no"))
+                }
+                _ => return self.not_modelled("this form of input/output"),
+            }
+        }
+        let number = unit.clone().filter(|_| !is_internal).map(|unit| self.value_of(unit)).transpose()?;
+        let is_standard =
+            number.is_none_or(|number| matches!(number.element(0).data, Data::Integer(number, _) if number.value == 6));
+        let Some(format) =
+            format.filter(|_| is_standard && matches!(statement.operation, IoOperation::Write | IoOperation::Print))
+        else {
+            return self.not_modelled("input, or output to a file,");
+        };
+        let mut items = Vec::new();
+        self.for_each_item(&statement.items, &mut |machine, item| {
+            let value = machine.evaluate(item)?;
+            machine.add_items(value.elements(), &mut items)
+        })?;
+        if items.iter().any(|item| matches!(item, Data::Undefined(_))) {
+            return self.fault("an undefined value is printed");
+        }
+        let text = match format {
+            None => Some(format::list_directed(&items)),
+            Some(Value { data: Data::Text(text), .. }) => FormatSpecification::parse(&String::from_utf8_lossy(&text))
+                .and_then(|format| format::formatted(&format, &items)),
+            Some(_) => None,
+        };
+        let Some(text) = text else { return self.not_modelled("this format") };
+        self.reserve(text.len())?;
+        match unit.filter(|_| is_internal) {
+            Some(string) if self.describe(&string).is_some_and(|(_, rank)| rank == 0) => {
+                let view = self.view_of(&string)?;
+                self.store(&view, 0, Data::Text(text.into()).into())
+            }
+            Some(_) => self.not_modelled("output to an array of strings"),
+            None => {
+                self.world.printed.extend(text.into_iter().chain(advances.then_some(b'\n')));
+                Ok(())
+            }
+        }
+    }
+
+    /// Adds the scalars of an output item to a list, with the components of each object in their order.
+    fn add_items(&mut self, values: &[Value], items: &mut Vec<Data>) -> Result<()> {
+        for Value { data, .. } in values {
+            let &Data::Record(record, key) = data else {
+                items.push(data.clone());
+                continue;
+            };
+            for position in 0..self.record_type(key)?.components.len() {
+                let component = Referent::Whole(self.component(record, position)?);
+                let value = self.value_of(component)?;
+                self.nested(|machine| machine.add_items(value.elements(), items))?;
+            }
+        }
+        Ok(())
+    }
+}
