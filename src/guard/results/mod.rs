@@ -59,11 +59,10 @@ pub(crate) use self::witness::DifferenceRecord;
 use crate::compare::ProgramComparison;
 use crate::record::words::{FileWords, WordScanner};
 
-/// The number of steps for the whole command: a fixed part, and one for each changed procedure.
-const COMMAND_STEPS: u64 = 60_000_000;
-const STEPS_PER_PROCEDURE: u64 = 400_000;
-/// The maximum number of steps for one procedure.
-const MAX_PROCEDURE_STEPS: u64 = 50_000_000;
+/// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
+const EDITED_STEPS: u64 = 50_000_000;
+/// The number of further steps for their callers.
+const CALLER_STEPS: u64 = 10_000_000;
 /// The memory of one run while procedures run in parallel.
 const PARALLEL_RUN_BYTES: usize = 100 << 20;
 
@@ -177,7 +176,7 @@ impl ResultComparer<'_> {
         let indices = || (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
         let (edited, callers): (Vec<usize>, Vec<usize>) =
             indices().partition(|&index| procedures[index].has_changed_statements);
-        let mut steps = COMMAND_STEPS + STEPS_PER_PROCEDURE * edited.len() as u64;
+        let mut steps = EDITED_STEPS;
         self.run_some(procedures, &edited, &mut steps, &mut results, progress)?;
         let mut doubtful_callers = Vec::new();
         for index in callers {
@@ -194,7 +193,7 @@ impl ResultComparer<'_> {
                 results.insert(index, ProcedureResult::without_runs(&procedures[index]));
             }
         }
-        steps += STEPS_PER_PROCEDURE * doubtful_callers.len() as u64;
+        steps += CALLER_STEPS;
         self.run_some(procedures, &doubtful_callers, &mut steps, &mut results, progress)?;
         let through_callers = Vec::from_iter(
             (0..procedures.len())
@@ -221,7 +220,7 @@ impl ResultComparer<'_> {
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<()> {
         progress(ResultProgress::Planned(indices.len()));
-        let share = |steps: u64, count: usize| MAX_PROCEDURE_STEPS.min(steps / count.max(1) as u64);
+        let share = |steps: u64, count: usize| EDITED_STEPS.min(steps / count.max(1) as u64);
         let first = Budget { steps: share(*steps, indices.len()), bytes: PARALLEL_RUN_BYTES };
         let assumptions = self.assumptions;
         let run = |&index: &usize| (index, verdict::judge(&procedures[index], assumptions, first));
