@@ -261,7 +261,9 @@ pub fn verdicts_agree_with_the_compiled_programs() {
             result.output
         );
         (unchanged, cleared) = (unchanged + u32::from(!has_slip), cleared + u32::from(!has_slip && verdict == "same"));
-        (changed, caught) = (changed + u32::from(differs), caught + u32::from(differs && is_reported));
+        // A callee without source may do nothing, so it is no witness if only one version calls it.
+        let is_evident = differs && old.contains("call outside") == new.contains("call outside");
+        (changed, caught) = (changed + u32::from(is_evident), caught + u32::from(is_evident && is_reported));
     }
     // The oracle must not pass because nothing is compared.
     let is_enough = if IS_LONG_ROUND {
