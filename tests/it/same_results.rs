@@ -317,7 +317,7 @@ fn assumptions_exclude_impossible_inputs() {
 #[test]
 fn runaway_code_is_not_compared() {
     for (body, reason) in [
-        ("do\nk = 1\nend do", "steps"),
+        ("do\nk = 1\nend do", "executed statements"),
         ("block\nreal, allocatable :: w(:,:)\nallocate(w(2000000000,2000000000))\nend block", "memory"),
         (
             "call down(1)\ncontains\nrecursive subroutine down(k)\ninteger :: k\ncall down(k + 1)\nend subroutine",
