@@ -33,7 +33,8 @@ fn kernel(body: &str) -> String {
 }
 
 /// The first line of each new version gives the allowed verdicts, separated by `or`. A line that ends in `! guilty`
-/// must be blamed. Only the verdict `same` passes the gate.
+/// must be blamed. Only the verdict `same` passes the gate. A pair that ends in `! long runs` needs an optimised
+/// build, and so is left to the long tests.
 #[test]
 fn each_pair_has_its_verdict() {
     let cases = Vec::from_iter(
@@ -41,6 +42,9 @@ fn each_pair_has_its_verdict() {
     );
     let failure = |case: &PathBuf| {
         let [old, new] = ["old.f90", "new.f90"].map(|name| std::fs::read_to_string(case.join(name)).unwrap());
+        if new.ends_with("! long runs\n") && !cfg!(feature = "long-tests") {
+            return None;
+        }
         let mut allowed = new.lines().next().unwrap().trim_start_matches("!expect ").split(" or ");
         let result = guard(&versions(&old, &new), &["--same-results", "--format", "json"]);
         let document: Value = serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes));
