@@ -78,8 +78,8 @@ impl Runner<'_> {
         }
     }
 
-    /// Changes an input of a scenario so that a decision may get its other outcome. Returns false if there is no such
-    /// input. The most promising change is taken if `is_first`, and otherwise a random one.
+    /// Changes an input of a scenario so that a decision may get its other outcome. Returns false if no input
+    /// affects it. The most promising change is taken if `is_first`, and otherwise a random one.
     fn reverse(&mut self, decision: Decision, run: &Execution, scenario: &mut Scenario, is_first: bool) -> bool {
         let (repairs, inputs) =
             (run.traces.repairs(decision.trace), deciding_inputs(run, &self.inputs, decision.trace));

@@ -60,7 +60,7 @@ pub(super) struct Runner<'p> {
     longest_run: u64,
     /// The present limit on the steps of a run.
     max_steps: u64,
-    /// Whether the present scenario may be impossible, so that its failure is no reason for a shortcut.
+    /// Whether the present scenario may be impossible. If its run fails, the runner then takes no shortcut.
     is_optional: bool,
     /// The resource of the budget that has run out, if one has.
     pub(super) shortage: Option<Resource>,
@@ -227,8 +227,8 @@ impl<'p> Runner<'p> {
                     || is_long && side == OLD && shortcuts::skip(&variant, &mut self.environments, halt.site))
     }
 
-    /// Counts a scenario that a statement of the old version has rejected. Returns whether that statement, or the
-    /// callee that contains it, is no longer executed.
+    /// Counts a scenario that a statement of the old version has rejected. Returns whether later runs will skip that
+    /// statement, or the callee that contains it.
     fn bypass(&mut self, site: Site, reason: &str) -> bool {
         let is_needed = self.run_count == 0
             || self.coverage.iter().flat_map(|own| own.goals.values()).any(|goal| !goal.has_run && !goal.is_disabled());
