@@ -1,8 +1,11 @@
 //! Compares the snapshots of two program versions: finds the arrays that changed and classifies their uses.
 
+use std::collections::BTreeSet;
+
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::align::correspondence::{Correspondence, StaleMember};
 use crate::align::disambiguate;
 use crate::align::matching;
 use crate::align::{AlignedVersions, StatementPairs};
@@ -11,6 +14,7 @@ use crate::layout::array_report::{ArrayReport, ComparedUse, UseClass};
 use crate::layout::callee_allocations::{inline_allocations, report_indirect_allocations};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::edited_values::EditedValues;
+use crate::layout::halo_widths::substitute_widths;
 use crate::layout::loops::UnitLoops;
 use crate::layout::mentions::report_mentions;
 use crate::layout::new_dimensions::NewDimensions;
@@ -26,6 +30,10 @@ pub struct ProgramComparison {
     pub arrays: Vec<ArrayReport>,
     /// Whether the change may affect the layout of an array in a file that uses the changed ones.
     pub may_concern_users: bool,
+    /// The lower-case names whose users must all be recorded for this comparison to be complete.
+    pub wanted_words: BTreeSet<String>,
+    /// The procedures and variables that were renamed or have moved.
+    pub correspondence: Correspondence,
     /// The number of program units that were matched between the two versions.
     pub matched_units: usize,
     /// The number of unparsed statements in the new program.
@@ -44,12 +52,14 @@ impl ProgramComparison {
 /// Compares two versions of a program. If several files define the same name, the entities are first given unique names
 /// in both versions.
 pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
+    let correspondence = Correspondence::new([old, new]);
+    substitute_widths(old, new);
     disambiguate::disambiguate_units(old, new);
-    let units = matching::match_units(old, new);
+    let units = matching::match_units(old, new, &correspondence);
     disambiguate::disambiguate_common_blocks(old, new, &units);
     let indirect_allocations = [&mut *old, &mut *new].map(inline_allocations);
     let (old, new) = (&*old, &*new);
-    let mut versions = AlignedVersions::new(old, new, units);
+    let mut versions = AlignedVersions::new(old, new, &correspondence, units);
     let mut changes = ChangedArrays::new(&versions);
     let layouts = changes.changed_layouts();
     if !layouts.is_empty() {
@@ -57,7 +67,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         changes = ChangedArrays::new(&versions);
     }
     let calls = ProceduresByName::new(&versions, &changes);
-    let mut arrays: FxHashMap<String, ArrayReport> = changes.reports();
+    let mut arrays: FxHashMap<String, ArrayReport> = changes.reports(new);
     let edits = EditedValues::new(&versions, &changes, &calls);
     for (unit, pairs) in new.units.iter().zip(&versions.statements) {
         for (declaration, reason) in calls.stale_interfaces(unit) {
@@ -90,6 +100,8 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         loops.report_counter_terms(&edits, &mut arrays);
     }
     report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
+    changes.report_stale_dummies(&edits, &mut arrays);
+    report_stale_members(&correspondence.stale_members, &mut arrays);
     report_mentions(new, &changes, &mut arrays);
     report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
     count_removed_uses(&versions, &changes, &mut arrays);
@@ -102,10 +114,21 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     withhold_shared_repairs(new, &mut arrays);
     ProgramComparison {
         may_concern_users: !arrays.is_empty() || has_lost_global_bounds(old, new) || edits.redefines_global(new),
+        wanted_words: &changes.wanted_words(&versions) | &correspondence.wanted_words,
         arrays,
         matched_units: versions.units.len(),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
+        correspondence: correspondence.clone(),
+    }
+}
+
+/// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.
+fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<String, ArrayReport>) {
+    for StaleMember { names: [old, new], unit, provenance } in members {
+        let message =
+            format!("'{unit}' still has '{}' in COMMON, but other units now use '{new}'", unqualified_name(old));
+        ArrayReport::entry(arrays, old).uses.push(ComparedUse::new(UseClass::Stale, provenance, unit, message));
     }
 }
 

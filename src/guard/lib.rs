@@ -17,7 +17,7 @@
 //! 1. [`rules`] and [`base`]: the G rules, and the directory or git revision that holds the old version.
 //! 2. [`snapshot`]: the recorded data and its algebra.
 //! 3. `record`: builds the snapshots from files.
-//! 4. `align`: matches the units, statements, names and dimensions of the two versions.
+//! 4. `align`: finds what was renamed or moved, and matches the units, statements and dimensions of the two versions.
 //! 5. `layout`: finds the changed arrays, and classifies and repairs their uses (G001 to G006).
 //! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
 //! 7. `compare`: runs steps 4 to 6 on two snapshots.
@@ -44,6 +44,7 @@ mod tests;
 #[path = "../../tests/common/timeout.rs"]
 mod timeout;
 
+pub use align::correspondence::{Correspondence, PairRecord};
 pub use align::dimensions::LayoutChange;
 pub use comments::file_comments::{CommentLocation, FileComments, RegionVariableId};
 pub use comments::out_of_date::UseOutcomes;
@@ -55,7 +56,9 @@ pub use footprint::{FootprintChange, FootprintComparison};
 pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 pub use layout::repair::{NewSubscript, UseRepair};
 pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};
-pub use record::{Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions, affected};
+pub use record::{
+    Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions, affected, outlines,
+};
 pub use scope::Scope;
 pub use snapshot::Snapshot;
 pub use snapshot::footprints::UnitFootprints;

@@ -103,13 +103,13 @@ pub static STALE_ARRAY_USE: Rule = Rule {
     explanation: "\
 **What it does.** Reports a use of an array that was not updated when the array's layout changed. A subscript is
 missing or is still in its old position, an intrinsic such as SIZE still has the old dimension number, or two operands
-no longer conform.
+no longer conform. It also reports a unit that still takes a variable from COMMON after that has moved to a module.
 
 **Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
 but they do not catch swapped dimensions or shifted bounds.
 
-**Options.** `--fix --fix-code` moves and shifts the subscripts. It does not add a subscript, and it leaves a use
-unchanged if the order of its elements may matter.",
+**Options.** `--fix --fix-code` moves and shifts the subscripts. It adds a subscript only if the new dimension has one
+element, and it leaves a use unchanged if the order of its elements may matter.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
     good_example: UPDATED_LOOP,
     commands: &["guard"],
@@ -174,10 +174,13 @@ pub static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports an actual argument that used to have the shape of its dummy argument and no longer does.
-Only one of the two changed its layout, or they changed in different ways.
+Only one of the two changed its layout, or they changed in different ways. If all actual arguments changed alike, the
+declaration of the dummy argument is reported too.
 
 **Why it matters.** The procedure accesses the wrong elements. Without an explicit interface, the compiler cannot
-detect this.",
+detect this.
+
+**Options.** If all actual arguments changed alike, `--fix --fix-code` changes the dummy argument and its uses.",
     bad_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
         after: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),

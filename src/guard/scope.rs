@@ -1,9 +1,10 @@
 //! Extends a comparison from the named paths to their project, because a changed layout concerns all uses of the array.
 //!
 //! Comparing all users of the changed files takes many times longer than comparing these files. So a run starts without
-//! the users, and is repeated with them only if an array or a global integer differs. The findings that are not about
-//! layouts are reported only for the named files.
+//! the users, and is repeated with them only if an array or a global integer differs. It is repeated again if a changed
+//! array reaches a further procedure. The findings that are not about layouts are reported only for the named files.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::Finding;
@@ -22,6 +23,8 @@ pub struct Scope {
     pub named: Versions,
     /// The unchanged files that are compared.
     pub reach: Reach,
+    /// The names whose users are compared too.
+    pub wanted_words: BTreeSet<String>,
     rest: ProjectRest,
 }
 
@@ -49,7 +52,7 @@ impl Scope {
                 ProjectRest::Known { project: Box::new(project), has_named_cause }
             }
         };
-        Scope { named, reach: Reach::Definitions, rest }
+        Scope { named, reach: Reach::Definitions, wanted_words: BTreeSet::new(), rest }
     }
 
     /// Returns the versions to record and compare.
@@ -60,7 +63,10 @@ impl Scope {
     /// Extends the scope to the users of the changed files, if a comparison without them may concern them. Returns
     /// whether the versions must be compared again.
     pub fn widen(&mut self, comparison: &ProgramComparison) -> bool {
-        comparison.may_concern_users && std::mem::replace(&mut self.reach, Reach::Users) != Reach::Users
+        let has_new_words = !comparison.wanted_words.is_subset(&self.wanted_words);
+        self.wanted_words.extend(comparison.wanted_words.iter().cloned());
+        let needs_users = comparison.may_concern_users || has_new_words;
+        needs_users && std::mem::replace(&mut self.reach, Reach::Users) != Reach::Users || has_new_words
     }
 
     /// Replaces the current text of each file for which `overlay` returns one.

@@ -14,7 +14,9 @@ fn snapshot(files: &[(&str, &str)]) -> Snapshot {
     let mut units: Vec<_> =
         files.iter().flat_map(|(name, text)| session.analyse(&project.view(Path::new(name), *text)).units).collect();
     units.sort_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
-    Snapshot { units, ..Snapshot::default() }
+    let outlines =
+        files.iter().flat_map(|(name, text)| super::outlines(&project.view(Path::new(name), *text), name, true));
+    Snapshot { units, outlines: outlines.collect(), ..Snapshot::default() }
 }
 
 fn compare(mut before: Snapshot, mut after: Snapshot) -> ProgramComparison {

@@ -109,6 +109,15 @@ pub enum Origin {
     Random,
 }
 
+/// The elements that only one version of an array has.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Surplus {
+    /// Those beyond the other version's bounds.
+    Halo,
+    /// Those after the first index of a dimension that the other version lacks.
+    Slice,
+}
+
 /// A scalar or an array element, by name.
 #[derive(Clone, Debug)]
 pub struct Element {
@@ -116,6 +125,8 @@ pub struct Element {
     pub key: u64,
     /// The variable in lower case, with its components: `g%dx`.
     pub variable: Rc<str>,
+    /// The hash that identifies the variable in both versions, without any subscripts.
+    pub(crate) name_hash: u64,
     /// The kind of the variable.
     pub origin: Origin,
     /// The sum of the subscripts, in a form on which both versions agree.
@@ -126,6 +137,8 @@ pub struct Element {
     pub subscripts: SmallVec<[i64; 4]>,
     /// The hash of the whole variable's name, if the other version does not declare the variable in the same way.
     pub unshared: Option<u64>,
+    /// Why the other version of the array lacks this element, if it does.
+    pub(crate) surplus: Option<Surplus>,
 }
 
 impl std::fmt::Display for Element {
@@ -176,6 +189,9 @@ pub enum CallKind {
     Skipped,
 }
 
+/// Some variables by the hashes of their names, each with its name and a hash of its changed values.
+pub type Context = BTreeMap<u64, (Rc<str>, u64)>;
+
 /// A call that is not inlined, or statements that are treated like one.
 #[derive(Clone, Debug)]
 pub struct Call {
@@ -187,8 +203,8 @@ pub struct Call {
     pub site: Site,
     /// The values that the callee can read: its arguments, and the changed variables that it mentions.
     pub arguments: Vec<Output>,
-    /// The hash of the changed module and COMMON variables, if the callee may read more than `arguments`.
-    pub context: Option<u64>,
+    /// The other module and COMMON variables that have changed, if the callee may read more than `arguments`.
+    pub context: Context,
     /// The effects of the call apart from its results.
     pub side_effects: SideEffects,
     /// The index of the other version's call with the same arguments, apart from rounding.
@@ -278,12 +294,16 @@ pub struct Execution {
     pub last_decision: Option<(Site, bool)>,
     /// The [`Element::unshared`] hashes of all variables that the run used.
     pub unshared: Vec<u64>,
+    /// A hash of the outputs that the other version's arrays lack. They are not among the `outputs`.
+    pub surplus_digest: u64,
+    /// An array of which the run used a [slice](Surplus::Slice) that the other version lacks.
+    pub sliced_array: Option<Rc<str>>,
     /// The kinds whose values are not known, as they are written.
     pub missing_kinds: BTreeSet<String>,
     /// The upper bounds of allocatable and pointer arrays that were guessed, each with the name of its array.
     pub guessed_bounds: Vec<(Rc<str>, InputId)>,
-    /// The shapes of the tested procedure's dummy arrays, by their positions, unless they are allocatable or pointers.
-    pub dummy_shapes: BTreeMap<usize, DummyShape>,
+    /// The shapes of the tested procedure's dummy arrays, by their keys, unless they are allocatable or pointers.
+    pub dummy_shapes: BTreeMap<u64, DummyShape>,
     /// The named constants that may have been made smaller.
     pub constants: Vec<(Rc<str>, InputId)>,
     /// The first loop that was stopped early.

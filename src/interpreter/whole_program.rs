@@ -1,15 +1,16 @@
-//! Runs a whole program, which may only print.
+//! Runs a whole program, which may only print, and evaluates the values with which it starts.
 
 use camfort_syntax::format::FormatSpecification;
 use camfort_syntax::*;
 
 use crate::execution::{Budget, Halt};
 use crate::format;
+use crate::machine::memory::{SlotId, Storage};
 use crate::machine::references::Referent;
 use crate::machine::{Machine, Result, World};
-use crate::program::{File, Program, ProgramUnit};
+use crate::program::{DerivedType, Entity, File, Program, ProgramUnit};
 use crate::trace::Traces;
-use crate::value::{Data, Value};
+use crate::value::{Data, RecordId, Type, Value};
 
 /// The budget of a whole program.
 const BUDGET: Budget = Budget { steps: 100_000_000, bytes: 400 << 20 };
@@ -23,6 +24,45 @@ pub fn run_program<'p>(program: &'p Program<'p>, file: &'p File) -> Option<(Vec<
     machine.frames[0].unit = Some(main.id);
     let result = machine.apply_block_data().and_then(|()| machine.run_statements(main));
     Some((machine.world.printed, result.err().map(|halt| *halt)))
+}
+
+/// Something that has initial values.
+#[derive(Clone, Copy, Debug)]
+pub enum Holder<'p> {
+    /// A module variable, a COMMON variable or a saved variable.
+    Variable(Entity<'p>),
+    /// Every object of a type.
+    Type(DerivedType<'p>),
+}
+
+/// Returns the values with which a variable or object starts, or the part of it that some `components` lead to. Each
+/// value is given by its position among the scalars, and a hash of its bits. Undefined values are omitted. Returns
+/// `None` if the values cannot be evaluated.
+pub fn initial_values<'p>(
+    program: &'p Program<'p>,
+    holder: Holder<'p>,
+    components: &[&str],
+) -> Option<Vec<(usize, u64)>> {
+    let is_derived = |entity: Entity<'_>| entity.symbol().type_.is_some_and(|type_| type_.derived().is_some());
+    let owner = match holder {
+        Holder::Variable(entity) if !entity.declaration().is_initialised() && !is_derived(entity) => {
+            return Some(Vec::new());
+        }
+        Holder::Variable(entity) => entity.owner()?,
+        Holder::Type(type_) => type_.owner(),
+    };
+    let (mut machine, mut values) =
+        (Machine::new(program, owner, Console::default(), Traces::default(), BUDGET), Vec::new());
+    let result = match holder {
+        Holder::Variable(entity) => {
+            machine.static_slot(entity).and_then(|slot| machine.add_values(slot, components, &mut values))
+        }
+        Holder::Type(type_) => machine.record_type(type_.key()).and_then(|type_| {
+            let record = machine.add_record(type_)?;
+            machine.add_components(record, components, &mut values)
+        }),
+    };
+    result.ok().map(|()| (0..).zip(values).filter_map(|(position, bits)| Some((position, bits?))).collect())
 }
 
 /// The world of a whole program.
@@ -87,6 +127,32 @@ impl<'p> Machine<'p, Console> {
                 Ok(())
             }
         }
+    }
+
+    /// Adds the hashes of the scalars in a variable, or only of those to which some components lead.
+    fn add_values(&mut self, slot: SlotId, components: &[&str], values: &mut Vec<Option<u64>>) -> Result<()> {
+        let slot = &self.memory.slots[slot];
+        let Some(view) = slot.view.clone().filter(|_| slot.storage == Storage::Fixed) else { return Ok(()) };
+        self.spend(view.length())?;
+        for index in 0..view.length() {
+            match (self.load(&view, index)?.data, view.type_) {
+                (Data::Record(record, _), _) => self.add_components(record, components, values)?,
+                (_, Type::Unknown) => return self.not_modelled("a value whose declaration is missing"),
+                (data, _) => values.push(data.is_usable().then(|| data.fingerprint().bits)),
+            }
+        }
+        Ok(())
+    }
+
+    fn add_components(&mut self, record: RecordId, components: &[&str], values: &mut Vec<Option<u64>>) -> Result<()> {
+        let type_ = std::rc::Rc::clone(&self.memory.records[record].type_);
+        for (position, component) in type_.components.iter().enumerate() {
+            if components.first().is_none_or(|&name| name == component.name) {
+                let slot = self.component(record, position)?;
+                self.nested(|machine| machine.add_values(slot, components.get(1..).unwrap_or_default(), values))?;
+            }
+        }
+        Ok(())
     }
 
     /// Adds the scalars of an output item to a list, with the components of each object in their order.

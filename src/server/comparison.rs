@@ -40,8 +40,13 @@ impl ProjectComparison<'_> {
             exclusions,
         )?;
         let guard_options = GuardOptions { paper: *paper, rules: *rules };
-        let mut recorder =
-            ProgramRecorder { driver: self.driver, options: guard_options, reach: Reach::Users, progress: &mut |_| () };
+        let mut recorder = ProgramRecorder {
+            driver: self.driver,
+            options: guard_options,
+            reach: Reach::Users,
+            wanted_words: &Default::default(),
+            progress: &mut |_| (),
+        };
         let mut sides = recorder.record_with_base(&versions);
         let comparison = guard::compare(&mut sides.old.snapshot, &mut sides.new.snapshot);
         let mut findings = Vec::new();

@@ -542,11 +542,9 @@ fn apply(text: &str, edits: &[Edit]) -> (String, impl Fn(usize) -> usize + use<>
 
 fn snapshot(text: &str) -> Snapshot {
     let project = Project::load(&[], SourceOptions::default());
-    Snapshot {
-        units: analyse::<Guard>(&project.view(Path::new("program.f90"), text.as_bytes()), GuardOptions::default())
-            .units,
-        ..Snapshot::default()
-    }
+    let view = project.view(Path::new("program.f90"), text.as_bytes());
+    let units = analyse::<Guard>(&view, GuardOptions::default()).units;
+    Snapshot { units, outlines: camfort_guard::outlines(&view, "program.f90", true), ..Snapshot::default() }
 }
 
 /// Returns the uses that `guard` reports, by position, each with its class and message.

@@ -31,6 +31,7 @@ mod guard_agreement;
 mod guard_changes;
 mod guard_command;
 mod guard_fix;
+mod guard_moves;
 mod guard_refactorings;
 mod guard_spelling;
 mod guard_steps;

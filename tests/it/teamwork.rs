@@ -262,7 +262,7 @@ fn the_cause_of_a_new_layout_may_be_outside_the_declaration() {
         let (state, path) = (format!("module state\n{declaration}\nend\n"), format!("grid/{name}"));
         let user = "subroutine put\n  use state\n  a(1) = 0\nend\n";
         let folder = committed(&[("state.f90", &state), ("put.f90", user), (&path, old)]);
-        fs::write(folder.path(&path), old.replace("1:4", "5:8").replace("= 1", "= 0")).unwrap();
+        fs::write(folder.path(&path), old.replace("1:4", "5:8").replace("= 1", "= 2")).unwrap();
         for named_path in [".", &path, "grid"] {
             expect(&folder, ".", &format!("guard --error-on-warning {named_path}"), 1, code);
         }

@@ -38,7 +38,12 @@ pub(super) fn new_findings(
         // A finding in an included file has no single procedure.
         new.retain(|own| own.location.path != paths[1] || procedures.iter().any(|result| concerns(own, result)));
         if !new.is_empty() {
-            let mut old = Vec::from_iter(findings(&old_view, levels).iter().map(|own| identity(own, &old_view)));
+            let renamed = |text: String| procedures.iter().fold(text, |text, result| result.with_new_names(&text));
+            let old = findings(&old_view, levels).into_iter().map(|own| {
+                let (rule, severity, subjects, unit) = identity(&own, &old_view);
+                (rule, severity, subjects.into_iter().map(renamed).collect(), unit.map(renamed))
+            });
+            let mut old = Vec::from_iter(old);
             new.retain(|finding| {
                 let identity = identity(finding, &view);
                 old.iter().position(|other| *other == identity).map(|index| old.swap_remove(index)).is_none()

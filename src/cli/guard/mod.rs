@@ -43,8 +43,9 @@ Examples:
 Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.
 With --same-results, a changed procedure that differs or is not compared is an error.";
 
-/// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round.
-const MAX_REPAIR_ROUNDS: usize = 4;
+/// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round,
+/// and each call through which a layout passes needs two.
+const MAX_REPAIR_ROUNDS: usize = 24;
 
 /// The meanings of "the same results".
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -81,7 +82,7 @@ pub(super) struct GuardArguments {
     /// Show the fixes as a diff, without modifying any file
     #[arg(long, group = "mode")]
     pub diff: bool,
-    /// With --fix or --diff, also move and shift the subscripts of stale uses; review the result
+    /// With --fix or --diff, also repair the subscripts of stale uses and the bounds of dummy arrays; review the result
     #[arg(long, requires = "mode")]
     pub fix_code: bool,
     #[command(flatten)]
@@ -225,13 +226,14 @@ impl GuardRun<'_> {
             driver,
             options,
             reach: self.scope.reach,
+            wanted_words: &self.scope.wanted_words,
             progress: &mut |files| progress.advance(files),
         }
         .record_with_base(versions);
         progress.finish();
         let options = CheckOptions { stencils: stencils.clone(), ..CheckOptions::default() };
         let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, &versions.new, options);
-        if self.scope.widen(&outcome.comparison) {
+        if recordings.has_unchanged_file && self.scope.widen(&outcome.comparison) {
             return self.record_and_compare();
         }
         self.scope.narrow(&mut outcome, &recordings.new.snapshot);
@@ -310,7 +312,7 @@ impl GuardRun<'_> {
             1 => lines.push("1 file is unchanged and unaffected".to_owned()),
             _ => lines.push(format!("{unchanged_count} files are unchanged and unaffected")),
         }
-        lines.extend_from_slice(&comparison.footprints.renamings);
+        lines.extend(comparison.correspondence.summary());
         if let Some(results) = results {
             lines.push(results::closing_text(results));
             lines.extend(report::acceptance_hint(&outcome.results, &self.settings.stencils.levels));

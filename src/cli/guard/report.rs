@@ -40,6 +40,10 @@ pub(super) fn print_findings(
     }
     let mut text = printer.report(&with_notes, [outcome.footprints, outcome.results].concat(), &mut document)?;
     text.push_str(&printer.report(output, [outcome.comments, outcome.unused_suppressions].concat(), &mut document)?);
+    let pairs = outcome.comparison.correspondence.records();
+    if !pairs.is_empty() {
+        text.push_str(&document.add_list("pair", &pairs));
+    }
     if let Some(results) = results {
         text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
         document.set_closing(&results::closing_text(results));

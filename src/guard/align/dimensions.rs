@@ -45,12 +45,17 @@ impl BoundsChange {
         }
     }
 
+    /// Returns the numbers of elements that the dimension has gained at each end, if these are constants.
+    pub(crate) fn constant_growth(&self) -> Option<[i64; 2]> {
+        Some([self.growth[0].as_constant()?, self.growth[1].as_constant()?])
+    }
+
     pub(crate) fn is_resized(&self) -> bool {
         !self.growth.iter().all(is_zero)
     }
 
     /// Describes the change of a dimension, counted from 1.
-    fn description(&self, dimension: usize) -> Option<String> {
+    pub(crate) fn description(&self, dimension: usize) -> Option<String> {
         let amount = |sum: &TextualSum, [more, less]: [&'static str; 2]| match is_negative(sum) {
             true => (SumText(&minus(&TextualSum::default(), sum)).to_string(), less),
             false => (SumText(sum).to_string(), more),
@@ -312,7 +317,7 @@ fn complete_mappings(
 }
 
 /// Returns the extent of a dimension, less 1.
-fn extent(bounds: &SymbolicSubscript) -> Option<TextualSum> {
+pub(crate) fn extent(bounds: &SymbolicSubscript) -> Option<TextualSum> {
     Some(minus(bounds.upper()?, &bounds.lower()))
 }
 

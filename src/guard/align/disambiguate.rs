@@ -23,24 +23,45 @@ pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'
     files.into_iter().min_by_key(|&file| std::cmp::Reverse(shared_depth(file.as_ref())))
 }
 
+/// Splits a name that was made unique into the original name and the file, if it has one.
+pub(crate) fn without_file(name: &str) -> (String, Option<&str>) {
+    let split = || {
+        let (head, rest) = name.split_once(" (").filter(|_| !name.starts_with('/'))?;
+        let (file, tail) = rest.rsplit_once(')')?;
+        Some((format!("{head}{tail}"), Some(file)))
+    };
+    split().unwrap_or_else(|| (name.to_owned(), None))
+}
+
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
 pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
-    let owners = [&*old, &*new].map(files_by_unit);
-    let in_several: FxHashSet<String> = owners
+    let mut owners = [&*old, &*new].map(files_by_unit);
+    let mut in_several: FxHashSet<String> = owners
         .iter()
         .flat_map(|owners| owners.iter().filter(|(_, files)| files.len() > 1).map(|(name, _)| name.clone()))
         .collect();
     if in_several.is_empty() {
         return;
     }
+    // The components of a type in such a module are ambiguous too.
+    for (snapshot, owners) in [&*old, &*new].into_iter().zip(&mut owners) {
+        for unit in snapshot.units.iter().filter(|unit| unit.kind == UnitKind::Module) {
+            let types = unit.arrays.iter().filter_map(|own| Some(format!("{}%", own.array.split_once('%')?.0)));
+            for type_ in Vec::from_iter(types.filter(|_| in_several.contains(&unit.name))) {
+                owners.entry(type_.clone()).or_default().insert(unit.file.clone());
+                in_several.insert(type_);
+            }
+        }
+    }
     let new_name = |version: ProgramVersion, unit: &UnitSnapshot, name: &str| -> Option<String> {
-        let outermost_unit = outermost_name(name);
+        let outermost_unit = name.find('%').map_or(outermost_name(name), |end| &name[..=end]);
         if !in_several.contains(outermost_unit) {
             return None;
         }
         let files = owners[version as usize].get(outermost_unit)?;
         let owner = if files.contains(&unit.file) { &unit.file } else { nearest_file(files, &unit.file)? };
-        Some(format!("{outermost_unit} ({owner}){}", &name[outermost_unit.len()..]))
+        let (head, tail) = name.split_at(outermost_unit.trim_end_matches('%').len());
+        Some(format!("{head} ({owner}){tail}"))
     };
     rename_arrays(old, new, &new_name);
     for (version, snapshot) in [(ProgramVersion::Old, old), (ProgramVersion::New, new)] {

@@ -1,7 +1,7 @@
 //! Matches the units and statements of the old program to the units and statements of the new program.
 //!
-//! Units match if their name, kind and file are equal. The remaining units are matched by name, and then by the share
-//! of statements that they have in common. Statements are aligned by their text without subscripts, which a refactoring
+//! Units match if their name, kind and file are equal. The remaining units are matched by name, or as the
+//! correspondence says. Statements are aligned by their text without subscripts, which a refactoring
 //! leaves unchanged. Statements between two aligned statements are matched by a short description such as `call step`,
 //! and moved statements by their text.
 
@@ -16,14 +16,13 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 
+use super::correspondence::{Correspondence, NEW, OLD, UnitPair};
+use super::disambiguate::without_file;
 use crate::snapshot::affine::renamed_text;
 use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, plain_name, unqualified_name};
 
-/// The minimum fraction of statements that two program units must have in common to be matched.
-const MIN_SHARED_FRACTION: f64 = 0.5;
-
 /// Returns the indices of the matching program units as (old, new), in the order of the new units.
-pub(crate) fn match_units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
+pub(crate) fn match_units(old: &Snapshot, new: &Snapshot, correspondence: &Correspondence) -> Vec<(usize, usize)> {
     let mut matching = UnitMatching {
         old: &old.units,
         new: &new.units,
@@ -33,7 +32,7 @@ pub(crate) fn match_units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)>
     };
     matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
     matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, String::new()));
-    matching.pair_by_contents();
+    matching.pair_renamed(correspondence);
     matching.pair_by_key(|unit| (plain_name(&unit.name).to_owned(), unit.kind, unit.file.clone()));
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
     matching.pairs
@@ -73,64 +72,22 @@ impl UnitMatching<'_> {
         }
     }
 
-    /// Pairs the program units that were renamed, which are recognised by sharing most of their statements. The most
-    /// similar units are paired first.
-    fn pair_by_contents(&mut self) {
-        let mut units_by_hash: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
-        for (index, unit) in self.new.iter().enumerate().filter(|(index, _)| self.new_unmatched[*index]) {
-            for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
-                let units = units_by_hash.entry(statement.hash).or_default();
-                if units.last() != Some(&index) {
-                    units.push(index);
-                }
-            }
-        }
-        // A unit whose old name still exists was not renamed.
-        let names = |units: &[UnitSnapshot]| -> FxHashSet<String> {
-            units.iter().map(|unit| plain_name(&unit.name).to_owned()).collect()
-        };
-        let (old_names, new_names) = (names(self.old), names(self.new));
-        let may_be_renamed = |old: &UnitSnapshot, new: &UnitSnapshot| {
-            let (old, new) = (plain_name(&old.name), plain_name(&new.name));
-            old == new || !(new_names.contains(old) || old_names.contains(new))
-        };
-        let mut candidates = Vec::new();
-        for (old, unit) in self.old.iter().enumerate().filter(|(index, _)| self.old_unmatched[*index]) {
-            let mut shared_counts: FxHashMap<usize, usize> = FxHashMap::default();
-            for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
-                // A statement that occurs in many units does not help to distinguish them.
-                let units = units_by_hash.get(&statement.hash).filter(|units| units.len() < 64);
-                units.into_iter().flatten().for_each(|&new| *shared_counts.entry(new).or_default() += 1);
-            }
-            let size =
-                |unit: &UnitSnapshot| unit.statements.iter().filter(|statement| !statement.uses.is_empty()).count();
-            for (new, count) in shared_counts.into_iter().filter(|(new, _)| self.new[*new].kind == unit.kind) {
-                let share = count as f64 / size(unit).max(size(&self.new[new])) as f64;
-                if share >= MIN_SHARED_FRACTION
-                    && may_be_renamed(unit, &self.new[new])
-                    && shares_most_arrays(unit, &self.new[new])
-                {
-                    candidates.push((share, old, new));
-                }
-            }
-        }
-        candidates.sort_by(|left, right| right.0.total_cmp(&left.0).then((left.1, left.2).cmp(&(right.1, right.2))));
-        for (_, old, new) in candidates {
-            if self.old_unmatched[old] && self.new_unmatched[new] {
+    /// Pairs the units that were renamed or have moved.
+    fn pair_renamed(&mut self, correspondence: &Correspondence) {
+        for UnitPair { paths, files, .. } in
+            correspondence.units.iter().filter(|pair| pair.paths[OLD] != pair.paths[NEW])
+        {
+            let find = |side: usize, units: &[UnitSnapshot], is_unmatched: &[bool]| {
+                let is_it = |unit: &UnitSnapshot| unit.file == files[side] && without_file(&unit.name).0 == paths[side];
+                (0..units.len()).find(|&index| is_unmatched[index] && is_it(&units[index]))
+            };
+            if let (Some(old), Some(new)) =
+                (find(OLD, self.old, &self.old_unmatched), find(NEW, self.new, &self.new_unmatched))
+            {
                 self.pair(old, new);
             }
         }
     }
-}
-
-/// Returns whether at least half of the array names in each of two units also occur in the other unit. This test is
-/// needed because a short unit shares its statements with many unrelated units.
-fn shares_most_arrays(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
-    let names = |unit: &UnitSnapshot| -> FxHashSet<String> {
-        unit.arrays.iter().map(|declaration| unqualified_name(&declaration.array).to_owned()).collect()
-    };
-    let (old, new) = (names(old), names(new));
-    2 * old.intersection(&new).count() >= old.len().max(new.len())
 }
 
 /// The state of matching the statements of two units.

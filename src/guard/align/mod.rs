@@ -1,7 +1,9 @@
 //! Matches the units, statements, uses, renamed arrays and dimensions of two versions of a program to each other.
 //!
-//! Entry point: [`AlignedVersions::new`], after [`disambiguate`] has made the names unique.
+//! Entry points: [`Correspondence::new`], which finds what was renamed or moved, and then [`AlignedVersions::new`],
+//! after [`disambiguate`] has made the names unique.
 
+pub(crate) mod correspondence;
 pub(crate) mod dimensions;
 pub(crate) mod disambiguate;
 pub(crate) mod matching;
@@ -12,11 +14,10 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::correspondence::Correspondence;
 use self::dimensions::LayoutChange;
 use crate::snapshot::affine::plus_scaled;
-use crate::snapshot::{
-    ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text, unqualified_name,
-};
+use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text, unqualified_name};
 
 /// For each statement in the new version of a program unit, the corresponding statement in the old version.
 pub(crate) enum StatementPairs {
@@ -43,6 +44,7 @@ type MatchedUnit<'a, 's> = (&'s UnitSnapshot, &'s UnitSnapshot, &'a StatementPai
 pub(super) struct AlignedVersions<'s> {
     pub old: &'s Snapshot,
     pub new: &'s Snapshot,
+    pub correspondence: &'s Correspondence,
     /// The indices of the matched units, as (old, new).
     pub units: Vec<(usize, usize)>,
     /// For each unit of the new version, the corresponding old unit and the pairs of matching statements.
@@ -77,21 +79,24 @@ impl Renamings {
 
 impl<'s> AlignedVersions<'s> {
     /// Aligns the old and new versions of a program. `units` holds the indices of the matched units as (old, new).
-    pub(super) fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
+    pub(super) fn new(
+        old: &'s Snapshot,
+        new: &'s Snapshot,
+        correspondence: &'s Correspondence,
+        units: Vec<(usize, usize)>,
+    ) -> Self {
         let statements = new.units.iter().map(|_| None).collect();
-        let mut versions = AlignedVersions { old, new, statements, renamings: Renamings::default(), units };
+        let mut versions =
+            AlignedVersions { old, new, correspondence, statements, renamings: Renamings::default(), units };
         for &(old_index, new_index) in &versions.units {
             let (old_unit, new_unit) = (&old.units[old_index], &new.units[new_index]);
             if old_unit.name != new_unit.name {
                 versions.renamings.units.insert(old_unit.name.clone(), new_unit.name.clone());
             }
         }
-        let unit_pairs =
-            versions.units.iter().map(|&(old_index, new_index)| (&old.units[old_index], &new.units[new_index]));
-        let renamings: Vec<_> = unit_pairs.flat_map(|(old, new)| versions.renamed_arrays(old, new)).collect();
-        versions.renamings.arrays.extend(renamings);
-        let moves = versions.moved_arrays();
-        versions.renamings.arrays.extend(moves);
+        let arrays = correspondence.renamed_arrays().filter(|(old, new)| versions.renamings.current_name(old) != *new);
+        let arrays = Vec::from_iter(arrays);
+        versions.renamings.arrays.extend(arrays);
         versions.align(None);
         versions
     }
@@ -155,66 +160,6 @@ impl<'s> AlignedVersions<'s> {
             let by_new = pairs.into_iter().map(|(old, new)| (new, old)).collect();
             self.statements[new_index] = Some((old_unit, StatementPairs::ByNew(by_new)));
         }
-    }
-
-    /// Finds the renamed arrays of a unit. A removed array and an added array are paired if they have the same type,
-    /// kind and bounds, and no other removed or added array does.
-    fn renamed_arrays(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
-        let current_name = |declaration: &ArrayDeclaration| self.renamings.current_name(&declaration.array);
-        let still_exists = |array: &str| new.arrays.iter().any(|declaration| declaration.array == array);
-        let is_new = |array: &str| old.arrays.iter().all(|declaration| current_name(declaration) != array);
-        let removed_arrays: Vec<_> =
-            old.arrays.iter().filter(|declaration| !still_exists(&current_name(declaration))).collect();
-        let added_arrays: Vec<_> = new.arrays.iter().filter(|declaration| is_new(&declaration.array)).collect();
-        let has_same_kind =
-            |left: &ArrayDeclaration, right: &ArrayDeclaration| left.type_ == right.type_ && left.kind == right.kind;
-        let is_identical = |left: &ArrayDeclaration, right: &ArrayDeclaration| {
-            has_same_kind(left, right) && left.bounds == right.bounds
-        };
-        let unique_match =
-            |declaration: &ArrayDeclaration,
-             candidates: &[&'s ArrayDeclaration],
-             is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
-                let mut matches = candidates.iter().copied().filter(|candidate| is_match(declaration, candidate));
-                matches.next().filter(|_| matches.next().is_none())
-            };
-        let find_renaming = |old_declaration: &&ArrayDeclaration| {
-            let pair_by = |is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
-                let new_declaration = unique_match(old_declaration, &added_arrays, is_match)?;
-                unique_match(new_declaration, &removed_arrays, is_match)
-                    .map(|_| (old_declaration.array.clone(), new_declaration.array.clone()))
-            };
-            pair_by(&is_identical).or_else(|| pair_by(&has_same_kind))
-        };
-        removed_arrays.iter().filter_map(find_renaming).collect()
-    }
-
-    /// Finds the arrays that are now declared in another scope. A unit must have used a removed array, and now use an
-    /// added array of the same name. An array that was split, or merged with another, is not paired.
-    fn moved_arrays(&self) -> Vec<(String, String)> {
-        let declared_arrays =
-            |program: &'s Snapshot| program.units.iter().flat_map(|unit| &unit.arrays).map(|own| &own.array);
-        let old_arrays: FxHashSet<String> =
-            declared_arrays(self.old).map(|array| self.renamings.current_name(array)).collect();
-        let new_arrays: FxHashSet<&str> = declared_arrays(self.new).map(String::as_str).collect();
-        let is_removed = |array: &&str| {
-            let name = self.renamings.current_name(array);
-            old_arrays.contains(&name) && !new_arrays.contains(name.as_str())
-        };
-        let is_added = |array: &&str| new_arrays.contains(array) && !old_arrays.contains(*array);
-        let used_arrays = |unit: &'s UnitSnapshot| unit.uses().map(|array_use| &*array_use.array);
-        let mut moves = FxHashSet::default();
-        for &(old, new) in &self.units {
-            for added in FxHashSet::from_iter(used_arrays(&self.new.units[new]).filter(is_added)) {
-                let namesakes = used_arrays(&self.old.units[old])
-                    .filter(|array| unqualified_name(array) == unqualified_name(added));
-                moves.extend(namesakes.filter(is_removed).map(|removed| (removed, added)));
-            }
-        }
-        let is_unique = |(removed, added): &&(&str, &str)| {
-            moves.iter().filter(|other| other.0 == *removed || other.1 == *added).count() == 1
-        };
-        moves.iter().filter(is_unique).map(|&(removed, added)| (removed.to_owned(), added.to_owned())).collect()
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.

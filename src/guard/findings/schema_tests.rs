@@ -1,6 +1,7 @@
 //! Checks that the schema in `docs` matches the record types.
 
 use super::by_array::{ArrayRecord, UseRecord};
+use crate::align::correspondence::PairRecord;
 use crate::results::{DifferenceRecord, ResultRecord};
 use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 use camfort_diagnostics::render::json::{FindingRecord, VERSION};
@@ -18,6 +19,9 @@ struct GuardDocument<'d> {
     /// With `--same-results`: the verdict on each changed procedure.
     #[serde(skip_serializing_if = "Option::is_none")]
     results: Option<Vec<ResultRecord<'d>>>,
+    /// The procedures and variables that are assumed to have been renamed or moved, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pairs: Option<Vec<PairRecord>>,
 }
 
 #[derive(JsonSchema)]

@@ -19,15 +19,16 @@ mod formula;
 mod pairing;
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
-use camfort_diagnostics::edit::differences;
 use camfort_stencil::computations::RootKind;
 use rustc_hash::{FxHashMap, FxHashSet};
-use similar::Algorithm;
 
 pub use self::difference::FootprintChange;
 use self::pairing::TargetFootprints;
 use crate::align::AlignedVersions;
+use crate::align::correspondence::{Correspondence, OLD};
+use crate::align::disambiguate::without_file;
 use crate::layout::ChangedArrays;
 use crate::layout::calls::{ProceduresByName, dummy_name};
 use crate::rules::FORMULA_CHANGED;
@@ -42,8 +43,6 @@ use crate::snapshot::{Provenance, UnitSnapshot, subscripts_text, unqualified_nam
 pub struct FootprintComparison {
     /// The differences in each unit that exists in both versions with different statements or formulas.
     pub changes: Vec<Vec<FootprintChange>>,
-    /// One sentence for each unit in which variables are assumed to be renamed.
-    pub renamings: Vec<String>,
 }
 
 /// Compares the footprints of the units that changed.
@@ -60,18 +59,7 @@ pub(crate) fn compare(
         if has_same_text && !old.formulas().zip(new.formulas()).any(|(old, new)| old.has_other_arithmetic(new)) {
             continue;
         }
-        let mut names = renamed_dummies(units);
-        for (name, array) in arrays_of(units[0]) {
-            let current_name = arrays.renamings.current_name(array);
-            if name == unqualified_name(array) && name != unqualified_name(&current_name) {
-                names.entry(name.to_owned()).or_insert_with(|| unqualified_name(&current_name).to_owned());
-            }
-        }
-        let mut assumptions: Vec<String> = names.iter().map(|(old, new)| format!("'{old}' is now '{new}'")).collect();
-        if !assumptions.is_empty() {
-            assumptions.sort_unstable();
-            result.renamings.push(format!("assumed in '{}': {}", units[1].name, assumptions.join(", ")));
-        }
+        let names = new_names(versions.correspondence, units[0]);
         let reshaped_arrays =
             arrays_of(units[1]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();
         let mut old = renamed_footprints(old, &names);
@@ -80,7 +68,9 @@ pub(crate) fn compare(
         old.footprints.retain(|footprint| {
             footprint.kind != FootprintKind::Bounds || !reconfigured_arrays.contains(footprint.target.as_str())
         });
-        let mut changes = UnitVersions { units, old: &old, new, reshaped_arrays, calls }.changes();
+        let mut changes =
+            UnitVersions { units, old: &old, new, reshaped_arrays, calls, correspondence: versions.correspondence }
+                .changes();
         changes.retain(|change| !has_same_text || change.finding.rule == &FORMULA_CHANGED);
         result.changes.extend((!has_same_text || !changes.is_empty()).then_some(changes));
     }
@@ -97,18 +87,10 @@ fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
         .chain(used_arrays)
 }
 
-/// Maps each dummy argument that disappeared to the new dummy argument in its position.
-fn renamed_dummies(units: [&UnitSnapshot; 2]) -> FxHashMap<String, String> {
-    let [old, new] = units.map(|unit| &unit.dummies);
-    let runs =
-        differences(Algorithm::Myers, old, new).into_iter().map(|run| (&old[run.old_range()], &new[run.new_range()]));
-    let pairs = runs
-        .filter(|(old_run, new_run)| old_run.len() == new_run.len())
-        .flat_map(|(old_run, new_run)| old_run.iter().zip(new_run));
-    pairs
-        .filter(|(old_name, new_name)| !new.contains(old_name) && !old.contains(new_name))
-        .map(|(old_name, new_name)| (old_name.clone(), new_name.clone()))
-        .collect()
+/// Returns the new text of each name in the old version of a unit that has changed.
+fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> FxHashMap<String, String> {
+    let pair = correspondence.unit(OLD, &without_file(&unit.name).0, Path::new(&unit.file));
+    pair.into_iter().flat_map(|pair| pair.new_names.clone()).collect()
 }
 
 fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
@@ -146,6 +128,7 @@ struct UnitVersions<'a, 's> {
     /// The arrays whose subscripts have to change. The rules G001 to G006 compare their uses.
     reshaped_arrays: FxHashSet<&'a str>,
     calls: &'a ProceduresByName<'a, 's>,
+    correspondence: &'a Correspondence,
 }
 
 impl UnitVersions<'_, '_> {
@@ -197,7 +180,7 @@ impl UnitVersions<'_, '_> {
 
     fn changed_arguments(&self, procedure: &str, mut calls: TargetFootprints) -> Vec<FootprintChange> {
         let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
-        let names = renamed_dummies([old_callee, new_callee]);
+        let names = new_names(self.correspondence, old_callee);
         calls.old.iter_mut().for_each(|call| {
             rename_reads(call, |position| Some(renamed_text(dummy_name(old_callee, position)?, &names)))
         });

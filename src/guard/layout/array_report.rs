@@ -93,6 +93,13 @@ pub struct ArrayReport {
     pub uses: Vec<ComparedUse>,
     /// The number of uses in statements that were removed.
     pub removed_uses: usize,
+    /// Whether the new layout says which elements are the old ones. For a dummy array, its callers or its bounds must
+    /// confirm that.
+    pub(crate) is_settled: bool,
+    /// Whether each new dimension has only one element.
+    pub(crate) has_one_slice: bool,
+    /// Whether a list gives the elements their initial values.
+    pub(crate) has_table: bool,
 }
 
 impl ArrayReport {
@@ -121,6 +128,9 @@ impl ArrayReport {
             layout: LayoutChange::identity(0),
             uses: Vec::new(),
             removed_uses: 0,
+            is_settled: false,
+            has_one_slice: true,
+            has_table: false,
         })
     }
 

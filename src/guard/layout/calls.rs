@@ -5,6 +5,7 @@ use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use super::array_report::UseClass;
+use super::edited_values::EditedValues;
 use super::shape::ShapeChange;
 use super::subscripts::UseVerdict;
 use crate::align::AlignedVersions;
@@ -78,9 +79,27 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         stale_declarations
     }
 
+    /// Returns whether a use is passed to a dummy array that takes only its elements, and not its bounds.
+    pub(super) fn passes_elements(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
+        dummy_declaration(&self.new, unit, array_use).is_some_and(|(_, dummy)| !dummy.has_deferred_shape())
+    }
+
     /// Returns the layout of the dummy array that a use is passed to.
     pub(crate) fn dummy_layout(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> Option<LayoutChange> {
-        Some(self.changes.layout(&dummy_declaration(&self.new, unit, array_use)?.array, 0))
+        Some(self.changes.layout(&dummy_declaration(&self.new, unit, array_use)?.1.array, 0))
+    }
+
+    /// Returns whether a whole array has only gained dimensions with one element, and is passed to an unchanged dummy
+    /// array that takes its elements in their order.
+    fn passes_same_storage(&self, array_use: &ArrayUse, shape: &ShapeChange, dummy: &ArrayDeclaration) -> bool {
+        let added = self.changes.layout(&array_use.array, 0).added_dimensions();
+        let takes_sequence = !matches!(dummy.bounds.last(), Some(SymbolicSubscript::Section(_, None, _)));
+        array_use.subscripts.is_none()
+            && !added.is_empty()
+            && added.iter().all(|&dimension| self.changes.only_index(&array_use.array, dimension).is_some())
+            && shape.has_only_new_axes()
+            && takes_sequence
+            && !self.changes.is_changed(&dummy.array)
     }
 
     /// Checks an actual argument of a procedure that is not intrinsic, given its old and new version and their units.
@@ -89,19 +108,24 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         units: [&UnitSnapshot; 2],
         [old, new]: [&ArrayUse; 2],
         shape: &ShapeChange,
+        edits: &EditedValues<'_>,
     ) -> UseVerdict {
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
         let (procedure, text) = (procedure.trim_start_matches('%'), new.text());
         let new_dummy = dummy_declaration(&self.new, units[1], new);
+        if new_dummy.is_some_and(|(_, dummy)| self.passes_same_storage(new, shape, dummy)) {
+            return UseVerdict::up_to_date();
+        }
         // With sequence association, the shapes never had to match.
-        let had_shape =
-            dummy_declaration(&self.old, units[0], old).is_some_and(|dummy| dummy.bounds.len() == shape.old_rank);
-        let Some(dummy) = new_dummy.filter(|_| had_shape) else {
+        let old_dummy =
+            dummy_declaration(&self.old, units[0], old).filter(|(_, own)| own.bounds.len() == shape.old_rank);
+        let had_shape = |dummy| old_dummy.is_some_and(|(_, old)| self.changes.is_same_array([old, dummy]));
+        let Some((callee, dummy)) = new_dummy.filter(|(_, dummy)| had_shape(dummy)) else {
             let layout = self.changes.layout(&new.array, 0);
             let passes_storage = new.subscripts.is_none() || self.may_start_sequence(units[1], new);
-            let may_pass_bounds =
-                new_dummy.is_none_or(|dummy| dummy.bounds.is_empty()) && self.changes.has_deferred_shape(&new.array);
-            let is_affected = new_dummy.is_some_and(|dummy| self.changes.layout(&dummy.array, 0).moves_storage())
+            let may_pass_bounds = new_dummy.is_none_or(|(_, dummy)| dummy.bounds.is_empty())
+                && self.changes.has_deferred_shape(&new.array);
+            let is_affected = new_dummy.is_some_and(|(_, dummy)| self.changes.layout(&dummy.array, 0).moves_storage())
                 || if passes_storage { layout.moves_storage() } else { shape.is_changed() }
                 || may_pass_bounds && shape.is_shifted();
             let message = format!("'{text}' is passed to '{procedure}', which may depend on the old layout");
@@ -119,23 +143,35 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         } else if rank != dummy.bounds.len() {
             return mismatch(format!("'{text}' has rank {rank}, but {dummy_text} has rank {}", dummy.bounds.len()));
         } else if !shape.old_positions().eq(layout.old_dimensions.iter().copied()) {
-            return mismatch(format!("The dimensions of '{text}' no longer match {dummy_text}"));
+            return match layout.is_identity() && edits.may_change_bounds(callee, dummy) {
+                true => UseVerdict::not_compared(format!(
+                    "The dimensions of '{text}' have moved, and {dummy_text} may get other bounds"
+                )),
+                false => mismatch(format!("The dimensions of '{text}' no longer match {dummy_text}")),
+            };
         }
+        let mut doubt = None;
         for (number, (axis, change)) in (1..).zip(shape.axes.iter().zip(&layout.bounds)) {
             // An assumed shape adapts to more elements at the upper end, and so does the last dimension of any other.
             let is_open = number == rank || dummy.bounds[number - 1].upper().is_none();
             let is_fitting = axis.growth.as_ref().is_some_and(|growth @ [below, above]| {
                 *growth == change.growth || is_open && !change.is_resized() && is_zero(below) && !is_negative(above)
             });
-            if !is_fitting {
-                return UseVerdict::not_compared(format!("'{text}' and {dummy_text} were not resized in the same way"));
+            let growths = axis.constant_growth().zip(change.constant_growth());
+            // An assumed shape without a lower bound may be meant for any number of elements.
+            let is_fixed =
+                dummy.bounds[number - 1] != SymbolicSubscript::WHOLE && !edits.may_change_bounds(callee, dummy);
+            if is_fixed && growths.is_some_and(|(own, other)| own[0] != other[0] || !is_open && own[1] != other[1]) {
+                return mismatch(format!("Dimension {number} of '{text}' no longer matches {dummy_text}"));
+            } else if !is_fitting {
+                doubt.get_or_insert(format!("'{text}' and {dummy_text} were not resized in the same way"));
             } else if axis.shift != change.shift && self.changes.has_deferred_shape(&dummy.array) {
-                return UseVerdict::not_compared(format!(
+                doubt.get_or_insert(format!(
                     "'{text}' shares its bounds with {dummy_text}, but only one of them is shifted"
                 ));
             }
         }
-        UseVerdict::up_to_date()
+        doubt.map_or_else(UseVerdict::up_to_date, UseVerdict::not_compared)
     }
 }
 
@@ -147,16 +183,16 @@ pub(super) fn procedures_by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&Un
     by_name
 }
 
-/// Returns the declaration of the dummy array that a use is passed to.
-fn dummy_declaration<'s>(
+/// Returns the procedure that a use is passed to, with the declaration of its dummy array.
+pub(super) fn dummy_declaration<'s>(
     procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
     caller: &UnitSnapshot,
     array_use: &ArrayUse,
-) -> Option<&'s ArrayDeclaration> {
+) -> Option<(&'s UnitSnapshot, &'s ArrayDeclaration)> {
     let UseKind::Argument(procedure, position) = &array_use.role else { return None };
     let unit = find_callee(procedures, caller, procedure)?;
     let qualified_name = format!("{}::{}", unit.name, dummy_name(unit, position)?);
-    unit.arrays.iter().find(|declaration| declaration.array == qualified_name)
+    Some((unit, unit.arrays.iter().find(|declaration| declaration.array == qualified_name)?))
 }
 
 /// Returns the dummy argument for a keyword, or for a position counted from 1.

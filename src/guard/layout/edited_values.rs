@@ -19,7 +19,10 @@ use super::calls::{ProceduresByName, dummy_name};
 use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
 use crate::snapshot::affine::names_in;
-use crate::snapshot::{IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, unqualified_name};
+use crate::snapshot::{
+    ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, subscripts_text,
+    unqualified_name,
+};
 
 /// A variable of the new program.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -229,6 +232,11 @@ impl<'s> EditedValues<'s> {
     pub(crate) fn redefined_name<'t>(&self, unit: &'t UnitSnapshot, text: &'t str) -> Option<&'t str> {
         let variable = Variable::read_in(unit, text).find(|variable| self.redefined_variables.contains(variable));
         variable.map(|variable| variable.name.trim_start_matches('%'))
+    }
+
+    /// Returns whether the bounds of an array in a unit depend on a value that may have changed.
+    pub(super) fn may_change_bounds(&self, unit: &UnitSnapshot, array: &ArrayDeclaration) -> bool {
+        self.changed_value(unit, &subscripts_text(Some(&array.bounds)), &[], &LoopChange::default()).is_some()
     }
 
     /// Describes a value in the text of an index that may have changed. The variables in `counters` count only if

@@ -7,12 +7,15 @@
 //! no other edit may have changed these values ([`edited_values`]), and its consumer accepts its new shape
 //! ([`shape`]). Any other use is reported, and so is every mention of the array that cannot be compared
 //! ([`mentions`]). [`loops`], [`sections`] and [`new_dimensions`] cover the edits of loops that go with a new layout.
-//! [`callee_allocations`] and [`written`] decide which allocations and declarations count.
+//! [`callee_allocations`], [`halo_widths`] and [`written`] decide which allocations and declarations count, and
+//! [`dummies`] carries a layout across calls.
 
 pub(crate) mod array_report;
 pub(crate) mod callee_allocations;
 pub(crate) mod calls;
+mod dummies;
 pub(crate) mod edited_values;
+pub(crate) mod halo_widths;
 pub(crate) mod loops;
 pub(crate) mod mentions;
 pub(crate) mod new_dimensions;
@@ -28,11 +31,13 @@ use std::collections::BTreeMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use self::dummies::Demand;
 use self::subscripts::{LoopChange, UsePair};
 use self::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
-use crate::snapshot::affine::{SymbolicSubscript, is_zero, names_in};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, names_in};
+use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
@@ -61,6 +66,9 @@ struct DeclarationPair<'s> {
 pub(super) struct ChangedArrays<'s> {
     declarations: FxHashMap<String, DeclarationPair<'s>>,
     layouts: FxHashMap<String, LayoutChange>,
+    /// The dummy arrays whose actual arguments have all changed alike, and those of them that take their layout.
+    demands: BTreeMap<&'s str, Demand<'s>>,
+    inherited: FxHashSet<&'s str>,
     /// The new names of the units and arrays that were renamed.
     pub renamings: Renamings,
 }
@@ -96,13 +104,21 @@ impl<'s> ChangedArrays<'s> {
             (array.to_owned(), layout)
         };
         let layouts = bounds.iter().map(layout).collect();
-        ChangedArrays { declarations, layouts, renamings: versions.renamings.clone() }
+        let (demands, inherited, renamings) = (BTreeMap::new(), FxHashSet::default(), versions.renamings.clone());
+        let mut changes = ChangedArrays { declarations, layouts, demands, inherited, renamings };
+        changes.follow_calls(versions);
+        changes
     }
 
     /// Returns the arrays that changed.
     pub(super) fn changed_arrays(&self) -> impl Iterator<Item = (&str, &LayoutChange)> {
         let layouts = self.layouts.iter().filter(|(_, layout)| !layout.is_identity());
         layouts.map(|(array, layout)| (array.as_str(), layout))
+    }
+
+    /// Returns whether an old and a new declaration are those of one array.
+    fn is_same_array(&self, [old, new]: [&ArrayDeclaration; 2]) -> bool {
+        self.renamings.current_name(&old.array) == new.array
     }
 
     /// Returns whether the subscripts of an array have to change.
@@ -133,10 +149,37 @@ impl<'s> ChangedArrays<'s> {
         self.declarations.get(array)?.bounds()
     }
 
+    /// Returns the bounds of an array's declaration in both versions, if each has only one.
+    fn declared_bounds(&self, array: &str) -> Option<BoundsPair<'s>> {
+        let DeclarationPair { old, new, .. } = self.declarations.get(array)?;
+        let ([old], [new]) = (&old.declarations[..], &new.declarations[..]) else { return None };
+        Some([&old.bounds, &new.bounds])
+    }
+
+    /// Returns the index of the only element in a current dimension of an array, if that is a known constant.
+    pub(super) fn only_index(&self, array: &str, dimension: usize) -> Option<i64> {
+        let (new, bounds) = (&self.declarations.get(array)?.new, self.bounds(array)?[1].get(dimension)?);
+        let written = new
+            .declarations
+            .iter()
+            .map(|own| &own.written_bounds)
+            .chain(new.written_allocations.iter().flatten().copied());
+        let value = |name: &str| written.clone().find_map(|own| own.value(name)).map(TextualSum::constant);
+        let bounds = substituted_subscript(bounds, &value);
+        bounds.lower().as_constant().filter(|_| dimensions::extent(&bounds).is_some_and(|extent| is_zero(&extent)))
+    }
+
+    /// Returns the layout of the array in a use.
+    pub(super) fn layout_of_use(&self, array_use: &ArrayUse) -> LayoutChange {
+        let declared_rank = || self.bounds(&array_use.array).map(|[_, bounds]| bounds.len());
+        let rank = array_use.subscripts.as_ref().map(|subscripts| subscripts.len()).or_else(declared_rank);
+        self.layout(&array_use.array, rank.unwrap_or(array_use.spanned_dimensions.count_ones() as usize))
+    }
+
     /// Returns whether an array is allocatable or a pointer, so that its bounds are passed with it.
     pub(super) fn has_deferred_shape(&self, array: &str) -> bool {
         let declaration = self.declarations.get(array).and_then(DeclarationPair::changed_declaration);
-        declaration.is_some_and(|declaration| is_deferred(&declaration.bounds) && &*declaration.kind != "assumed shape")
+        declaration.is_some_and(ArrayDeclaration::has_deferred_shape)
     }
 
     /// Returns the preprocessor branch of each declaration of a changed array that still has the old bounds.
@@ -162,21 +205,24 @@ impl<'s> ChangedArrays<'s> {
         self.layouts.get(array).cloned().unwrap_or_else(|| LayoutChange::identity(rank))
     }
 
-    /// Returns whether the bounds of an array imply its layout, without the evidence of its uses.
+    /// Returns whether the bounds of an array or its actual arguments imply its layout, whatever its uses say.
     pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
-        self.bounds(array).is_some_and(|[old_bounds, new_bounds]| {
-            let layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
-            let keeps_extent = |&(old, new): &(usize, usize)| {
-                old == new && is_zero(&layout.bounds[new].shift)
-                    || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
-            };
-            self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
-        })
+        self.inherited.contains(array)
+            || self.bounds(array).is_some_and(|[old_bounds, new_bounds]| {
+                let layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
+                let keeps_extent = |&(old, new): &(usize, usize)| {
+                    old == new && is_zero(&layout.bounds[new].shift)
+                        || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
+                };
+                self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
+            })
     }
 
     /// Returns a report for each array whose declaration changed.
-    pub(super) fn reports(&self) -> FxHashMap<String, ArrayReport> {
-        let mut arrays = FxHashMap::default();
+    pub(super) fn reports(&self, program: &Snapshot) -> FxHashMap<String, ArrayReport> {
+        let dummies =
+            program.units.iter().flat_map(|unit| unit.dummies.iter().map(|name| format!("{}::{name}", unit.name)));
+        let (mut arrays, dummies) = (FxHashMap::default(), FxHashSet::from_iter(dummies));
         for (name, declarations) in &self.declarations {
             let (old_declaration, new_declaration) =
                 (declarations.replaced_declaration(), declarations.changed_declaration());
@@ -191,6 +237,13 @@ impl<'s> ChangedArrays<'s> {
                     .filter(|_| !layout.is_identity() && old_declaration.bounds == new_declaration.bounds),
                 uses: Vec::new(),
                 removed_uses: 0,
+                is_settled: layout.is_known
+                    && !layout.is_identity()
+                    && (!dummies.contains(name)
+                        || self.follows_arguments(name)
+                        || !layout.is_resized() && self.is_implied_by_bounds(name)),
+                has_one_slice: layout.added_dimensions().into_iter().all(|own| self.only_index(name, own).is_some()),
+                has_table: false,
                 layout,
             };
             array.uses = declarations.declaration_reports(&array);

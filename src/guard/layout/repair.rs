@@ -1,4 +1,4 @@
-//! Computes the replacements for stale uses, which `--fix-code` applies.
+//! Computes the replacements for stale uses and dummy arrays, which `--fix-code` applies.
 //!
 //! A replacement moves or shifts the subscripts of one reference. It therefore names the same variables as before, and
 //! selects the same values. It is withheld where the order of these values, or their place in memory, may matter.
@@ -7,27 +7,26 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::{Finding, Location, Suggestion, edit};
 use camfort_project::workspace::{Driver, FileView, Project};
-use camfort_semantics::flow::assignment_of;
+
 use camfort_source::Span;
 use camfort_syntax::visit::walk_references;
-use camfort_syntax::{Argument, StatementId, StatementKind};
+use camfort_syntax::{ArraySpec, Entity, Part, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::array_report::ArrayReport;
 use crate::record::branches::configuration_views;
 use crate::record::spelling::Speller;
-use crate::rules::STALE_ARRAY_USE;
 
-/// One subscript of a repaired use.
+/// One subscript of a repaired use, or the bounds of one dimension of a repaired declaration.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NewSubscript {
-    /// The position of the subscript in the stale use, from 0.
-    pub stale_position: usize,
-    /// The text in lower case, if the index shifts.
-    pub shifted_text: Option<String>,
+    /// The position in the stale list, from 0, unless the dimension is new.
+    pub stale_position: Option<usize>,
+    /// The text in lower case, unless it is that at the stale position.
+    pub text: Option<String>,
 }
 
-/// The subscripts that a stale use needs, or the obstacle to replacing them.
+/// The subscripts or bounds that a stale use or declaration needs, or the obstacle to replacing them.
 pub type UseRepair = Result<Vec<NewSubscript>, &'static str>;
 
 /// The replacement for each stale use, or the obstacle to it.
@@ -50,9 +49,7 @@ pub(crate) fn suggest_replacements<'f>(
     let file_replacements =
         |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
     let all_replacements: Replacements = driver.map(&paths, file_replacements).into_iter().flatten().collect();
-    for finding in
-        findings.filter(|finding| *finding.rule == STALE_ARRAY_USE && repairs.contains_key(&finding.location))
-    {
+    for finding in findings.filter(|finding| repairs.contains_key(&finding.location)) {
         match all_replacements.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
             Ok(suggestion) => finding.suggestions.push(suggestion),
             Err(obstacle) => finding.add_remark(format!("No automatic fix: {obstacle}")),
@@ -67,76 +64,109 @@ fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, 
         let own_statements =
             tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span));
         for (id, statement) in own_statements {
+            let writer = RepairWriter { view: &view, id, repairs, speller };
+            let mut add = |span: Span, replace: &dyn Fn(&[NewSubscript]) -> Result<Suggestion, &'static str>| {
+                let location = Location::from_span(view.texts(), span);
+                // An obstacle in any configuration prevails.
+                if let Some(&repair) = repairs.get(&location)
+                    && suggestions.get(&location).is_none_or(Result::is_ok)
+                {
+                    suggestions.insert(location, repair.as_deref().map_err(|obstacle| *obstacle).and_then(replace));
+                }
+            };
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
-                for (part, list) in reference.parts.iter().filter_map(|part| Some((part, part.lists.first()?))) {
-                    let span = Span::new(reference.parts[0].name.span.start, part.end());
-                    let location = Location::from_span(view.texts(), span);
-                    // An obstacle in any configuration prevails.
-                    if let Some(&repair) = repairs.get(&location)
-                        && suggestions.get(&location).is_none_or(Result::is_ok)
-                    {
-                        let suggestion =
-                            repair.clone().and_then(|new| replacement(&view, id, &list.items, &new, speller));
-                        suggestions.insert(location, suggestion);
-                    }
+                for part in &reference.parts {
+                    add(Span::new(reference.parts[0].name.span.start, part.end()), &|repair| {
+                        writer.subscripts(part, repair)
+                    });
                 }
             });
+            for (entity, shape) in statement.kind.shapes() {
+                add(entity.span, &|repair| writer.bounds(entity, shape, repair));
+            }
         }
     }
     suggestions
 }
 
-/// Returns the replacement for the subscripts `old`. The text between them is preserved.
-fn replacement(
-    view: &FileView<'_>,
+/// Writes the replacements in one statement.
+struct RepairWriter<'w, 'p> {
+    view: &'w FileView<'p>,
     id: StatementId,
-    old: &[Argument],
-    new: &[NewSubscript],
-    speller: Speller<'_>,
-) -> Result<Suggestion, &'static str> {
-    let is_written = !view.tree().is_from_macro(id) && old.len() == new.len();
-    let (first, last) = old.first().zip(old.last()).filter(|_| is_written).ok_or("the statement contains a macro")?;
-    check_section(view, id, old, new)?;
-    let location = Location::from_span(view.texts(), Span::new(first.span.start, last.span.end));
-    let text = |span| std::str::from_utf8(view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
-    let (mut replacement, mut end) = (String::new(), first.span.start);
-    for (argument, NewSubscript { stale_position, shifted_text }) in old.iter().zip(new) {
-        replacement += text(Span::new(end, argument.span.start))?;
-        match shifted_text {
-            Some(index) => replacement += &speller.respell_name(index, &location),
-            None => replacement += text(old[*stale_position].span)?,
-        }
-        end = argument.span.end;
-    }
-    let suggestion = Suggestion { location, replacement };
-    let line = edit::repaired_line(&view.tree().source, suggestion.location.start.line, &[&suggestion]);
-    line.map(|_| suggestion).ok_or("the subscripts do not fit on one line")
+    repairs: &'w FxHashMap<Location, &'w UseRepair>,
+    speller: Speller<'w>,
 }
 
-/// Checks that a statement means the same after the dimensions of a section have moved.
-fn check_section(
-    view: &FileView<'_>,
-    id: StatementId,
-    old: &[Argument],
-    new: &[NewSubscript],
-) -> Result<(), &'static str> {
-    let (tree, kind) = (view.tree(), view.tree().statements[id].kind.executed_statement());
-    let rank = |expression| view.names().rank(tree, id, expression);
-    let order = new.iter().map(|subscript| subscript.stale_position);
-    let spanned_dimensions =
-        order.clone().filter(|&position| old[position].expression().is_none_or(|index| rank(index) > Some(0)));
-    let is_this_section = |argument: &Argument| old.first().is_some_and(|first| first.span == argument.span);
-    let is_fill = assignment_of(&tree.statements[id].kind)
-        .is_some_and(|(target, value, _)| rank(value) == Some(0) && target.arguments().any(is_this_section));
-    let is_masked = tree.is_masked(id)
-        || std::iter::successors(Some(&tree.statements[id]), |statement| statement.kind.action())
-            .any(|statement| matches!(statement.kind, StatementKind::Where { .. }));
-    if matches!(kind, StatementKind::PointerAssignment { .. }) && !order.is_sorted() {
-        Err("the pointer may need contiguous elements")
-    } else if spanned_dimensions.is_sorted() || is_fill && !is_masked || matches!(kind, StatementKind::Allocate { .. })
-    {
-        Ok(())
-    } else {
-        Err("the section would be transposed")
+impl RepairWriter<'_, '_> {
+    /// Returns the replacement for the subscripts of a part of a reference.
+    fn subscripts(&self, part: &Part, new: &[NewSubscript]) -> Result<Suggestion, &'static str> {
+        let kind = self.view.tree().statements[self.id].kind.executed_statement();
+        if matches!(kind, StatementKind::PointerAssignment { .. })
+            && !new.iter().map(|own| own.stale_position.unwrap_or(usize::MAX)).is_sorted()
+        {
+            return Err("the pointer may need contiguous elements");
+        }
+        let old = Vec::from_iter(part.lists.first().iter().flat_map(|list| &list.items).map(|item| item.span));
+        self.list(&old, new, old.is_empty().then_some(part.name.span.end))
     }
+
+    /// Returns the replacement for the bounds of an entity. A DIMENSION attribute is replaced only if all its entities
+    /// need that. Otherwise the entity gets bounds of its own.
+    fn bounds(&self, entity: &Entity, shape: &ArraySpec, new: &[NewSubscript]) -> Result<Suggestion, &'static str> {
+        let (texts, statement) = (self.view.texts(), &self.view.tree().statements[self.id]);
+        let has_same_repair = |(other, own): (&Entity, &ArraySpec)| {
+            let other = self.repairs.get(&Location::from_span(texts, other.span));
+            own.span != shape.span || other.is_some_and(|other| other.as_deref() == Ok(new))
+        };
+        let is_in_place = statement.kind.shapes().into_iter().all(has_same_repair);
+        let old = Some(list_items(texts.bytes(shape.span), shape.span.start)).filter(|old| old.len() == new.len());
+        self.list(&old.ok_or("the statement contains a macro")?, new, (!is_in_place).then_some(entity.name.span.end))
+    }
+
+    /// Returns the replacement for the items `old` of a list, and keeps the text between them. If there is an `offset`,
+    /// a new list is inserted there.
+    fn list(&self, old: &[Span], new: &[NewSubscript], offset: Option<u32>) -> Result<Suggestion, &'static str> {
+        let text =
+            |span| std::str::from_utf8(self.view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
+        let whole = old.first().zip(old.last()).map(|(first, last)| Span::new(first.start, last.end));
+        let span = offset
+            .map(|offset| Span::new(offset, offset))
+            .or(whole)
+            .filter(|_| !self.view.tree().is_from_macro(self.id));
+        let location = Location::from_span(self.view.texts(), span.ok_or("the statement contains a macro")?);
+        let separators =
+            old.windows(2).map(|pair| text(Span::new(pair[0].end, pair[1].start))).collect::<Result<Vec<_>, _>>()?;
+        let mut replacement = String::new();
+        for (position, subscript) in new.iter().enumerate() {
+            if let Some(previous) = position.checked_sub(1) {
+                replacement += separators.get(previous).or(separators.last()).unwrap_or(&",");
+            }
+            match (&subscript.text, subscript.stale_position.and_then(|own| old.get(own))) {
+                (Some(index), _) => replacement += &self.speller.respell_name(index, &location),
+                (None, stale) => replacement += text(*stale.ok_or("the statement contains a macro")?)?,
+            }
+        }
+        let replacement = if offset.is_some() { format!("({replacement})") } else { replacement };
+        let suggestion = Suggestion { location, replacement };
+        let line = edit::repaired_line(&self.view.tree().source, suggestion.location.start.line, &[&suggestion]);
+        line.filter(|_| !suggestion.replacement.contains('\n'))
+            .map(|_| suggestion)
+            .ok_or("the subscripts do not fit on one line")
+    }
+}
+
+/// Returns the spans of the items in a parenthesised list that starts at an offset, without the blanks around them.
+fn list_items(list: &[u8], offset: u32) -> Vec<Span> {
+    let [b'(', inside @ .., b')'] = list else { return Vec::new() };
+    let (mut depth, mut start) = (0, offset + 1);
+    let is_separator = |&byte: &u8| {
+        depth += i32::from(byte == b'(') - i32::from(byte == b')');
+        depth == 0 && byte == b','
+    };
+    let span = |item: &[u8]| {
+        let first = start + (item.len() - item.trim_ascii_start().len()) as u32;
+        start += item.len() as u32 + 1;
+        Span::new(first, first + item.trim_ascii().len() as u32)
+    };
+    inside.split(is_separator).map(span).collect()
 }

@@ -24,6 +24,12 @@ pub(super) struct AxisChange {
 }
 
 impl AxisChange {
+    /// Returns the numbers of elements that the dimension has gained at each end, if these are known constants.
+    pub(super) fn constant_growth(&self) -> Option<[i64; 2]> {
+        let [below, above] = self.growth.as_ref()?;
+        Some([below.as_constant()?, above.as_constant()?])
+    }
+
     fn is_resized(&self) -> bool {
         self.growth != Some(Growth::default())
     }
@@ -90,6 +96,11 @@ impl ShapeChange {
     /// Returns whether the value has another number or order of elements.
     pub(super) fn is_changed(&self) -> bool {
         self.is_resized() || !self.old_positions().eq((0..self.old_rank).map(Some))
+    }
+
+    /// Returns whether the old dimensions are all as before, and in their old order.
+    pub(super) fn has_only_new_axes(&self) -> bool {
+        !self.is_resized() && self.old_positions().flatten().eq(0..self.old_rank)
     }
 
     pub(super) fn is_shifted(&self) -> bool {

@@ -12,6 +12,7 @@ use super::calls::ProceduresByName;
 use super::edited_values::EditedValues;
 use super::loops::UnitLoops;
 use super::new_dimensions::NewDimensions;
+use super::repair::NewSubscript;
 use super::sections::ConvertedUse;
 use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
@@ -87,8 +88,12 @@ impl<'s> ComparedStatement<'_, 's> {
                 continue;
             }
             let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
-            let repair = repair.zip(context.as_ref());
-            ArrayReport::entry(arrays, &array_use.array).uses.push(ComparedUse {
+            let is_stale = matches!(class, UseClass::Stale | UseClass::ArgumentMismatch)
+                || class == UseClass::NotCompared && array_use.operands.has_unknown_shape;
+            let repair = repair.or_else(|| self.only_slice(array_use).filter(|_| is_stale)).zip(context.as_ref());
+            let report = ArrayReport::entry(arrays, &array_use.array);
+            report.has_table |= array_use.role == UseKind::Data;
+            report.uses.push(ComparedUse {
                 wrong_subscripts: wrong_subscripts.into_iter().filter_map(locate).collect(),
                 repair: repair
                     .map(|(subscripts, context)| self.repair_obstacle(array_use, context).map_or(Ok(subscripts), Err)),
@@ -122,6 +127,49 @@ impl<'s> ComparedStatement<'_, 's> {
         })
     }
 
+    /// Returns the subscripts with which an old use selects the only element of each new dimension.
+    fn only_slice(&self, array_use: &ArrayUse) -> Option<Vec<NewSubscript>> {
+        let layout = self.changes.layout(&array_use.array, 0);
+        let is_value = matches!(array_use.role, UseKind::Read | UseKind::Write) && !array_use.operands.shares_bounds;
+        let has_old_rank = match &array_use.subscripts {
+            Some(subscripts) => subscripts.len() == layout.old_rank && array_use.role != UseKind::Allocate,
+            None => is_value || self.calls.passes_elements(self.unit, array_use),
+        };
+        let subscript = |(dimension, &old): (usize, &Option<usize>)| {
+            let text = match old {
+                Some(_) => array_use.subscripts.is_none().then(|| ":".to_owned()),
+                None => Some(self.changes.only_index(&array_use.array, dimension)?.to_string()),
+            };
+            Some(NewSubscript { stale_position: old, text })
+        };
+        let is_simple = layout.is_known && layout.rank() > layout.old_rank && !layout.shifts_indices();
+        (has_old_rank && is_simple).then(|| layout.old_dimensions.iter().enumerate().map(subscript).collect())?
+    }
+
+    /// Returns whether a section keeps the order of its dimensions, or all that it is combined with change theirs
+    /// alike. `old` is the old statement, whose text is the same but for the subscripts.
+    fn keeps_meaning_if_transposed(&self, array_use: &ArrayUse, old: &StatementSnapshot) -> bool {
+        let order = |old: &ArrayUse| {
+            let spanned = Vec::from_iter((0..u16::BITS as usize).filter(|&dimension| old.spans(dimension)));
+            let rank = spanned.last().map_or(0, |last| last + 1);
+            let dimensions = self.changes.layout(&self.changes.renamings.current_name(&old.array), rank).old_dimensions;
+            Vec::from_iter(
+                dimensions.into_iter().flatten().filter_map(|old| spanned.iter().position(|&own| own == old)),
+            )
+        };
+        let operands = old.uses.iter().filter(|own| own.operands.number == array_use.operands.number);
+        let orders = Vec::from_iter(operands.map(order).filter(|order| order.len() > 1));
+        let is_free = match array_use.role {
+            UseKind::Read | UseKind::Write => !array_use.operands.has_unknown_shape,
+            UseKind::Allocate => true,
+            // The dummy argument is compared once this use is up to date.
+            _ => self.calls.passes_elements(self.unit, array_use),
+        };
+        array_use.spanned_dimensions.count_ones() < 2
+            || orders.iter().all(|own| own.is_sorted())
+            || is_free && orders.iter().all(|own| *own == orders[0])
+    }
+
     /// Returns the reason why new subscripts may not restore the meaning of a stale use.
     fn repair_obstacle(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> Option<&'static str> {
         let layout = self.changes.layout(&array_use.array, 0);
@@ -147,6 +195,8 @@ impl<'s> ComparedStatement<'_, 's> {
             Some("a callee can read a loop variable, so the loop may be meant to shift")
         } else if is_edited {
             Some("the statement or a loop around it was edited too")
+        } else if !self.keeps_meaning_if_transposed(array_use, old) {
+            Some("the section would be transposed, and what it is used with would not")
         } else if subscripts.any(|index| {
             self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
         }) {
@@ -173,8 +223,9 @@ impl<'s> ComparedStatement<'_, 's> {
         for index in new_nested {
             let fit = |&position: &usize| {
                 let (old, new) = (&old.uses[old_nested[position]], &new.uses[index]);
-                (self.changes.renamings.current_name(&old.array) == *new.array)
-                    .then(|| self.verdict(self.pair(old, new, &self.layout(new), context), context).0.class)
+                (self.changes.renamings.current_name(&old.array) == *new.array).then(|| {
+                    self.verdict(self.pair(old, new, &self.changes.layout_of_use(new), context), context).0.class
+                })
             };
             let best = (0..old_nested.len()).rev().filter(|position| fit(position).is_some()).max_by_key(fit);
             pairs.remove(&index);
@@ -202,7 +253,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let old_use = |index: usize| {
             let old = &old.uses[*pairs.get(&index)?];
             let (subscripts, values) = (old.subscripts.as_ref().map(update), old.values.as_ref().map(update));
-            Some((ArrayUse { subscripts, values, ..old.clone() }, self.layout(&uses[index])))
+            Some((ArrayUse { subscripts, values, ..old.clone() }, self.changes.layout_of_use(&uses[index])))
         };
         let old_uses = Vec::from_iter((0..uses.len()).map(old_use));
         let use_pairs = old_uses
@@ -224,13 +275,6 @@ impl<'s> ComparedStatement<'_, 's> {
         self.check_conformity(&shapes, &mut verdicts);
         self.new_dimensions.check(uses, &context.new_loops, self.changes, &mut verdicts);
         verdicts
-    }
-
-    /// Returns the layout of the array in a use.
-    fn layout(&self, array_use: &ArrayUse) -> LayoutChange {
-        let declared_rank = || self.changes.bounds(&array_use.array).map(|[_, bounds]| bounds.len());
-        let rank = array_use.subscripts.as_ref().map(|subscripts| subscripts.len()).or_else(declared_rank);
-        self.changes.layout(&array_use.array, rank.unwrap_or(array_use.spanned_dimensions.count_ones() as usize))
     }
 
     fn pair<'p>(
@@ -260,7 +304,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 })
             })
             .or_else(|| shape.consumer_verdict(old, new, !self.statement().loops.is_empty()))
-            .unwrap_or_else(|| self.calls.verdict([context.old_unit, self.unit], [old, new], &shape));
+            .unwrap_or_else(|| self.calls.verdict([context.old_unit, self.unit], [old, new], &shape, self.edits));
         (verdict, shape)
     }
 

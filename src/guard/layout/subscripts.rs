@@ -322,12 +322,12 @@ impl<'s> UsePair<'s> {
             let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
             let (current_subscript, expected) = (new_subscripts.get(position)?, expected.as_ref()?);
             if current_subscript == expected {
-                return Some(NewSubscript { stale_position: position, shifted_text: None });
+                return Some(NewSubscript { stale_position: Some(position), text: None });
             }
             // The expected text comes from the old version, and has lost the blanks of any character constant.
             let text = expected.to_string();
             let is_valid = self.loop_change.renamings.is_empty() && !text.contains(['\'', '"']);
-            is_valid.then_some(NewSubscript { stale_position: position, shifted_text: Some(text) })
+            is_valid.then_some(NewSubscript { stale_position: Some(position), text: Some(text) })
         };
         expected.iter().enumerate().map(subscript).collect()
     }

@@ -104,6 +104,10 @@ pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &F
         }
     };
     for unit in units {
+        // The dummy arrays of such a procedure may have to follow their actual arguments.
+        if unit.name.split("::").any(|name| changed_words.defines(name)) {
+            continue;
+        }
         unit.mentions
             .retain(|mention| mention.name.is_empty() || changed_words.contains(unqualified_name(&mention.name)));
         let is_retained = |statement: &StatementSnapshot| statement.uses.iter().any(is_concerned);

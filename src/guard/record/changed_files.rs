@@ -1,5 +1,7 @@
 //! Finds the files whose statements changed, and decides how much analysis the others need.
 
+use std::collections::BTreeSet;
+
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::{Driver, Project};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -8,11 +10,12 @@ use super::affected::{Reach, Relevance, relevance_of_files};
 use super::words::{FileWords, WordScanner};
 
 /// Returns the amount of analysis that each unchanged file needs, keyed by its name. Also returns the words of both
-/// versions of the other files.
+/// versions of the other files, which count as defining the `wanted_words` too.
 pub(super) fn file_relevance(
     driver: &Driver,
     versions: &Versions,
     reach: Reach,
+    wanted_words: &BTreeSet<String>,
 ) -> (FxHashMap<String, Relevance>, FileWords) {
     let programs = [&versions.old, &versions.new];
     let projects = programs.map(|program| Project::new(&program.paths(), Vec::new(), program.options.clone()));
@@ -29,6 +32,7 @@ pub(super) fn file_relevance(
     for (texts, scanner) in changed_texts.iter().zip(&scanners) {
         driver.map(texts, |own| scanner.words(own)).iter().for_each(|own| changed_words.add(own));
     }
+    wanted_words.iter().for_each(|word| changed_words.add_defined(word));
     let [old_statements, new_statements] = changed_texts
         .each_ref()
         .map(|texts| FxHashSet::from_iter(texts.iter().flat_map(|text| text.plain().statements())));

@@ -9,11 +9,13 @@ pub(crate) mod collect;
 mod definitions;
 mod footprints;
 mod lexical_mentions;
+pub(crate) mod outline;
 pub(crate) mod spelling;
 mod units;
 pub(crate) mod words;
 mod written;
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -32,10 +34,12 @@ use self::affected::{Reach, Relevance, retain_affected_uses};
 use self::branches::{add_configuration, configuration_views};
 use self::changed_files::file_relevance;
 use self::lexical_mentions::add_lexical_mentions;
+use self::outline::{add_outlines, record_outlines};
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::units::record_units;
 use self::written::{uncompiled_lines, unexpanded_source};
 use crate::rules;
+use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::written::UnexpandedSource;
 use crate::snapshot::{Snapshot, UnitSnapshot};
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
@@ -147,6 +151,8 @@ pub struct RecordedVersions {
     pub project: Project,
     /// Whether the statements of any file changed, or a file was added or removed.
     pub has_changed_file: bool,
+    /// Whether the statements of any file are as before.
+    pub has_unchanged_file: bool,
     /// The number of files that the change does not affect.
     pub unaffected_files: usize,
 }
@@ -164,6 +170,8 @@ pub struct ProgramRecorder<'r> {
     pub driver: &'r Driver,
     pub options: GuardOptions,
     pub reach: Reach,
+    /// The lower-case names whose users are recorded, as if a changed file defined them.
+    pub wanted_words: &'r BTreeSet<String>,
     /// A progress callback, which receives the number of files visited since the last call.
     pub progress: &'r mut dyn FnMut(usize),
 }
@@ -210,7 +218,8 @@ impl ProgramRecorder<'_> {
                 Vec::from_iter(view.configurations()[1..].iter().map(|own| own.configuration().clone()));
             let slips = Vec::from_iter(views.iter().flat_map(slips::file_slips));
             let syntax_errors = if relevance(file) == Relevance::Changed { syntax_errors(view) } else { Vec::new() };
-            (recorded_file, Coverage::new(view), [slips, syntax_errors], configurations)
+            let outlines = outlines(view, &file.name, relevance(file) == Relevance::Changed);
+            (recorded_file, outlines, Coverage::new(view), [slips, syntax_errors], configurations)
         };
         self.driver.for_each_file(
             &project,
@@ -220,7 +229,7 @@ impl ProgramRecorder<'_> {
             |file, result| {
                 (self.progress)(1);
                 match result {
-                    Ok((recorded_file, coverage, [slips, syntax_errors], configurations)) => {
+                    Ok((recorded_file, outlines, coverage, [slips, syntax_errors], configurations)) => {
                         let RecordedFile { units, source, spellings, suppressions } = recorded_file;
                         recording.configurations.insert(file.name.clone(), configurations);
                         recording.slips.extend(slips);
@@ -229,9 +238,11 @@ impl ProgramRecorder<'_> {
                         all_spellings.extend(spellings);
                         if relevance(file) == Relevance::Mentioned {
                             recording.shared.units.extend_from_slice(&units);
+                            recording.shared.outlines.extend_from_slice(&outlines);
                             recording.shared.source.merge(source.clone());
                         }
                         recording.snapshot.units.extend(units);
+                        recording.snapshot.outlines.extend(outlines);
                         recording.snapshot.source.merge(source);
                         recording.suppressions.merge(suppressions);
                     }
@@ -241,6 +252,7 @@ impl ProgramRecorder<'_> {
             },
         );
         recording.snapshot.units.sort_by(|left, right| unit_key(left).cmp(&unit_key(right)));
+        recording.snapshot.outlines.sort_by(|left, right| left.file.cmp(&right.file));
         recording.spellings = ProgramSpellings::new(all_spellings);
         (recording, project)
     }
@@ -248,7 +260,7 @@ impl ProgramRecorder<'_> {
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
     pub fn record_with_base(&mut self, versions: &Versions) -> RecordedVersions {
         let Versions { old: old_program, new: new_program } = versions;
-        let (relevance_of, changed_words) = file_relevance(self.driver, versions, self.reach);
+        let (relevance_of, changed_words) = file_relevance(self.driver, versions, self.reach, self.wanted_words);
         (self.progress)(old_program.files.len() + new_program.files.len());
         let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
         let adapt =
@@ -281,9 +293,19 @@ impl ProgramRecorder<'_> {
             new: recorded_now,
             project,
             has_changed_file,
+            has_unchanged_file: !relevance_of.is_empty(),
             unaffected_files: unaffected_count,
         }
     }
+}
+
+/// Returns the outlines of the units in all configurations of a file. `name` is that by which the comparison knows it.
+pub fn outlines(view: &FileView<'_>, name: &str, is_changed: bool) -> Vec<UnitOutline> {
+    let record = |view: &FileView<'_>| record_outlines(view.tree(), view.names(), name, is_changed);
+    let views = configuration_views(view);
+    let mut outlines = record(&views[0]);
+    views[1..].iter().for_each(|other| add_outlines(&mut outlines, record(other)));
+    outlines
 }
 
 /// Returns the statements that cannot be parsed and the unbalanced constructs in all configurations of a file, each

@@ -151,8 +151,11 @@ fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> St
     while let Some(next) = rest.chars().next() {
         let word_length = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
         // The file that disambiguates a unit is not a name: `step (old/step.f90)::u`.
-        let file =
-            rest.starts_with(" (").then(|| rest.find(')')).flatten().filter(|&end| rest[end..].starts_with(")::"));
+        let file = rest
+            .starts_with(" (")
+            .then(|| rest.find(')'))
+            .flatten()
+            .filter(|&end| rest[end..].starts_with(")::") || rest[end..].starts_with(")%"));
         let (token, tail) = rest.split_at(file.map_or(word_length.max(next.len_utf8()), |end| end + 1));
         // Neither is a phrase of several words: `main program::u`.
         let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");

@@ -55,7 +55,7 @@ pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<
     own_statements(tree).into_iter_enumerated().map(record_unit).collect()
 }
 
-fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
+pub(super) fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
     let Some(subprogram) = tree.subprogram(unit) else { return Vec::new() };
     let name = |dummy: &DummyArgument| match dummy {
         DummyArgument::Name(name) => tree.names.text(name.name).to_owned(),

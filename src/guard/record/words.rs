@@ -114,6 +114,12 @@ impl FileWords {
         FileWords { defined, ..FileWords::default() }
     }
 
+    /// Adds a lower-case name as if the file defined it.
+    pub(super) fn add_defined(&mut self, name: &str) {
+        self.all.insert(hash(name.as_bytes()));
+        self.defined.insert(hash(name.as_bytes()));
+    }
+
     /// Adds the words of another file.
     pub(super) fn add(&mut self, other: &FileWords) {
         self.all.extend(&other.all);

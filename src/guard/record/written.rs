@@ -2,11 +2,12 @@
 
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::FileView;
+use camfort_semantics::names::SymbolKind;
 use camfort_source::{LineRole, SourceText, Span, is_name_byte, line_role};
 use camfort_syntax::StatementId;
 
 use super::units::FileRecorder;
-use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::affine::{SymbolicSubscript, names_in};
 use crate::snapshot::subscripts_text;
 use crate::snapshot::written::{MacroDefinition, UnexpandedSource, WrittenBounds};
 
@@ -104,7 +105,13 @@ impl FileRecorder<'_> {
         };
         let file = texts.text_at(span.start);
         let line = text_hash(file.line(file.line_at(span.start)));
-        WrittenBounds { text: self.texts.intern(text), line, branch: self.branch_at(span.start) }
+        let constant =
+            |name: &str| match self.resolved.symbol(self.resolved.symbol_at(id, self.tree.names.get(name)?)?).kind {
+                SymbolKind::Parameter(value) => Some((name.to_owned(), value?)),
+                _ => None,
+            };
+        let constants = names_in(&subscripts_text(Some(bounds))).filter_map(constant).collect();
+        WrittenBounds { text: self.texts.intern(text), line, branch: self.branch_at(span.start), constants }
     }
 
     /// Returns a hash of the directives that select the innermost preprocessor branch around an offset, or 0.

@@ -4,14 +4,16 @@ use std::collections::BTreeMap;
 
 use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::Execution;
-use camfort_interpreter::program::{File, ProgramUnit, Site};
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
 use camfort_source::{SourceForm, Span};
 use camfort_syntax::print::{Style, statement_text};
-use camfort_syntax::{StatementId, StatementKind};
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{ConstructKind, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 
 use super::changes::{ChangedStatement, location, running_units};
+use super::declarations::declaration_of;
 use super::variant::Variant;
 use super::versions::{NEW, OLD};
 
@@ -30,13 +32,19 @@ pub(super) struct Edit<'v> {
     is_removal: bool,
     /// The only operand of the new statement that changed.
     operand: Option<Span>,
+    /// Whether the two statements mean the same, and only have other places.
+    is_move: bool,
+    /// The old and the new program.
+    programs: &'v [Program<'v>; 2],
 }
 
 impl<'v> Edit<'v> {
     /// Returns the edit of a statement of `side`, if it has changed.
     pub(super) fn at(variant: &'v Variant<'_>, side: usize, site: Site) -> Option<Self> {
         let unit = variant.unit_at(side, site)?;
-        let changed = variant.changed_statements(side, unit).into_iter().find(|own| own.id == site.statement)?;
+        let (statements, programs) = (variant.changed_statements(side, unit), variant.pair.programs);
+        let changed = statements.iter().find(|own| own.id == site.statement)?;
+        let is_move = changed.has_copy;
         let other = |id: Option<StatementId>| Some((variant.counterpart(side, unit)?.file, id?));
         if side == NEW {
             let operand = if let [only] = changed.operands[..] { Some(only.span) } else { None };
@@ -45,16 +53,18 @@ impl<'v> Edit<'v> {
                 old: other(changed.partner),
                 is_removal: false,
                 operand,
+                is_move,
+                programs,
             });
         }
         let (new, old) = (other(changed.partner.or(changed.place))?, Some((unit.file, changed.id)));
         let operand = changed.partner.and_then(|_| Edit::at(variant, NEW, new.0.site(new.1))?.operand);
-        Some(Edit { new, old, is_removal: changed.partner.is_none(), operand })
+        Some(Edit { new, old, is_removal: changed.partner.is_none(), operand, is_move, programs })
     }
 
     /// Returns the edit of a declaration, given its statements in the old and the new version.
-    pub(super) fn of_declaration(old: Option<Statement<'v>>, new: Statement<'v>) -> Self {
-        Edit { new, old, is_removal: false, operand: None }
+    pub(super) fn of_declaration(variant: &'v Variant<'_>, old: Option<Statement<'v>>, new: Statement<'v>) -> Self {
+        Edit { new, old, is_removal: false, operand: None, is_move: false, programs: variant.pair.programs }
     }
 
     /// Returns the edit with an expression in its new statement as the part to mark.
@@ -72,26 +82,119 @@ impl<'v> Edit<'v> {
     pub(super) fn mark(&self, finding: &mut Finding, predicate: &str) {
         let ((file, id), texts) = (self.new, &self.new.0.tree.source.texts);
         let has_same_text = self.old.is_some_and(|(old_file, old)| old_file.source_text(old) == file.source_text(id));
-        let subject = match self.old {
-            _ if self.is_removal => "the removal of a statement before this one",
-            Some(_) if has_same_text => "the new place or the new declarations of this statement",
-            Some(_) => "this edit",
-            None => "this new statement",
+        let (subject, remark) = match self.old {
+            None => ("this new statement".to_owned(), None),
+            Some((old_file, old)) => {
+                let (line, text) = (location(old_file, old).start.line, one_line(old_file, old));
+                match self.is_removal {
+                    true => (
+                        "the removal of a statement before this one".to_owned(),
+                        Some(format!("Line {line} of the old version was removed: `{}`", shortened(&text, 0))),
+                    ),
+                    false if has_same_text => self.describe_surroundings((old_file, old), line),
+                    false => {
+                        let text = shortened(&text, first_difference(&text, &one_line(file, id)));
+                        ("this edit".to_owned(), Some(format!("Line {line} of the old version: `{text}`")))
+                    }
+                }
+            }
         };
         let operand = self.operand.filter(|&span| !has_same_text && file.tree.statements[id].span.encloses(span));
         finding.location = operand.map_or_else(|| location(file, id), |span| Location::from_span(texts, span));
         finding.blame(finding.location.clone(), format!("{subject} {predicate}"));
-        if let Some((old_file, old)) = self.old {
-            let (line, text) = (location(old_file, old).start.line, one_line(old_file, old));
-            finding.add_remark(match self.is_removal {
-                true => format!("Line {line} of the old version was removed: `{}`", shortened(&text, 0)),
-                false => format!(
-                    "Line {line} of the old version: `{}`",
-                    shortened(&text, first_difference(&text, &one_line(file, id)))
-                ),
-            });
-        }
+        remark.into_iter().for_each(|remark| finding.add_remark(remark));
     }
+
+    /// Returns the subject of the label and a remark for a statement whose text has not changed. `line` is its old one.
+    fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, Option<String>) {
+        let statements = [old, self.new];
+        if let Some((name, [before, after])) = self.changed_declaration(statements).filter(|_| !self.is_move) {
+            let remark = format!("'{name}' was {before}, and is now {after}");
+            return (format!("the new meaning of '{name}'"), Some(remark));
+        }
+        let [old_headers, new_headers] = statements.map(|(file, id)| {
+            let headers =
+                file.tree.constructs_around(id).filter(|own| own.kind != ConstructKind::Block && own.headers[0] != id);
+            Vec::from_iter(headers.filter_map(|own| Some(excerpt(file, own.branch_header(id)?))))
+        });
+        let [old_previous, new_previous] = statements.map(|(file, id)| {
+            let earlier = (0..id.index())
+                .rev()
+                .map(StatementId::new)
+                .take_while(|&own| file.tree.unit_of[own] == file.tree.unit_of[id]);
+            earlier.filter(|&own| file.is_executable(own)).map(|own| format!("after `{}`", excerpt(file, own))).next()
+        });
+        let only = |own: &[String], other: &[String]| own.iter().find(|header| !other.contains(header)).cloned();
+        let place = match (only(&old_headers, &new_headers), only(&new_headers, &old_headers)) {
+            (Some(left), None) => format!("inside `{left}`"),
+            (None, Some(entered)) => format!("outside `{entered}`"),
+            _ if self.is_move && old_previous != new_previous => {
+                old_previous.unwrap_or_else(|| "as the first statement".to_owned())
+            }
+            _ if self.is_move => {
+                return (
+                    "the new order of this statement".to_owned(),
+                    Some(format!("It was in line {line} of the old version")),
+                );
+            }
+            _ if self.new.0.extent(self.new.1).end() > &self.new.1 => {
+                return (
+                    "the change of what this statement controls".to_owned(),
+                    Some(format!("Compare its body with that of line {line} of the old version")),
+                );
+            }
+            _ => {
+                return (
+                    "the change of a name that this statement uses".to_owned(),
+                    Some(format!("Line {line} of the old version has the same text")),
+                );
+            }
+        };
+        ("the move of this statement".to_owned(), Some(format!("It was in line {line} of the old version, {place}")))
+    }
+
+    /// Returns the first name in two equal statements that is declared differently, with a phrase for each declaration.
+    fn changed_declaration(&self, statements: [Statement<'v>; 2]) -> Option<(String, [String; 2])> {
+        let [old, new] = [OLD, NEW].map(|side| {
+            let ((file, id), mut names) = (statements[side], Vec::new());
+            walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
+                let entity = file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id });
+                names.extend(entity.map(|own| (own.name(), describe(&self.programs[side], own, id))));
+            });
+            names
+        });
+        let pairs = Vec::from_iter(old.into_iter().zip(new).filter(|(old, new)| old.1 != new.1));
+        let ((name, old), (_, new)) = pairs.into_iter().min_by_key(|(old, new)| old.1[0] == new.1[0])?;
+        let part = usize::from(old[0] == new[0]);
+        Some((name.to_owned(), [old[part].clone(), new[part].clone()]))
+    }
+}
+
+/// Returns two phrases for an entity that a statement names: its declaration, and where that is.
+fn describe<'p>(program: &'p Program<'p>, entity: Entity<'p>, user: StatementId) -> [String; 2] {
+    if let Some(callee) = program.procedure(entity.file, entity.file.names.scope_of(user), entity.name()) {
+        return [
+            format!("`{}`", excerpt(callee.file, callee.file.tree.units[callee.id].first)),
+            format!("'{}'", callee.path()),
+        ];
+    }
+    let (home, symbol) = (program.home(entity), entity.symbol());
+    let text = |&id: &StatementId| match &home.file.tree.statements[id].kind {
+        StatementKind::TypeDeclaration(declaration) => {
+            let own = declaration.entities.iter().find(|own| own.name.name == home.symbol().name)?;
+            let alone = StatementKind::TypeDeclaration(Box::new(declaration_of(declaration, own)));
+            Some(format!("`{}`", shortened(&statement_text(&alone, &home.file.tree.names, Style::Fortran), 0)))
+        }
+        _ => Some(format!("`{}`", excerpt(home.file, id))),
+    };
+    let statements = home.file.declaring_statements(home.symbol().scope, home.symbol().name);
+    let texts = Vec::from_iter(statements.iter().filter_map(text));
+    let place = match home.qualified_name() {
+        name if symbol.use_associated || symbol.in_common => format!("'{name}'"),
+        _ if symbol.is_dummy => "an argument".to_owned(),
+        _ => "a local name".to_owned(),
+    };
+    [if texts.is_empty() { "not declared".to_owned() } else { texts.join(" with ") }, place]
 }
 
 /// Returns a statement as it is written, on one line, or its beginning if it is long.
@@ -151,8 +254,9 @@ impl<'s> Suspects<'s> {
             units.extend(runs[side].executed.keys().filter_map(|&site| variant.unit_at(side, site)));
             units.retain(|unit| seen.insert(unit.key()));
             let judge = |unit: ProgramUnit<'s>| {
-                let statements = variant.changed_statements(side, unit).into_iter();
-                statements.map(move |own| (unit.file.site(own.id), suspicion(variant, runs, side, unit, &own)))
+                let judge =
+                    |own: &ChangedStatement| (unit.file.site(own.id), suspicion(variant, runs, side, unit, own));
+                Vec::from_iter(variant.changed_statements(side, unit).iter().map(judge))
             };
             units.into_iter().flat_map(judge).collect()
         });
@@ -258,7 +362,7 @@ fn suspicion(
         Some([Some(own), Some(other)]) if own == other => Suspicion::Idle,
         Some(_) if is_reordered() => Suspicion::Reordered,
         Some([own, other]) if own != other => Suspicion::Deviating,
-        None if is_copy => Suspicion::Moved,
+        None if is_copy || changed.has_copy => Suspicion::Moved,
         _ => Suspicion::Edited,
     }
 }

@@ -1,6 +1,7 @@
 //! Finds the statements that changed.
 
 use std::ops::{Range, RangeInclusive};
+use std::sync::Arc;
 
 use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
@@ -15,7 +16,8 @@ use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices};
 
 use super::meaning::Meanings;
 use super::operands::{ChangedOperand, OperandCounts, changed_operands};
-use super::versions::{NEW, OLD, Surroundings, with_internal_procedures};
+use super::signature::Signature;
+use super::versions::{NEW, OLD, ProgramPair, with_internal_procedures};
 
 /// The maximum number of statements that are tested because one moved statement has crossed them.
 const MAX_CROSSED: usize = 4;
@@ -37,6 +39,8 @@ pub(super) struct ChangedStatement {
     pub(super) operands: Vec<ChangedOperand>,
     /// The statements that have changed their order with this one, and that jump or share a variable with it.
     pub(super) crossed: Vec<StatementId>,
+    /// Whether the other version has a statement with the same meaning at another place.
+    pub(super) has_copy: bool,
 }
 
 impl ChangedStatement {
@@ -48,7 +52,15 @@ impl ChangedStatement {
     ) -> Vec<ChangedStatement> {
         let describe = |&id: &StatementId| {
             let operands = changed_operands(meanings, id, counts);
-            ChangedStatement { id, counterpart: None, partner: None, place: None, operands, crossed: Vec::new() }
+            ChangedStatement {
+                id,
+                counterpart: None,
+                partner: None,
+                place: None,
+                operands,
+                crossed: Vec::new(),
+                has_copy: false,
+            }
         };
         ids.iter().map(describe).collect()
     }
@@ -58,21 +70,22 @@ impl ChangedStatement {
 #[derive(Debug)]
 pub(super) struct UnitChanges {
     /// The changed statements of each version, in order.
-    pub(super) statements: [Vec<ChangedStatement>; 2],
+    pub(super) statements: [Arc<[ChangedStatement]>; 2],
     /// The statements that both versions have, in order.
     matches: Vec<[StatementId; 2]>,
-    /// Whether the arguments differ in more than their names, kinds and bounds.
+    /// Whether the arguments differ so much that the versions cannot run on the same inputs.
     pub(super) has_new_arguments: bool,
+    /// Whether calls of the two versions can be compared only by executing them, because their arguments differ.
+    pub(super) has_other_arguments: bool,
+    /// Whether the unit, or something that it refers to, has another name, place or layout.
+    pub(super) has_moves: bool,
 }
 
 impl UnitChanges {
-    /// Compares two units, whose arguments are declared by `signatures`.
-    pub(super) fn new(
-        units: [ProgramUnit<'_>; 2],
-        signatures: [ProgramUnit<'_>; 2],
-        surroundings: &Surroundings,
-    ) -> Self {
-        let meanings = [OLD, NEW].map(|side| Meanings::new(units[side], side, surroundings));
+    pub(super) fn new<'p>(pair: &'p ProgramPair<'p>, units: [ProgramUnit<'p>; 2]) -> Self {
+        let [old, mut new] = [OLD, NEW].map(|side| Meanings::new(units[side], side, pair));
+        new.take_labels(&old);
+        let meanings = [old, new];
         let diff = StatementDiff::new(&meanings);
         let ids = [OLD, NEW].map(|side| {
             let changed = diff.changed_positions(side).map(|(position, _)| diff.ids[side][position]);
@@ -85,18 +98,24 @@ impl UnitChanges {
         let counts = [OLD, NEW].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
         let statements = [OLD, NEW]
             .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[1 - side]]));
-        let [old, new] = signatures.map(|unit| Vec::from_iter(unit.dummies().into_iter().chain([unit.result()])));
-        let is_reordered = |(position, dummy): (usize, &Option<Entity<'_>>)| {
-            let namesake =
-                old.iter().position(|own| own.zip(*dummy).is_some_and(|(own, dummy)| own.name() == dummy.name()));
-            namesake.is_some_and(|own| own != position)
+        let signature = Signature::new(pair, units);
+        let layouts = || {
+            signature.dummies[NEW].iter().flatten().filter(|&&dummy| pair.surroundings.layouts.of(NEW, dummy).is_some())
         };
-        let has_new_arguments = !old
-            .iter()
-            .map(|dummy| dummy.map(kind_of_argument))
-            .eq(new.iter().map(|dummy| dummy.map(kind_of_argument)))
-            || new.iter().enumerate().any(is_reordered);
-        UnitChanges { statements, matches: diff.matches, has_new_arguments }
+        // The callee may give such an array its bounds.
+        let has_other_arguments =
+            signature.is_changed() || layouts().any(|own| own.symbol().is_allocatable || own.symbol().is_pointer);
+        let has_other_name = meanings[OLD].path != meanings[NEW].path;
+        UnitChanges {
+            statements: statements.map(Arc::from),
+            matches: diff.matches,
+            has_new_arguments: signature.mismatch().is_some(),
+            has_other_arguments,
+            has_moves: has_other_arguments
+                || has_other_name
+                || layouts().next().is_some()
+                || meanings[NEW].has_moves.get(),
+        }
     }
 
     /// Returns the other version of a statement of `side` that has not changed.
@@ -110,7 +129,7 @@ impl UnitChanges {
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        !self.has_new_arguments && self.statements.iter().all(Vec::is_empty)
+        !self.has_new_arguments && !self.has_other_arguments && self.statements.iter().all(|own| own.is_empty())
     }
 }
 
@@ -197,6 +216,7 @@ impl StatementDiff {
                 statements[index].partner = self.partner(meanings, side, position, hunk);
                 statements[index].counterpart = self.counterpart(meanings, side, position, hunk);
                 statements[index].crossed = self.crossed(unit, side, position);
+                statements[index].has_copy = self.copies(side, position).next().is_some();
             } else {
                 displaced.push(index);
             }
@@ -329,15 +349,6 @@ fn conflicts(file: &File, ids: [StatementId; 2]) -> bool {
 pub(super) fn is_jump(file: &File, id: StatementId) -> bool {
     let kind = file.tree.statements[id].kind.executed_statement();
     matches!(kind, jump!() | StatementKind::Return(_) | StatementKind::Stop { .. })
-}
-
-/// Returns the type without its kind, and the rank.
-fn kind_of_argument(dummy: Entity<'_>) -> (Option<String>, Option<u8>) {
-    let type_name = |type_: camfort_semantics::names::SymbolType| match type_.intrinsic() {
-        Some(intrinsic) => Some(intrinsic.category.to_string()),
-        None => Some(dummy.file.names.derived_type(type_.derived()?)?.name.clone()),
-    };
-    (dummy.symbol().type_.and_then(type_name), dummy.symbol().shape.as_ref().map(|shape| shape.rank))
 }
 
 /// Returns the statement that must run to test a changed one: the header for a moved END, and the next executable

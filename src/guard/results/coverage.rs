@@ -46,7 +46,7 @@ impl Coverage {
         let other_texts = FxHashSet::from_iter(
             with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
         );
-        for statement in &statements {
+        for statement in statements.iter() {
             let id = statement.id;
             self.probes.statements.insert(file.site(id));
             let is_added = side == NEW && statement.counterpart.is_none() && statement.crossed.is_empty();
@@ -62,7 +62,8 @@ impl Coverage {
             self.strides.extend(steps.map(i64::saturating_abs));
             let goal = self.goals.entry(file.site(id)).or_default();
             goal.counterpart = other_unit.zip(statement.counterpart).map(|(unit, id)| unit.file.site(id));
-            (goal.is_moved, goal.untested_readers) = (other_texts.contains(file.source_text(id)), readers(unit, id));
+            (goal.is_moved, goal.untested_readers) =
+                (statement.has_copy || other_texts.contains(file.source_text(id)), readers(unit, id));
             // The runs of the procedures that use such a variable test its allocation.
             if !variant.prepares_own_variables(side, unit, id) {
                 goal.add_checks(file, statement);

@@ -21,6 +21,8 @@ use super::obstacle::Obstacle;
 use super::runner::Runner;
 use super::shortcuts::MAX_ITERATIONS;
 use super::versions::{NEW, OLD, VERSION_NAMES};
+use crate::snapshot::outline::Lifetime;
+use crate::snapshot::unqualified_name;
 
 /// The keywords of tests and jumps.
 const CONTROL_WORDS: [&str; 12] =
@@ -50,7 +52,7 @@ pub(super) fn last_name(variable: &str) -> &str {
 
 /// Returns the objection to a difference that depends on the bounds of an array.
 pub(super) fn guessed_bounds(array: &str) -> Obstacle {
-    Obstacle::new(format!("the difference depends on the bounds of arrays such as '{array}', which had to be guessed"))
+    Obstacle::new(format!("the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"))
         .with_help(format!("state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \"ubound({array}, 1) == nx\""))
 }
 
@@ -93,6 +95,9 @@ impl<'c> Critic<'c> {
             .or_else(|| self.untyped_values(difference))
             .or_else(|| self.guessed_argument(difference))
             .or_else(|| self.guessed_shape(difference))
+            .or_else(|| self.guessed_work_array())
+            .or_else(|| self.other_slice())
+            .or_else(|| self.foreign_layout(difference))
             .or_else(|| self.crossed_call(difference))
             .or_else(|| self.fatal_call(difference))
             .or_else(|| self.shortened_loop())
@@ -149,7 +154,7 @@ impl<'c> Critic<'c> {
             let all = variant
                 .units
                 .map(|unit| statement_words(unit.file, running_units(unit).into_iter().flat_map(control_statements)));
-            [all, variant.changed_words()]
+            [[OLD, NEW].map(|side| variant.with_other_names(side, all[side].clone())), variant.changed_words()]
         })
     }
 
@@ -354,6 +359,17 @@ impl<'c> Critic<'c> {
         guessed(OLD).xor(guessed(NEW)).filter(|_| is_exchange).map(guessed_bounds)
     }
 
+    /// Objects if an array is local in one version, while the other has it in a module and its bounds were guessed.
+    fn guessed_work_array(&self) -> Option<Obstacle> {
+        let pairs = &self.runner.variant.pair.surroundings.correspondence.variables;
+        let is_local_in = |side: usize, name: &str| {
+            let mut moved = pairs.iter().filter(|own| !own.is_equivalent).map(|own| &own.places);
+            moved.any(|own| own[side].lifetime == Some(Lifetime::Local) && own[1 - side].last().own_name() == name)
+        };
+        let guessed = |side: usize| self.runs[side].guessed_bounds.iter().find(|(name, _)| is_local_in(1 - side, name));
+        guessed(OLD).or_else(|| guessed(NEW)).map(|(name, _)| guessed_bounds(name))
+    }
+
     /// Objects if a dummy array has an assumed shape in only one version, and the runs gave it two different shapes.
     /// No shape explains a fault, because the assumed one is adapted to the subscripts, or another lower bound.
     fn guessed_shape(&self, difference: Difference<'_>) -> Option<Obstacle> {
@@ -372,6 +388,43 @@ impl<'c> Critic<'c> {
             ))
             .with_help(format!("check that every caller passes '{name}' in the shape that the other version declares")),
         )
+    }
+
+    /// Objects to a call that passes an array with a new layout to a callee that was not executed, and may expect that.
+    fn foreign_layout(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let Difference::Call(_, call @ Call { kind: CallKind::Missing | CallKind::Known(_), .. }, Some(old)) =
+            difference
+        else {
+            return None;
+        };
+        let (pair, layouts) = (changed_argument(old, call)?, &self.runner.variant.pair.surroundings.layouts);
+        let array = &*pair.new.or(pair.old)?.element.variable;
+        layouts.names().find(|name| unqualified_name(name) == array).filter(|_| !self.has_dummy_layout(call))?;
+        let cause = if call.kind == CallKind::Missing { "whose source is missing" } else { "which could not be run" };
+        let reason = format!("'{array}' has a new layout and is passed to '{}', {cause}", call.name);
+        let help =
+            format!("check that '{}' expects the new layout, and accept this with `! camfort: allow(G015)`", call.name);
+        Some(Obstacle::new(reason).with_help(help))
+    }
+
+    /// Returns whether a dummy array of a callee has a new layout, through which its elements were compared.
+    fn has_dummy_layout(&self, call: &Call) -> bool {
+        let CallKind::Known((file, id)) = call.kind else { return false };
+        let dummies = self.runner.program(NEW).file(file).map(|file| ProgramUnit { file, id }.dummies());
+        dummies
+            .into_iter()
+            .flatten()
+            .flatten()
+            .any(|dummy| self.runner.variant.pair.surroundings.layouts.of(NEW, dummy).is_some())
+    }
+
+    /// Objects if an array has gained a dimension, and the new version does not use its first index at all.
+    fn other_slice(&self) -> Option<Obstacle> {
+        let (run, array) = (&self.runs[NEW], self.runs[NEW].sliced_array.as_ref()?);
+        let mut elements = run.inputs.iter().map(|own| &own.element).chain(run.outputs.iter().map(|own| &own.element));
+        let reason =
+            format!("'{array}' has gained a dimension, and its old elements are not those with the first index");
+        (!elements.any(|own| own.variable == *array && !own.is_property)).then(|| Obstacle::new(reason))
     }
 
     /// Objects if a statement has moved across a call that may, or may not, change its operands.

@@ -1,5 +1,7 @@
 //! Compares the two runs of one scenario.
 
+use std::rc::Rc;
+
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Output, OutputPair, SideEffects};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
@@ -240,13 +242,13 @@ impl<'e> RunComparison<'e> {
                     .at(NEW, call.site),
                 );
             }
-            if old.context != call.context {
-                self.doubt = Some(
-                    Obstacle::new(format!(
-                        "the edit changes module or COMMON variables before {}, which may read them",
-                        subject(call)
-                    ))
-                    .at(NEW, call.site),
+            let differs = |(key, (_, hash)): &(&u64, &(Rc<str>, u64))| {
+                [old, call].iter().any(|own| own.context.get(key).is_none_or(|own| own.1 != *hash))
+            };
+            if let Some((_, (name, _))) = call.context.iter().chain(&old.context).find(differs) {
+                let reason = format!("'{name}' has another value than before at {}, which may read it", subject(call));
+                self.doubt = Some(Obstacle::new(reason)
+                .with_help(format!("check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`")).at(NEW, call.site),
                 );
             }
         }

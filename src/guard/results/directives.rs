@@ -5,12 +5,14 @@
 
 use std::collections::BTreeMap;
 
+use camfort_diagnostics::Location;
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_source::{Span, contains_word};
 use camfort_syntax::StatementId;
 use camfort_syntax::directives::{Clause, DirectiveId, DirectiveLeaf, Directives, ParsedDirective};
 
+use super::obstacle::Obstacle;
 use super::versions::{NEW, OLD};
 
 /// The directives that order threads, or keep all but one from running a block.
@@ -49,6 +51,8 @@ pub(super) struct ParallelCode {
     /// The text of each, with that of the statement after it.
     texts: Vec<[Vec<u8>; 2]>,
     safeguards: BTreeMap<Safeguard, i64>,
+    /// The last directive or call that gives each safeguard.
+    locations: BTreeMap<Safeguard, Location>,
 }
 
 impl ParallelCode {
@@ -82,16 +86,18 @@ impl ParallelCode {
         for (id, directive) in directives.all.iter_enumerated().filter(|(_, own)| is_included(own.next_statement)) {
             let lines = directive.lines.iter().flat_map(|&line| text(file, line).into_bytes());
             self.texts.push([lines.collect(), statement(directive.next_statement)]);
-            safeguards.extend(directive_safeguards(file, directives, id));
+            safeguards
+                .extend(directive_safeguards(file, directives, id).into_iter().map(|own| (own, directive.lines[0])));
         }
         for id in file.tree.statements.indices().filter(|&id| is_included(id)) {
             if let Some(routine) = file.lock_routine(id) {
                 self.texts.push([statement(id), statement(id + 1)]);
                 let call = String::from_utf8_lossy(&statement(id)).into_owned();
-                safeguards.push(Safeguard::Synchronisation(routine.to_owned(), call));
+                safeguards.push((Safeguard::Synchronisation(routine.to_owned(), call), file.tree.statements[id].span));
             }
         }
-        for safeguard in safeguards {
+        for (safeguard, span) in safeguards {
+            self.locations.insert(safeguard.clone(), Location::from_span(&file.tree.source.texts, span));
             let weight = if matches!(safeguard, Safeguard::ImpliedWait(_)) { -1 } else { 1 };
             *self.safeguards.entry(safeguard).or_default() += weight;
         }
@@ -151,12 +157,12 @@ fn directions(directive: &ParsedDirective, clause: &Clause) -> &'static [bool] {
     }
 }
 
-/// Returns a clause that names a safeguard which a procedure has lost. `whole_change` returns the code of all edited
-/// files in both versions, which shows whether the safeguard only moved to another procedure.
+/// Returns the obstacle for a safeguard that a procedure has lost. `whole_change` returns the code of all edited files
+/// in both versions, which shows whether the safeguard only moved to another procedure.
 pub(super) fn removed_safeguard(
     procedure: &[ParallelCode; 2],
     whole_change: impl FnOnce() -> [ParallelCode; 2],
-) -> Option<String> {
+) -> Option<Obstacle> {
     let is_lost = |code: &[ParallelCode; 2], safeguard: &Safeguard| {
         let [old, new] = code.each_ref().map(|code| code.safeguards.get(safeguard).copied().unwrap_or(0));
         new < old
@@ -166,7 +172,8 @@ pub(super) fn removed_safeguard(
     let is_first_nowait = |own: &Safeguard| *own == Safeguard::ImpliedWait("nowait") && procedure[OLD].texts.is_empty();
     let lost = Vec::from_iter(candidates.filter(|own| is_lost(procedure, own) && !is_first_nowait(own)));
     let whole_change = (!lost.is_empty()).then(whole_change)?;
-    let change = match lost.into_iter().find(|safeguard| is_lost(&whole_change, safeguard))? {
+    let safeguard = lost.into_iter().find(|safeguard| is_lost(&whole_change, safeguard))?;
+    let change = match safeguard {
         Safeguard::Synchronisation(name, _) => format!("the synchronisation by {} was removed", name.to_uppercase()),
         Safeguard::Transfer(variable, true, _) => format!("a transfer of '{variable}' to the host was removed"),
         Safeguard::Transfer(variable, false, _) => format!("a transfer of '{variable}' from the host was removed"),
@@ -174,5 +181,11 @@ pub(super) fn removed_safeguard(
         Safeguard::SharedLoop => "a loop is no longer divided among the threads of a caller".to_owned(),
         Safeguard::ImpliedWait(clause) => format!("a new {} clause removes a wait", clause.to_uppercase()),
     };
-    Some(format!("{change}, which a serial run cannot test"))
+    let side = if let Safeguard::ImpliedWait(_) = safeguard { NEW } else { OLD };
+    let location = procedure[side].locations.get(safeguard);
+    let old_line =
+        location.filter(|_| side == OLD).map(|own| format!(" (see line {} of the old version)", own.start.line));
+    let obstacle = Obstacle::new(format!("{change}{}, which a serial run cannot test", old_line.unwrap_or_default()));
+    let help = "compare the results of a parallel build, and then accept this with `! camfort: allow(G015)`";
+    Some(obstacle.marking(location.filter(|_| side == NEW).cloned()).with_help(help))
 }

@@ -3,17 +3,20 @@
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
 
-use camfort_interpreter::program::{Component, Entity, Program, ProgramUnit, Site, UnitKey};
-use camfort_interpreter::{Environment, Layout};
+use camfort_interpreter::program::{Component, Entity, File, Program, ProgramUnit, Site, UnitKey};
+use camfort_interpreter::{DummyRole, Environment, Layout, Move};
 use camfort_semantics::names::SymbolKind;
+use camfort_source::contains_word;
 use camfort_syntax::print::{Style, expression_text, statement_text};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::changes::{called_names, callees_at};
+use super::moves::Moves;
 use super::shortcuts::Shortcuts;
 use super::variant::Variant;
 use super::versions::{NEW, OLD};
+use crate::snapshot::unqualified_name;
 
 /// The maximum number of executable statements in an unchanged callee that is inlined.
 const MAX_SHORT_STATEMENTS: usize = 40;
@@ -26,7 +29,7 @@ pub(super) enum Inlining {
     Dependent,
     /// The callee changed, and has a verdict of its own.
     Changed,
-    /// The callee is unchanged, but is short or is called by only one version. A hash would also do.
+    /// The callee is unchanged, but is short, is called by only one version, or may adapt to a new layout by itself.
     Optional,
     Never,
 }
@@ -36,11 +39,15 @@ pub(super) struct OtherVersion<'p> {
     variant: Variant<'p>,
     side: usize,
     /// The names that only one version calls, and the subroutines that one calls more often than the other.
-    one_sided_callees: FxHashSet<&'p str>,
-    recounted_callees: FxHashSet<&'p str>,
+    one_sided_callees: FxHashSet<String>,
+    recounted_callees: FxHashSet<String>,
+    /// The names that a changed statement calls, if it mentions an array whose layout has changed.
+    layout_callees: FxHashSet<&'p str>,
     /// The words that the changed statements of only one version have.
     pub(super) one_sided_words: FxHashSet<String>,
     pub(super) shortcuts: Shortcuts,
+    roles: Vec<DummyRole<'p>>,
+    moves: Moves,
     /// The unchanged callees that the interpreter could not execute, by their paths, each with a clause that says why.
     pub(super) opaque: FxHashMap<String, String>,
     /// The decision for each callee that a run has reached.
@@ -53,19 +60,31 @@ pub(super) struct OtherVersion<'p> {
 impl<'p> OtherVersion<'p> {
     pub(super) fn new(variant: Variant<'p>, side: usize) -> Self {
         let [old_words, new_words] = variant.changed_words();
-        let mut surplus: FxHashMap<&str, i64> = FxHashMap::default();
+        let mut surplus: FxHashMap<String, i64> = FxHashMap::default();
         for (side, sign) in [(OLD, -1), (NEW, 1)] {
             let file = variant.units[side].file;
             let is_call = |&id: &StatementId| {
                 matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Call { .. })
             };
             let names = variant.own_changes(side).filter(is_call).flat_map(|id| callees_at(file, id));
+            let names = names.flat_map(|name| variant.with_other_names(side, FxHashSet::from_iter([name.to_owned()])));
             names.for_each(|name| *surplus.entry(name).or_default() += sign);
         }
+        let [old_callees, new_callees] = [OLD, NEW].map(|side| {
+            variant.with_other_names(side, called_names(variant.units[side]).into_iter().map(str::to_owned).collect())
+        });
+        let (signature, file) = (variant.signature(), variant.units[NEW].file);
+        let arrays = Vec::from_iter(variant.pair.surroundings.layouts.names().map(unqualified_name));
+        let has_layout =
+            |&id: &StatementId| arrays.iter().any(|name| contains_word(file.source_text(id), name.as_bytes()));
+        let layout_callees = variant.own_changes(NEW).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
         OtherVersion {
             variant,
             side,
-            one_sided_callees: &called_names(variant.units[OLD]) ^ &called_names(variant.units[NEW]),
+            layout_callees,
+            roles: signature.roles(side),
+            moves: Moves::new(&variant.pair.surroundings.correspondence, &signature, side, variant.units[side]),
+            one_sided_callees: &old_callees ^ &new_callees,
             recounted_callees: surplus.into_iter().filter_map(|(name, count)| (count != 0).then_some(name)).collect(),
             one_sided_words: &old_words ^ &new_words,
             shortcuts: Shortcuts::default(),
@@ -90,7 +109,12 @@ impl<'p> OtherVersion<'p> {
             dummy.symbol().is_optional || dummy.symbol().type_.is_some_and(|type_| type_.is_character())
         };
         let is_message = !callee.dummies().is_empty() && callee.dummies().iter().flatten().all(is_text);
-        if changes.has_new_arguments || callee.host_procedure().is_some() {
+        let is_unconfirmed = |paths: &FxHashSet<String>| {
+            let new = if self.side == NEW { Some(callee) } else { self.variant.counterpart(OLD, callee) };
+            new.is_some_and(|own| paths.contains(&own.path()))
+        };
+        let unconfirmed = self.variant.pair.surroundings.unconfirmed_arguments.get();
+        if changes.has_new_arguments || callee.host_procedure().is_some() || unconfirmed.is_some_and(is_unconfirmed) {
             Inlining::Dependent
         } else if !changes.is_empty() {
             let path = &callee.file.tree.source.texts.root().path;
@@ -99,6 +123,7 @@ impl<'p> OtherVersion<'p> {
         } else if self.opaque.contains_key(&callee.path()) {
             Inlining::Never
         } else if self.one_sided_callees.contains(callee.name()) && !is_message
+            || self.layout_callees.contains(callee.name()) && !changes.has_moves
             || statements().count() <= MAX_SHORT_STATEMENTS
                 && (statements().all(is_plain) || self.recounted_callees.contains(callee.name()) && !is_message)
         {
@@ -128,6 +153,12 @@ impl<'p> OtherVersion<'p> {
     }
 
     fn has_counterpart(&self, variable: Entity<'_>) -> Option<bool> {
+        let name = variable.qualified_name();
+        if self.find_move(&name).is_some_and(|found| found.identity.is_some()) {
+            return Some(true);
+        } else if variable.symbol().in_common {
+            return Some(!self.variant.pair.surroundings.correspondence.unshared_members[self.side].contains(&name));
+        }
         let other = self.variant.counterpart(self.side, variable.owner()?)?.declared(variable.name())?;
         let rank = |entity: Entity<'_>| entity.symbol().shape.as_ref().map(|shape| shape.rank);
         let initial_values = |entity: Entity<'_>| {
@@ -146,9 +177,11 @@ impl<'p> OtherVersion<'p> {
         let is_alike = if is_local {
             symbol.is_saved || other.declaration().has_data
         } else {
-            initial_values(variable) == initial_values(other)
+            let is_reordered =
+                symbol.type_.is_some_and(|own| self.variant.pair.surroundings.has_reordered_type(other.file, own));
+            initial_values(variable) == initial_values(other) && !(is_reordered && other.declaration().is_initialised())
         };
-        Some(is_variable && is_alike && rank(variable) == rank(other))
+        Some(is_variable && is_alike && (rank(variable) == rank(other) || self.layout(variable.file, &name).is_some()))
     }
 }
 
@@ -167,6 +200,8 @@ impl Environment for OtherVersion<'_> {
 
     fn shares_component(&self, component: &Component<'_>) -> bool {
         let rank = |component: &Component<'_>| component.declaration.shape.map(|shape| shape.dimensions.len());
+        let name = format!("{}%{}", component.owner.name(), component.name);
+        let has_layout = self.layout(component.owner.file, &name).is_some();
         let look_up = || {
             let (program, unit) = (
                 &self.variant.pair.programs[1 - self.side],
@@ -180,14 +215,10 @@ impl Environment for OtherVersion<'_> {
                 types
                     .iter()
                     .flat_map(|type_| type_.own_components())
-                    .any(|other| other.name == component.name && rank(&other) == rank(component))
+                    .any(|other| other.name == component.name && (rank(&other) == rank(component) || has_layout))
             })
         };
-        *self
-            .shared_variables
-            .borrow_mut()
-            .entry(format!("{}%{}", component.owner.name(), component.name))
-            .or_insert_with(look_up)
+        *self.shared_variables.borrow_mut().entry(name).or_insert_with(look_up)
     }
 
     fn is_one_sided(&self, name: &str) -> bool {
@@ -198,18 +229,31 @@ impl Environment for OtherVersion<'_> {
         &self.variant.pair.programs[1 - self.side]
     }
 
-    fn old_dummy(&self, position: usize) -> Option<Entity<'_>> {
-        self.variant.pair.programs[OLD]
-            .signature(self.variant.units[OLD])
-            .dummies()
-            .get(position)
-            .copied()
-            .flatten()
-            .filter(|_| self.side == NEW)
+    fn dummy_role(&self, position: usize) -> Option<&DummyRole<'_>> {
+        self.roles.get(position)
     }
 
-    fn layout(&self, array: &str) -> Option<Layout> {
-        self.variant.pair.surroundings.layout(self.side, array)
+    fn find_move(&self, path: &str) -> Option<&Move> {
+        self.moves.moves.get(path)
+    }
+
+    fn shared_storage(&self, storage: u64) -> u64 {
+        self.moves.storages.get(&storage).copied().unwrap_or(storage)
+    }
+
+    fn shared_name(&self, procedure: ProgramUnit<'_>) -> String {
+        let has_moved = self.side == OLD && self.variant.pair.surroundings.moved_procedures.contains(procedure.name());
+        let new = has_moved.then(|| self.variant.counterpart(OLD, procedure)).flatten();
+        new.map_or(procedure.name(), ProgramUnit::name).to_owned()
+    }
+
+    fn old_site(&self, statement: Site) -> Site {
+        let old = (self.side == NEW).then(|| self.variant.twin(NEW, statement)).flatten();
+        old.map_or(statement, |(unit, id)| unit.file.site(id))
+    }
+
+    fn layout(&self, file: &File, array: &str) -> Option<Layout> {
+        Some(self.variant.pair.surroundings.layouts.get(self.side, array, || Some(file))?.layout(self.side))
     }
 
     fn may_skip(&self, unit: ProgramUnit<'_>, statements: RangeInclusive<StatementId>) -> bool {

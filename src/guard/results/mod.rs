@@ -6,26 +6,33 @@
 //! Entry point: [`ResultComparer::compare`]; result: one [`ProcedureResult`] for each changed procedure.
 //!
 //! 1. `versions` pairs the units and configurations, and `procedures` finds those that changed, each as a `variant`.
-//!    `changes` finds the changed statements by their `meaning`, with their changed `operands`, and `directives` finds
-//!    the changes that no run can test.
+//!    `signature`, `moves` and `layouts` pair their arguments, variables and elements. `changes` finds the changed
+//!    statements by their `meaning`, which is their `canonical` text with its `declarations`, and their changed
+//!    `operands`. `directives` finds the changes that no run can test.
 //! 2. `search` chooses the scenarios, with `pursuit` repairing their inputs. `runner` runs them, with `environment`
 //!    deciding which callees are executed, and with `shortcuts` if a run is too long.
 //! 3. `differences` compares two runs, and `credibility` asks whether the program can have their inputs. `blame` finds
 //!    the edit that causes a difference, `witness` explains it, and `report` weighs the evidence.
 //! 4. `coverage` has a `goal` for each changed statement that `liveness` does not show to be dead, and `slips` finds
 //!    out whether a run has tested it.
-//! 5. `verdict` sums up, with an `obstacle` if the procedure is not compared.
+//! 5. `verdict` sums up, with an `obstacle` if the procedure is not compared, as for `gaps` in the tests and for
+//!    `unpaired` procedures.
 
 mod blame;
+mod canonical;
 mod changes;
 mod coverage;
 mod credibility;
+mod declarations;
 mod differences;
 mod directives;
 mod environment;
+mod gaps;
 mod goal;
+mod layouts;
 mod liveness;
 mod meaning;
+mod moves;
 mod obstacle;
 mod operands;
 mod procedures;
@@ -34,13 +41,15 @@ mod report;
 mod runner;
 mod search;
 mod shortcuts;
+mod signature;
 mod slips;
+mod unpaired;
 mod variant;
 mod verdict;
 mod versions;
 mod witness;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
@@ -57,7 +66,7 @@ use self::versions::{NEW, OLD, ProgramPair, Surroundings};
 #[cfg(all(test, feature = "schema"))]
 pub(crate) use self::witness::DifferenceRecord;
 use crate::compare::ProgramComparison;
-use crate::record::words::{FileWords, WordScanner};
+use crate::record::words::WordScanner;
 
 /// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
 const EDITED_STEPS: u64 = 50_000_000;
@@ -100,7 +109,7 @@ pub struct ResultComparer<'c> {
 }
 
 impl ResultComparer<'_> {
-    /// Returns the verdicts, in the order of the files and of the procedures in them.
+    /// Returns the verdicts, in the order of the files and of the procedures in them. New procedures come last.
     ///
     /// # Errors
     ///
@@ -141,22 +150,22 @@ impl ResultComparer<'_> {
             .into_iter()
             .flatten()
             .collect();
-        self.run_all(&procedures, progress)
+        let mut results = self.run_all(&procedures, &surroundings, progress)?;
+        results.extend(unpaired::unpaired_results(&pairs[0], &results));
+        Ok(results)
     }
 
-    /// Returns the edited files, and those that mention a module entity or a component whose declaration changed.
+    /// Returns the edited files, and those that mention something whose declaration, layout or arguments changed.
     fn affected_files<'f>(
         &'f self,
         edited_files: &[&'f SourceFile],
         surroundings: &Surroundings,
     ) -> Vec<&'f SourceFile> {
-        let (new, names) = (&self.versions.new, &surroundings.redeclared_names);
+        let new = &self.versions.new;
         let edited: FxHashSet<&str> = edited_files.iter().map(|file| file.name.as_str()).collect();
         let scanner = WordScanner::new(&new.options);
-        let has_name = |words: FileWords| names.iter().any(|name| words.contains(name));
         let is_affected = |file: &SourceFile| {
-            edited.contains(file.name.as_str())
-                || !names.is_empty() && new.read(file).is_some_and(|text| has_name(scanner.words(&text)))
+            edited.contains(file.name.as_str()) || surroundings.may_affect(|| Some(scanner.words(&new.read(file)?)))
         };
         new.files
             .iter()
@@ -166,10 +175,12 @@ impl ResultComparer<'_> {
     }
 
     /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run unless a
-    /// changed callee differs, and for the procedures with new arguments, which only their callers can test.
+    /// changed callee differs, and for the procedures with new arguments, which only their callers can test. That
+    /// includes a procedure that differs although its callers may make up for that.
     fn run_all(
         &self,
         procedures: &[ChangedProcedure<'_>],
+        surroundings: &Surroundings,
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<Vec<ProcedureResult>> {
         let mut results: BTreeMap<usize, ProcedureResult> = BTreeMap::new();
@@ -178,7 +189,21 @@ impl ResultComparer<'_> {
             indices().partition(|&index| procedures[index].has_changed_statements);
         let mut steps = EDITED_STEPS;
         self.run_some(procedures, &edited, &mut steps, &mut results, progress)?;
-        let mut doubtful_callers = Vec::new();
+        let callers_of = |callee: usize| {
+            edited.iter().copied().filter(move |&own| procedures[own].has_changed_call(&procedures[callee]))
+        };
+        let is_unconfirmed = |&index: &usize| {
+            results[&index].verdict == Verdict::Differs
+                && procedures[index].variants[0].signature().assumed_argument().is_some()
+                && callers_of(index).next().is_some()
+        };
+        let unconfirmed = Vec::from_iter(edited.iter().copied().filter(is_unconfirmed));
+        surroundings
+            .unconfirmed_arguments
+            .get_or_init(|| unconfirmed.iter().map(|&own| procedures[own].unit().path()).collect());
+        let repeated = BTreeSet::from_iter(unconfirmed.iter().flat_map(|&index| callers_of(index)));
+        let mut doubtful_callers = Vec::from_iter(repeated.into_iter().filter(|index| !unconfirmed.contains(index)));
+        results.retain(|index, _| !unconfirmed.contains(index));
         for index in callers {
             let verdict = |callee: &ProgramUnit<'_>| {
                 let is_callee = |unit: ProgramUnit<'_>| unit.file.id == callee.file.id && unit.path() == callee.path();
@@ -197,13 +222,14 @@ impl ResultComparer<'_> {
         self.run_some(procedures, &doubtful_callers, &mut steps, &mut results, progress)?;
         let through_callers = Vec::from_iter(
             (0..procedures.len())
-                .filter(|&index| procedures[index].has_new_arguments)
+                .filter(|index| !results.contains_key(index))
                 .map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
         );
         results.extend(through_callers);
         let mut results = Vec::from_iter(results.into_values());
         verdict::acquit_cleared_procedures(&mut results);
         verdict::merge_causes(&mut results);
+        unpaired::require_callers(procedures, &mut results);
         verdict::inherit_from_callees(procedures, &mut results);
         Ok(results)
     }

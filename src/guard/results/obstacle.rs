@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::Finding;
+use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::program::{File, ProgramUnit, Site};
 use camfort_source::join_with_and;
 use camfort_syntax::StatementId;
 use camfort_syntax::visit::walk_references;
 
-use super::blame::Edit;
+use super::blame::{Edit, excerpt};
 use super::changes::location;
 use super::variant::Variant;
 use super::versions::NEW;
@@ -31,25 +31,42 @@ pub(super) struct Obstacle {
     pub(super) place: Option<(usize, Site)>,
     /// The difference that would be an error, if it were credible.
     pub(super) difference: Option<Box<Finding>>,
+    /// The code to mark in the new version, if that is not a statement.
+    pub(super) location: Option<Location>,
 }
 
 impl Obstacle {
     /// Creates an obstacle that concerns no single statement.
     pub(super) fn new(reason: impl Into<String>) -> Self {
-        Obstacle { reason: reason.into(), help: None, place: None, difference: None }
+        Obstacle { reason: reason.into(), help: None, place: None, difference: None, location: None }
     }
 
     pub(super) fn at(self, side: usize, site: Site) -> Self {
         Obstacle { place: Some((side, site)), ..self }
     }
 
+    pub(super) fn marking(self, location: Option<Location>) -> Self {
+        Obstacle { location, ..self }
+    }
+
     pub(super) fn with_help(self, help: impl Into<String>) -> Self {
         Obstacle { help: Some(help.into()), ..self }
     }
 
+    /// Gives the reason why a variable in the changed statements has no partner, if there is one. That is the cause.
+    pub(super) fn with_doubt(self, variant: &Variant<'_>) -> Self {
+        let (doubts, words) = (&variant.pair.surroundings.correspondence.doubts, variant.changed_words());
+        let Some((_, doubt)) = doubts.iter().find(|(name, _)| words.iter().any(|own| own.contains(*name))) else {
+            return self;
+        };
+        let help =
+            "correct or complete the move; or test it in another way, and then accept it with `! camfort: allow(G015)`";
+        Obstacle { reason: doubt.clone(), ..self }.with_help(help)
+    }
+
     /// Returns the full reason, and the finding.
     pub(super) fn report(self, variant: &Variant<'_>) -> (String, Finding) {
-        let Obstacle { mut reason, mut help, place, difference } = self;
+        let Obstacle { mut reason, mut help, place, difference, location: own_location } = self;
         let (unit, file) =
             (variant.units[NEW], place.and_then(|(side, site)| variant.pair.programs[side].file(site.file)));
         let modules =
@@ -61,6 +78,7 @@ impl Obstacle {
             help = Some(format!("add the source of {noun} {names} to the paths"));
         }
         let mut finding = not_compared(unit, &reason, help.as_deref());
+        finding.location = own_location.unwrap_or(finding.location);
         if let Some(difference) = difference {
             let Finding { location, marks, notes, records, .. } = *difference;
             return (reason, Finding { location, marks, notes, records, ..finding });
@@ -73,9 +91,10 @@ impl Obstacle {
             Some(((side, site), file)) => match variant.twin(side, site) {
                 Some((unit, id)) => finding.location = location(unit.file, id),
                 None => {
-                    let old = location(file, site.statement);
+                    let (old, text) = (location(file, site.statement), excerpt(file, site.statement));
                     let name = old.path.file_name().unwrap_or_default().to_string_lossy();
-                    finding.add_remark(format!("This concerns line {} of the old {name}", old.start.line));
+                    finding
+                        .add_remark(format!("The statement is `{text}`, in line {} of the old {name}", old.start.line));
                 }
             },
             None => {}

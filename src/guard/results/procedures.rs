@@ -2,16 +2,18 @@
 
 use std::cell::LazyCell;
 
-use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
+use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::workspace::program::SourceFile;
 use camfort_source::{BranchModel, PrescanOptions};
 use camfort_syntax::directives::Directives;
 use camfort_syntax::{Intent, UnitKind};
 use rustc_hash::FxHashMap;
 
-use super::changes::called_names;
+use super::changes::{called_names, callees_at, location, running_units};
 use super::directives::{ParallelCode, removed_safeguard};
 use super::liveness::Liveness;
+use super::obstacle::Obstacle;
+use super::signature::Fate;
 use super::variant::Variant;
 use super::versions::{NEW, OLD, ProgramPair, is_procedure, units};
 
@@ -21,8 +23,10 @@ pub(super) struct ChangedProcedure<'p> {
     /// exists.
     pub(super) variants: Vec<Variant<'p>>,
     pub(super) has_new_arguments: bool,
-    /// A change that no run can test, as a clause.
-    pub(super) untestable_change: Option<String>,
+    /// A change that no run can test.
+    pub(super) untestable_change: Option<Obstacle>,
+    /// Whether it, or something that it refers to, has another name, place or layout.
+    pub(super) has_moves: bool,
     pub(super) has_changed_statements: bool,
     /// Whether the procedure only counts as changed, to test the comparison itself.
     pub(super) is_unchanged: bool,
@@ -34,6 +38,14 @@ pub(super) struct ChangedProcedure<'p> {
 impl ChangedProcedure<'_> {
     fn is_edited(&self) -> bool {
         self.has_changed_statements || self.has_new_arguments || self.untestable_change.is_some()
+    }
+
+    /// Returns whether one of the procedure's changed statements may call another procedure.
+    pub(super) fn has_changed_call(&self, callee: &ChangedProcedure<'_>) -> bool {
+        let is_call = |variant: &Variant<'_>| {
+            variant.own_changes(NEW).any(|id| callees_at(variant.units[NEW].file, id).contains(&callee.unit().name()))
+        };
+        self.unit().key() != callee.unit().key() && self.variants.iter().any(is_call)
     }
 
     /// Returns the procedure in the new version.
@@ -80,15 +92,21 @@ pub(super) fn changed_procedures<'p>(
             _ => (uncompiled_lines(&variants, OLD) != uncompiled_lines(&variants, NEW))
                 .then_some("lines changed that no preprocessor configuration compiles"),
         };
-        let (mut untestable_change, mut has_changed_directives) = (untestable_change.map(str::to_owned), false);
-        for &Variant { pair, units } in &variants {
-            untestable_change = untestable_change.or_else(|| unassigned_result(&pair.programs[NEW], units));
+        let (mut untestable_change, mut has_changed_directives) = (untestable_change.map(Obstacle::new), false);
+        for variant @ &Variant { pair, units } in &variants {
+            untestable_change = untestable_change.or_else(|| unassigned_result(variant));
             let code = units.map(&mut parallel_code);
             has_changed_directives |= code[OLD].differs_from(&code[NEW]);
             let whole_change = || [OLD, NEW].map(|side| ParallelCode::in_files(pair.edited_files(side)));
             untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
         }
         let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
+        let has_moves = |variant: &Variant<'p>| {
+            running_units(variant.units[NEW])
+                .into_iter()
+                .any(|unit| variant.changes(NEW, unit).is_some_and(|own| own.has_moves))
+        };
+        let has_moves = variants.iter().any(has_moves);
         let is_changed =
             |variant: &Variant<'p>| variant.own_changes(OLD).chain(variant.own_changes(NEW)).next().is_some();
         let has_changed_statements = variants.iter().any(is_changed);
@@ -100,6 +118,7 @@ pub(super) fn changed_procedures<'p>(
         ChangedProcedure {
             variants,
             has_new_arguments,
+            has_moves,
             untestable_change,
             has_changed_statements: has_changed_statements || takes_all,
             is_unchanged: takes_all && !has_changed_statements,
@@ -117,18 +136,26 @@ pub(super) fn changed_procedures<'p>(
         let callees = edited_units.iter().filter(|_| unit.file.tree.subprogram(unit.id).is_some()).filter(is_called);
         caller.edited_callees = callees.copied().collect();
     }
-    procedures.retain(|own| own.is_edited() || own.has_changed_directives || !own.edited_callees.is_empty());
+    procedures
+        .retain(|own| own.is_edited() || own.has_moves || own.has_changed_directives || !own.edited_callees.is_empty());
     procedures
 }
 
-/// Returns a clause about a scalar argument that has become INTENT(OUT), although a path does not assign it.
-fn unassigned_result<'p>(program: &'p Program<'p>, [old, new]: [ProgramUnit<'p>; 2]) -> Option<String> {
-    let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
-    let pairs = old.dummies().into_iter().zip(new.dummies()).filter_map(|(old, new)| old.zip(new));
-    let mut results = pairs.filter_map(|(old, new)| (is_out(new) && !is_out(old)).then_some(new));
-    let liveness = LazyCell::new(|| Liveness::new(program, new));
+/// Returns the obstacle of a scalar argument that has become INTENT(OUT), although a path does not assign it.
+fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
+    let (is_out, signature) = (|dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out), variant.signature());
+    let pairs = signature.dummies[NEW].iter().zip(&signature.fates[NEW]).filter_map(|(&new, fate)| match *fate {
+        Fate::Paired(old) => signature.dummies[OLD][old].zip(new),
+        _ => None,
+    });
+    let unit = variant.units[NEW];
+    let mut results =
+        pairs.filter(|&(old, new)| is_out(new) && !is_out(old)).filter_map(|(_, new)| unit.declared(new.name()));
+    let liveness = LazyCell::new(|| Liveness::new(&variant.pair.programs[NEW], unit));
     let result = results.find(|own| own.symbol().shape.is_none() && liveness.may_stay_unassigned(own.id))?;
-    Some(format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()))
+    let obstacle = Obstacle::new(format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()));
+    let help = format!("assign '{}' on every path, or declare it INTENT(INOUT)", result.name());
+    Some(obstacle.marking(result.declaration().statement.map(|id| location(result.file, id))).with_help(help))
 }
 
 /// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.

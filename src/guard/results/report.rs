@@ -43,7 +43,7 @@ pub(super) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &
         return Vec::new();
     }
     let (critic, is_forced) = (Critic::new(runner, runs), runs.iter().any(|run| run.is_forced));
-    let witness = Witness { runner, runs, suspects: Suspects::new(&runner.variant, runs) };
+    let witness = Witness { runner, runs, suspects: Suspects::new(&runner.variant, runs), known: Default::default() };
     let evidence = match is_forced || !runs[NEW].mirrored.is_empty() {
         _ if runs.iter().any(|run| run.has_rounded_decision) => Evidence::RoundedDecision,
         true => Evidence::Forced,

@@ -200,9 +200,12 @@ impl<'p> Runner<'p> {
         let is_optional =
             |key: &&UnitKey| self.environments[side].decisions.borrow().get(key) == Some(&Inlining::Optional);
         let Some(&(file, id)) = callees.iter().find(is_optional) else { return false };
-        let path = self.program(side).file(file).map(|file| ProgramUnit { file, id }.path());
+        let callee = self.program(side).file(file).map(|file| ProgramUnit { file, id });
+        let paths = Vec::from_iter(
+            callee.into_iter().chain(callee.and_then(|own| self.variant.counterpart(side, own))).map(ProgramUnit::path),
+        );
         for environment in &mut self.environments {
-            environment.opaque.extend(path.clone().zip(Some(reason.clone())));
+            environment.opaque.extend(paths.iter().map(|path| (path.clone(), reason.clone())));
             environment.decisions.get_mut().clear();
         }
         true

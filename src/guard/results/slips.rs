@@ -134,6 +134,7 @@ impl SlipTest<'_, '_> {
         let Some(run) = self.runner.run_with_slip(self.side, slip, self.runs) else { return Score::default() };
         let shows_in_outputs = run.violations.len() > own.violations.len()
             || run.halt.is_some() && own.halt.is_none()
+            || run.surplus_digest != own.surplus_digest
             || compare_runs([self.runs[OLD], &run]).has_exact_difference();
         let is_exact = matches!(slip, Slip::Operand { step: 0, .. });
         // Only a slip that keeps the path makes other comparisons for no other reason than its value.

@@ -10,7 +10,9 @@ use rustc_hash::FxHashSet;
 use super::changes::{ChangedStatement, UnitChanges, callees_at, control_statements, running_units, statement_words};
 use super::meaning::Meanings;
 use super::operands::{OperandCounts, is_constant};
+use super::signature::Signature;
 use super::versions::{NEW, OLD, ProgramPair, with_internal_procedures};
+use crate::snapshot::plain_name;
 
 /// Both versions of a procedure in one configuration.
 #[derive(Clone, Copy)]
@@ -21,13 +23,13 @@ pub(super) struct Variant<'p> {
 
 impl<'p> Variant<'p> {
     /// Returns the statements of a unit of `side` that differ from the other version. All do if that lacks the unit.
-    pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Vec<ChangedStatement> {
+    pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Arc<[ChangedStatement]> {
         if let Some(changes) = self.changes(side, unit) {
-            return changes.statements[side].clone();
+            return Arc::clone(&changes.statements[side]);
         }
-        let (meanings, mut ids) = (Meanings::new(unit, side, self.pair.surroundings), control_statements(unit));
+        let (meanings, mut ids) = (Meanings::new(unit, side, self.pair), control_statements(unit));
         ids.retain(|&id| unit.file.is_executable(id));
-        ChangedStatement::all(&meanings, &ids, [&OperandCounts::new(&meanings, &ids), &OperandCounts::default()])
+        ChangedStatement::all(&meanings, &ids, [&OperandCounts::new(&meanings, &ids), &OperandCounts::default()]).into()
     }
 
     /// Returns the changes of a unit of `side`, or `None` if the other version lacks the unit.
@@ -40,9 +42,10 @@ impl<'p> Variant<'p> {
         let (own, other) = (self.units[side], self.units[1 - side]);
         match unit.host_procedure() {
             _ if unit.key() == own.key() => Some(other),
-            Some(host) if host.key() == own.key() => {
-                with_internal_procedures(other).skip(1).find(|inner| inner.name() == unit.name())
-            }
+            Some(host) if host.key() == own.key() => with_internal_procedures(other)
+                .skip(1)
+                .find(|inner| inner.name() == unit.name())
+                .or_else(|| self.pair.counterpart(side, unit, Some(other.file))),
             _ => self.pair.counterpart(side, unit, Some(other.file)),
         }
     }
@@ -102,12 +105,31 @@ impl<'p> Variant<'p> {
     /// Returns the changed statements of the procedure and its internal procedures in one version.
     pub(super) fn own_changes(&self, side: usize) -> impl Iterator<Item = StatementId> {
         let units = running_units(self.units[side]).into_iter();
-        units.flat_map(move |unit| self.changed_statements(side, unit)).map(|statement| statement.id)
+        units.flat_map(move |unit| Vec::from_iter(self.changed_statements(side, unit).iter().map(|own| own.id)))
     }
 
     /// Returns the words in the changed statements of each version.
     pub(super) fn changed_words(&self) -> [FxHashSet<String>; 2] {
-        [OLD, NEW].map(|side| statement_words(self.units[side].file, self.own_changes(side)))
+        [OLD, NEW]
+            .map(|side| self.with_other_names(side, statement_words(self.units[side].file, self.own_changes(side))))
+    }
+
+    /// Adds to some words of `side` the names that the other version has for them.
+    pub(super) fn with_other_names(&self, side: usize, mut words: FxHashSet<String>) -> FxHashSet<String> {
+        let (correspondence, path) = (&self.pair.surroundings.correspondence, self.units[side].path());
+        let procedures = correspondence.units.iter().map(|pair| pair.paths.each_ref().map(|own| plain_name(own)));
+        let variables = correspondence.variables.iter().filter(|pair| pair.holds_in(side, &path));
+        let variables = variables.map(|pair| pair.places.each_ref().map(|own| own.last().own_name()));
+        let others = procedures
+            .chain(variables)
+            .filter(|names| words.contains(names[side]))
+            .map(|names| names[1 - side].to_owned());
+        words.extend(Vec::from_iter(others));
+        words
+    }
+
+    pub(super) fn signature(&self) -> Signature<'p> {
+        Signature::new(self.pair, self.units)
     }
 
     /// Returns the other version of an unchanged statement of `side`, with its unit.

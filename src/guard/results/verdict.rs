@@ -9,15 +9,16 @@ use camfort_diagnostics::{Finding, Location, Note, paths};
 use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{Entity, ProgramUnit, Site, UnitKey};
-use camfort_source::{LineColumn, Span, contains_word, join_with_and};
+use camfort_source::{LineColumn, contains_word, join_with_and};
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Serialize;
 
-use super::blame::excerpt;
+use crate::snapshot::affine::renamed_text;
+
 use super::changes::{called_names, location};
-use super::goal::Gap;
-use super::obstacle::{Obstacle, not_compared};
+use super::gaps::gap_obstacle;
+use super::obstacle::Obstacle;
 use super::procedures::ChangedProcedure;
 use super::report::{Evidence, is_alike};
 use super::runner::Runner;
@@ -76,6 +77,10 @@ pub struct ProcedureResult {
     /// The paths of the callees that only this procedure's runs have tested, each with its changed statements that the
     /// constant arguments of this procedure kept from running.
     tested_callees: Vec<(String, Vec<Position>)>,
+    /// For each version, the paths of the callees without verdicts of their own that the runs reached.
+    pub(super) reached: [Vec<String>; 2],
+    /// The new text of its own name and of its variables, where they have changed.
+    new_names: FxHashMap<String, String>,
 }
 
 /// The JSON record of a [`ProcedureResult`].
@@ -100,8 +105,19 @@ pub struct ResultRecord<'r> {
 
 impl ProcedureResult {
     fn new(procedure: &ChangedProcedure<'_>, verdict: Verdict, reason: Option<String>) -> Self {
-        let unit = procedure.unit();
-        let [old_path, path] = procedure.variants[0].units.map(|own| own.file.tree.source.texts.root().path.clone());
+        let Variant { pair, units: units @ [old, new] } = procedure.variants[0];
+        let names = pair.surroundings.correspondence.unit(NEW, &new.path(), &new.file.tree.source.texts.root().path);
+        let names = names.into_iter().flat_map(|own| own.new_names.clone());
+        ProcedureResult {
+            has_changed_directives: procedure.has_changed_directives,
+            new_names: names.chain([(old.name().to_owned(), new.name().to_owned())]).collect(),
+            ..ProcedureResult::for_units(units, verdict, reason)
+        }
+    }
+
+    /// Creates a result without runs or findings, given the old and the new version.
+    pub(super) fn for_units(units @ [_, unit]: [ProgramUnit<'_>; 2], verdict: Verdict, reason: Option<String>) -> Self {
+        let [old_path, path] = units.map(|own| own.file.tree.source.texts.root().path.clone());
         let [first, last] =
             [unit.file.tree.units[unit.id].first, unit.file.tree.units[unit.id].last].map(|id| location(unit.file, id));
         ProcedureResult {
@@ -117,31 +133,38 @@ impl ProcedureResult {
             steps: 0,
             shortage: None,
             findings: Vec::new(),
-            has_changed_directives: procedure.has_changed_directives,
+            has_changed_directives: false,
             dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
             name: spelling(unit),
             heading: heading(unit),
             tested_callees: Vec::new(),
+            reached: Default::default(),
+            new_names: FxHashMap::default(),
         }
     }
 
     /// Returns the result for a procedure whose statements did not change, if none of its changed callees differs.
     /// [`inherit_from_callees`] withdraws it if one is not compared.
     pub(super) fn without_runs(procedure: &ChangedProcedure<'_>) -> Self {
-        if let Some(reason) = &procedure.untestable_change {
-            return ProcedureResult::untested(procedure, reason);
+        if let Some(obstacle) = &procedure.untestable_change {
+            return ProcedureResult::untested(procedure, obstacle.clone());
         }
         let reason = if procedure.has_changed_directives {
             "only its directives changed"
+        } else if procedure.has_moves {
+            "its statements are the same, given the assumed pairs and the new layouts"
         } else {
             "only its callees changed, and they are the same"
         };
         ProcedureResult::new(procedure, Verdict::Same, Some(reason.to_owned()))
     }
 
-    fn untested(procedure: &ChangedProcedure<'_>, reason: &str) -> Self {
-        let findings = vec![not_compared(procedure.unit(), reason, None)];
-        ProcedureResult { findings, ..ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason.to_owned())) }
+    pub(super) fn untested(procedure: &ChangedProcedure<'_>, obstacle: Obstacle) -> Self {
+        let (reason, finding) = obstacle.report(&procedure.variants[0]);
+        ProcedureResult {
+            findings: vec![finding],
+            ..ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason))
+        }
     }
 
     /// Returns the result for a procedure whose arguments changed, given the results for all others.
@@ -161,10 +184,15 @@ impl ProcedureResult {
         // Other callers may be unchanged, and may reach the statements that these callers disable.
         let is_tested = |statement: &Position| cleared.iter().any(|(_, disabled)| !disabled.contains(statement));
         let clearing = cleared.first().copied().filter(|(_, disabled)| disabled.iter().all(is_tested));
+        let mismatch = procedure.variants.iter().find_map(|variant| variant.signature().mismatch());
+        let (change, dummy) = mismatch.unwrap_or_else(|| {
+            let name = procedure.variants[0].signature().assumed_argument().map_or("", Entity::name);
+            (format!("the argument '{name}' has another meaning"), None)
+        });
         match (&procedure.untestable_change, blaming.filter(|test| test.0.verdict == Verdict::Differs).or(clearing)) {
-            (Some(reason), _) => ProcedureResult::untested(procedure, reason),
+            (Some(obstacle), _) => ProcedureResult::untested(procedure, obstacle.clone()),
             (None, Some((caller, _))) => {
-                let reason = format!("its arguments changed, so it was run through '{}'", caller.procedure);
+                let reason = format!("{change}, so it was run through '{}'", caller.procedure);
                 ProcedureResult {
                     verdict: blaming.map_or(caller.verdict, |test| test.0.verdict),
                     reason: Some(reason),
@@ -172,10 +200,27 @@ impl ProcedureResult {
                 }
             }
             (None, None) => {
-                let reason = "its arguments changed, and no caller among the compared procedures has tested it";
-                ProcedureResult::untested(procedure, reason)
+                let callers = Vec::from_iter(tests.iter().map(|(caller, _)| format!("'{}'", caller.name)));
+                let obstacle = match callers.first() {
+                    Some(caller) => Obstacle::new(format!("{change}, so only a caller can test it, and the runs of {caller} did not clear it"))
+                        .with_help(format!("resolve the finding for {caller} if it has one; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
+                    None => Obstacle::new(format!("{change}, so only a caller can test it, and no run of a caller reached it"))
+                        .with_help("add its callers to the paths; or test the change in another way, and then accept it with `! camfort: allow(G015)`"),
+                };
+                let declaration = dummy.and_then(|own| {
+                    Some(Location::from_span(&own.file.tree.source.texts, own.symbol().declaration_span?))
+                });
+                ProcedureResult::untested(
+                    procedure,
+                    obstacle.marking(declaration.filter(|found| own.location.encloses(found))),
+                )
             }
         }
+    }
+
+    /// Replaces the old names of the procedure and of its variables in a lower-case text by the new ones.
+    pub fn with_new_names(&self, text: &str) -> String {
+        renamed_text(text, &self.new_names)
     }
 
     /// Withdraws the verdict "same", because of a finding of another analysis. `reason` is a clause.
@@ -345,6 +390,11 @@ pub(super) fn judge(
         }
         result.runs += search.runner.run_count;
         result.tested_callees.extend(tested_callees(&search.runner));
+        for (side, reached) in result.reached.iter_mut().enumerate() {
+            let path =
+                |&(file, id): &UnitKey| Some(ProgramUnit { file: search.runner.program(side).file(file)?, id }.path());
+            reached.extend(search.runner.tested_callees[side].iter().filter_map(path));
+        }
         for side in [NEW, OLD] {
             let open = search.gaps(side);
             let goals = search.runner.coverage[side].goals.iter();
@@ -393,11 +443,11 @@ pub(super) fn judge(
     {
         let (variant, known) = obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new("")));
         let reason = format!("the runs were cut short, because the budget for {resource} ran out");
-        let help = "name only this file, so that the procedure gets more of the budget, or split the change";
+        let help = "the budget is fixed, and all changed procedures share it: run the command again with only this file as its path";
         obstacle = Some((variant, Obstacle { reason, ..known }.with_help(help)));
     }
-    let untestable = procedure.untestable_change.clone().map(Obstacle::new);
-    let obstacle = obstacle.or(untestable.map(|obstacle| (procedure.variants[0], obstacle)));
+    let obstacle = obstacle.map(|(variant, obstacle)| (variant, obstacle.with_doubt(&variant)));
+    let obstacle = obstacle.or(procedure.untestable_change.clone().map(|obstacle| (procedure.variants[0], obstacle)));
     Ok(conclude(result, findings, procedure.variants[0], obstacle))
 }
 
@@ -431,37 +481,6 @@ fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
         Some((callee.path(), disabled))
     };
     runner.tested_callees[NEW].iter().filter_map(describe).collect()
-}
-
-fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap: Gap) -> Obstacle {
-    let file = runner.program(side).file(site.file).unwrap_or(runner.variant.units[side].file);
-    let lead = runner.coverage[side].goals.get(&site).and_then(|goal| goal.lead.as_ref());
-    let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
-    let reason = match gap {
-        Gap::NeverRan => match lead.filter(|lead| lead.obstacle != site.statement) {
-            Some(lead) => format!("no run got past `{}` to a changed statement", excerpt(file, lead.obstacle)),
-            None => "no run reached a changed statement".to_owned(),
-        },
-        Gap::NeverWas(None, outcome) => format!("the condition of a changed statement was never {outcome}"),
-        Gap::NeverWas(Some(clause), outcome) => format!("the changed condition {} was never {outcome}", quote(clause)),
-        Gap::NoInfluence(None) => "a changed statement had no influence on an output in any run".to_owned(),
-        Gap::NoInfluence(Some(operand)) => {
-            format!("no output of any run depended on {}, so a slip in it would not have shown", quote(operand))
-        }
-        Gap::Tie(test) => format!("{} has changed for equal operands, and no run showed the effect", quote(test)),
-        Gap::DynamicType => "a changed type guard needs objects of extended types, which no run has".to_owned(),
-        Gap::OtherValues => "a statement computes other values than before, and no run showed their effect".to_owned(),
-    };
-    let obstacle = Obstacle::new(reason).at(side, site);
-    match gap {
-        Gap::NeverRan | Gap::NeverWas(..) => obstacle.with_help(
-            "state inputs that reach this case under `[guard] assume` in camfort.toml, or test it in another way",
-                ),
-        Gap::NoInfluence(_) => obstacle.with_help(
-            "check whether this value is ever used; if not, or if another test covers it, accept the change with `! camfort: allow(G015)`",
-        ),
-        _ => obstacle,
-    }
 }
 
 fn conclude<'p>(

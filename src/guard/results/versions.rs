@@ -2,27 +2,29 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use camfort_interpreter::Layout;
 use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_semantics::names::SymbolType;
 use camfort_source::Configuration;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::changes::UnitChanges;
-use super::meaning::module_declarations;
-use crate::align::dimensions::LayoutChange;
+use super::declarations::module_declarations;
+use super::layouts::Layouts;
+use super::moves::check_initial_values;
+use crate::align::correspondence::{Correspondence, VariablePair};
+pub(super) use crate::align::correspondence::{NEW, OLD};
+use crate::align::disambiguate::without_file;
 use crate::compare::ProgramComparison;
 use crate::record::words::{FileWords, WordScanner};
-use crate::snapshot::affine::is_zero;
-use crate::snapshot::unqualified_name;
+use crate::snapshot::outline::Lifetime;
 
-/// The indices of the two versions in the arrays that hold something for each.
-pub(super) const OLD: usize = 0;
-pub(super) const NEW: usize = 1;
+use crate::snapshot::{plain_name, unqualified_name};
+
 pub(super) const VERSION_NAMES: [&str; 2] = ["old", "new"];
 
 /// Returns the files of each version that differ from the other version, or that include such a file.
@@ -48,12 +50,21 @@ pub(super) struct Surroundings {
     edited_paths: [Vec<PathBuf>; 2],
     /// The files of each version whose changed procedures get a verdict.
     pub(super) named_paths: [FxHashSet<PathBuf>; 2],
-    /// The module entities and components whose declarations or layouts changed.
+    /// The module entities and components whose declarations changed in more than a known layout.
     pub(super) redeclared_names: FxHashSet<String>,
+    /// The names that may give an unchanged file another meaning.
+    affecting_names: FxHashSet<String>,
+    /// The names that a module has gained or lost, each after the name of that module.
+    exported_names: Vec<[String; 2]>,
+    /// The old and new names of the procedures that have another name, place, result or list of arguments.
+    pub(super) moved_procedures: FxHashSet<String>,
+    pub(super) correspondence: Correspondence,
+    /// The new paths of the procedures that differ if their arguments are paired as assumed, while their callers now
+    /// pass other values. Only these callers can test them. The set is known after the first runs.
+    pub(super) unconfirmed_arguments: OnceLock<FxHashSet<String>>,
     /// The macros that only the conditionals of one version test, if the other version has such macros too.
     pub(super) exchanged_macros: [BTreeSet<String>; 2],
-    /// The changed layouts by the arrays' qualified names.
-    pub(super) layouts: FxHashMap<String, LayoutChange>,
+    pub(super) layouts: Layouts,
 }
 
 impl Surroundings {
@@ -64,50 +75,99 @@ impl Surroundings {
         comparison: &ProgramComparison,
     ) -> Self {
         let edited_paths = edited.each_ref().map(|files| Vec::from_iter(files.iter().map(|file| file.path.clone())));
-        let [old_declarations, new_declarations] = [OLD, NEW].map(|side| {
-            let files = edited_paths[side].iter().filter_map(|path| programs[side].file_at(path));
-            FxHashMap::from_iter(files.flat_map(module_declarations))
-        });
-        let is_redeclared = |&(name, hash): &(&String, &u64)| old_declarations.get(name).is_some_and(|old| old != hash);
-        let mut names = Vec::from_iter(new_declarations.iter().filter(is_redeclared).map(|(name, _)| name.as_str()));
-        let moved = comparison.arrays.iter().filter(|array| array.layout.moves_indices());
-        let layouts: FxHashMap<_, _> = moved.map(|array| (array.array.clone(), array.layout.clone())).collect();
-        // The names of other arrays are those of a module, a type or a COMMON block, followed by their own.
-        names.extend(
-            layouts
-                .keys()
-                .map(String::as_str)
-                .filter(|name| new_declarations.contains_key(*name) || name.contains(['%', '/'])),
+        let files = [OLD, NEW]
+            .map(|side| Vec::from_iter(edited_paths[side].iter().filter_map(|path| programs[side].file_at(path))));
+        let mut correspondence = comparison.correspondence.clone();
+        check_initial_values(&mut correspondence, programs, &files);
+        let moved =
+            correspondence.units.iter().filter(|own| own.has_other_arguments || own.paths[OLD] != own.paths[NEW]);
+        let layouts = Layouts::new(&comparison.arrays);
+        let has_other_result = |unit: &ProgramUnit<'_>| unit.result().is_some_and(|own| layouts.of(NEW, own).is_some());
+        let functions = FxHashSet::from_iter(
+            files[NEW].iter().flat_map(|file| units(file)).filter(has_other_result).map(|unit| unit.name().to_owned()),
         );
+        let moved_procedures =
+            moved.flat_map(|own| &own.paths).map(|path| plain_name(path).to_owned()).chain(functions.clone()).collect();
         let [old_macros, new_macros] = [(&versions.old, OLD), (&versions.new, NEW)].map(|(program, side)| {
             BTreeSet::from_iter(
                 edited[side].iter().filter_map(|file| program.read(file)).flat_map(|text| tested_macros(&text.bytes)),
             )
         });
         let own_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
-        Surroundings {
+        let mut surroundings = Surroundings {
             exchanged_macros: if own_macros.iter().any(BTreeSet::is_empty) { Default::default() } else { own_macros },
             old_paths: versions.old.files.iter().map(|file| (file.name.clone(), file.path.clone())).collect(),
-            redeclared_names: names.into_iter().map(|name| unqualified_name(name).to_owned()).collect(),
+            redeclared_names: FxHashSet::default(),
+            affecting_names: functions,
+            exported_names: Vec::new(),
+            moved_procedures,
+            correspondence,
+            unconfirmed_arguments: OnceLock::new(),
             named_paths: [&versions.old, &versions.new].map(|program| program.paths().into_iter().collect()),
             edited_paths,
             layouts,
-        }
+        };
+        let [old, new] = [OLD, NEW].map(|side| {
+            let pair = ProgramPair::new(programs, &surroundings);
+            FxHashMap::from_iter(files[side].iter().flat_map(|file| module_declarations(&pair, side, file)))
+        });
+        surroundings.add_names(&old, &new, comparison);
+        surroundings
+    }
+
+    /// Finds the redeclared and the affecting names, given the hashes of the old and the new module declarations.
+    fn add_names(
+        &mut self,
+        old: &FxHashMap<String, u64>,
+        new: &FxHashMap<String, u64>,
+        comparison: &ProgramComparison,
+    ) {
+        // The names of other arrays are those of a procedure, followed by their own.
+        let is_global = |name: &&str| new.contains_key(*name) || name.contains(['%', '/']);
+        let edited =
+            new.iter().filter(|&(name, hash)| old.get(name).is_some_and(|old| old != hash)).map(|own| own.0.as_str());
+        let is_unmatched = |name: &&str| self.layouts.get(NEW, &without_file(name).0, || None).is_none();
+        let moved = comparison.arrays.iter().filter(|own| own.layout.moves_indices()).map(|own| own.array.as_str());
+        let names = edited.chain(moved.filter(is_global).filter(is_unmatched));
+        self.redeclared_names = names.map(|name| unqualified_name(name).to_owned()).collect();
+        let arrays = self.layouts.names().filter(is_global).map(unqualified_name);
+        // An unchanged file may get such a variable through a module that exports it again.
+        let is_reexported = |pair: &&VariablePair| pair.places.iter().all(|own| own.lifetime == Some(Lifetime::Global));
+        let variables =
+            self.correspondence.variables.iter().filter(is_reexported).map(|pair| pair.places[NEW].last().own_name());
+        let procedures = self.correspondence.callers.keys().chain(&self.redeclared_names).map(String::as_str);
+        self.affecting_names.extend(arrays.chain(variables).chain(procedures).map(str::to_owned));
+        self.affecting_names.extend(self.correspondence.reordered_types.iter().cloned());
+        let variables = old.keys().chain(new.keys()).filter(|&name| old.contains_key(name) != new.contains_key(name));
+        let moved = self.correspondence.units.iter().map(|own| &own.paths).filter(|[old, new]| old != new).flatten();
+        let names = variables.chain(moved).chain(self.correspondence.unpaired.iter().flatten().map(|own| &own.path));
+        self.exported_names = names
+            .filter_map(|name| name.split_once("::"))
+            .map(|(module, name)| [module, name].map(str::to_owned))
+            .collect();
+    }
+
+    /// Returns whether an unchanged file may have another meaning. `words` returns its words.
+    pub(super) fn may_affect(&self, words: impl FnOnce() -> Option<FileWords>) -> bool {
+        let has_names = !self.affecting_names.is_empty() || !self.exported_names.is_empty();
+        has_names.then(words).flatten().is_some_and(|words| {
+            // With implicit typing, a name that a module gains or loses silently denotes another variable.
+            self.affecting_names.iter().any(|name| words.contains(name))
+                || self.exported_names.iter().any(|names| names.iter().all(|name| words.contains(name)))
+        })
+    }
+
+    /// Returns whether a type of a file, or one that it contains, has its components in another order than before.
+    pub(super) fn has_reordered_type(&self, file: &File, type_: SymbolType) -> bool {
+        let is_reordered =
+            |id| file.names.ancestors(id).any(|own| self.correspondence.reordered_types.contains(&own.name));
+        !self.correspondence.reordered_types.is_empty()
+            && file.names.contained_types(type_).into_iter().any(is_reordered)
     }
 
     /// Returns the paths of a new file's old version, if it has one, and of the file itself.
     pub(super) fn paths_of<'s>(&'s self, file: &'s SourceFile) -> [Option<&'s Path>; 2] {
         [self.old_paths.get(&file.name).map(PathBuf::as_path), Some(&file.path)]
-    }
-
-    /// Returns how one version's elements of an array correspond to the old version's.
-    pub(super) fn layout(&self, side: usize, array: &str) -> Option<Layout> {
-        let change = self.layouts.get(array).filter(|change| change.is_known && change.rank() == change.old_rank)?;
-        let dimension = |old: usize| {
-            let new = change.old_dimensions.iter().position(|&own| own == Some(old))?;
-            Some((if side == OLD { old } else { new }, !is_zero(&change.bounds[new].shift)))
-        };
-        Some(Layout { dimensions: (0..change.old_rank).map(dimension).collect::<Option<_>>()? })
     }
 }
 
@@ -163,35 +223,31 @@ impl<'p> ProgramPair<'p> {
     }
 
     /// Returns the other version of a unit of `side`. `near` is a file of the other version that decides between
-    /// namesakes. A procedure that moved to another module is recognised by its name.
+    /// namesakes.
     pub(super) fn counterpart(
         &self,
         side: usize,
         unit: ProgramUnit<'_>,
         near: Option<&'p File>,
     ) -> Option<ProgramUnit<'p>> {
-        let (other, path) = (&self.programs[1 - side], unit.path());
-        let edited = || self.edited_files(1 - side);
-        let in_near_file = near.and_then(|file| units(file).find(|own| own.path() == path));
-        in_near_file.or_else(|| other.unit_at(near.or_else(|| edited().next())?, &path)).or_else(|| {
-            let is_namesake = |own: &ProgramUnit<'p>| {
-                own.name() == unit.name() && is_procedure(*own) && own.host_procedure().is_none()
-            };
-            let has_moved = |own: &ProgramUnit<'p>| self.programs[side].unit_at(unit.file, &own.path()).is_none();
-            let namesakes = Vec::from_iter(edited().flat_map(units).filter(is_namesake).filter(has_moved));
-            (namesakes.len() == 1 && is_procedure(unit) && unit.host_procedure().is_none()).then(|| namesakes[0])
-        })
+        let (other, own_path) = (&self.programs[1 - side], unit.path());
+        let pair = self.surroundings.correspondence.unit(side, &own_path, &unit.file.tree.source.texts.root().path);
+        let path = pair.map_or(&own_path, |pair| &pair.paths[1 - side]);
+        let paired_file = pair.and_then(|pair| {
+            let mut paths = self.surroundings.edited_paths[1 - side].iter();
+            other.file_at(paths.find(|path| path.ends_with(&pair.files[1 - side]))?)
+        });
+        let mut known = near.into_iter().chain(paired_file).flat_map(units);
+        known
+            .find(|own| own.path() == *path)
+            .or_else(|| other.unit_at(near.or_else(|| self.edited_files(1 - side).next())?, path))
     }
 
     pub(super) fn changes(&self, units: [ProgramUnit<'_>; 2]) -> Arc<UnitChanges> {
         let table = || self.changes.lock().unwrap_or_else(PoisonError::into_inner);
         let known = table().get(&units[NEW].key()).cloned();
         known.unwrap_or_else(|| {
-            let changes = Arc::new(UnitChanges::new(
-                units,
-                [OLD, NEW].map(|side| self.programs[side].signature(units[side])),
-                self.surroundings,
-            ));
+            let changes = Arc::new(UnitChanges::new(self, units));
             Arc::clone(table().entry(units[NEW].key()).or_insert(changes))
         })
     }

@@ -1,5 +1,6 @@
 //! Turns a difference between two runs into a finding: the edit, the inputs, and the values.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use camfort_diagnostics::{Finding, Location, Rule};
@@ -50,6 +51,8 @@ pub(super) struct Witness<'w> {
     pub(super) runner: &'w Runner<'w>,
     pub(super) runs: &'w [Execution; 2],
     pub(super) suspects: Suspects<'w>,
+    /// The exact values that the old run computes, and the nodes of the new run that lead to an agreeing output.
+    pub(super) known: OnceCell<(FxHashSet<u64>, Vec<Trace>)>,
 }
 
 /// Returns the location of the name in a procedure's first statement.
@@ -170,10 +173,10 @@ impl Witness<'_> {
                         let (version, element) =
                             (VERSION_NAMES[usize::from(new.is_some())], new.or(old).map(|own| own.element.to_string()));
                         format!(
-                            "only the {version} version sets or passes {} for {} in {}",
-                            element.unwrap_or_default(),
+                            "{} in {} gets {} only in the {version} version",
                             subject(call),
-                            self.line(NEW, call.site)
+                            self.line(NEW, call.site),
+                            element.unwrap_or_default()
                         )
                     }
                     None => format!(
@@ -208,7 +211,7 @@ impl Witness<'_> {
             let site = self.runs[side].traces.step(traces[side]).site()?;
             Some((self.file(side, site), site.statement)).filter(|(file, id)| !file.is_executable(*id))
         });
-        Some(Edit::of_declaration(old, new?))
+        Some(Edit::of_declaration(&self.runner.variant, old, new?))
     }
 
     /// Returns the values that the old version computes, in any statement.
@@ -223,11 +226,14 @@ impl Witness<'_> {
 
     /// Returns the first assignment on the way to a value whose result the old version never computes.
     pub(super) fn first_new_value(&self, output: Trace) -> Option<Trace> {
-        let (run, known) = (&self.runs[NEW], FxHashSet::from_iter(self.old_values().map(|value| value.exact)));
-        let pairs = OutputPair::all(&self.runs[OLD].outputs, &run.outputs).into_iter();
-        let agreeing =
-            pairs.filter(|pair| pair.agreement() <= Agreement::Rounding).filter_map(|pair| Some(pair.new?.value.trace));
-        let innocent = run.traces.slice(agreeing);
+        let run = &self.runs[NEW];
+        let (known, innocent) = self.known.get_or_init(|| {
+            let pairs = OutputPair::all(&self.runs[OLD].outputs, &run.outputs).into_iter();
+            let agreeing = pairs
+                .filter(|pair| pair.agreement() <= Agreement::Rounding)
+                .filter_map(|pair| Some(pair.new?.value.trace));
+            (self.old_values().map(|value| value.exact).collect(), run.traces.slice(agreeing))
+        });
         let is_new = |&trace: &Trace| {
             matches!(*run.traces.step(trace), Step::RealStore(site, value, _)
                 if !known.contains(&value.exact) && innocent.binary_search(&trace).is_err() && !self.is_new_constant(site))
@@ -317,14 +323,14 @@ impl Witness<'_> {
         let unused =
             Vec::from_iter(obstacles.into_iter().filter(|(name, _)| is_read(name) || values.is_none()).take(2));
         for (name, obstacle) in &unused {
-            finding.add_remark(format!("The runs gave '{name}' arbitrary values, because {obstacle}"));
+            finding.add_remark(format!("The runs did not use the formula that sets up '{name}', because {obstacle}"));
         }
         finding.set_help(match finding.rule.code {
             _ if finding.rule == &rules::ROUNDING_DIFFERS => {
-                "restore the order of the operations, or accept this with --same-results=algebraic".to_owned()
+                "undo the edit if the results must keep every bit, or else accept rounding with --same-results=algebraic".to_owned()
             }
             _ if let Some((name, _)) = unused.first() => {
-                format!("correct the edit, or if it relies on the definition of '{name}', add \"{name} == …\" to `[guard] assume` in camfort.toml")
+                format!("correct the edit; or, if it is right because that formula always holds, state the formula for '{name}' under `[guard] assume` in camfort.toml")
             }
             code => format!("correct the edit, or accept an intended change with `! camfort: allow({code})`"),
         });

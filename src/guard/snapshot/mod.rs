@@ -6,6 +6,7 @@
 pub(crate) mod affine;
 pub(crate) mod footprints;
 pub(crate) mod nonlinear;
+pub(crate) mod outline;
 pub(crate) mod written;
 
 use std::borrow::Borrow;
@@ -22,6 +23,7 @@ use thin_vec::ThinVec;
 
 use self::affine::SymbolicSubscript;
 use self::footprints::{CounterTerm, UnitFootprints};
+use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
 
 /// The recorded form of a program.
@@ -29,6 +31,8 @@ use self::written::{UnexpandedSource, WrittenBounds};
 pub struct Snapshot {
     /// The program units, sorted by name, kind and file.
     pub units: Vec<UnitSnapshot>,
+    /// The outlines of the units, sorted by file.
+    pub outlines: Vec<UnitOutline>,
     pub source: UnexpandedSource,
 }
 
@@ -115,6 +119,13 @@ pub struct ArrayDeclaration {
     pub constant_bounds: Option<Arc<[SymbolicSubscript]>>,
     pub written_bounds: WrittenBounds,
     pub provenance: Provenance,
+}
+
+impl ArrayDeclaration {
+    /// Returns whether the array is allocatable or a pointer, so that its bounds are passed with it.
+    pub(crate) fn has_deferred_shape(&self) -> bool {
+        self.bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE) && &*self.kind != "assumed shape"
+    }
 }
 
 /// A statement that uses arrays or opens a loop.

@@ -17,12 +17,21 @@ pub struct WrittenBounds {
     pub(crate) line: u64,
     /// A hash of the directives that select the innermost preprocessor branch around the bounds.
     pub(crate) branch: u64,
+    /// The integer constants that the bounds name, with their values.
+    pub(crate) constants: Box<[(String, i64)]>,
+}
+
+impl WrittenBounds {
+    /// Returns the value of an integer constant that the bounds name.
+    pub(crate) fn value(&self, constant: &str) -> Option<i64> {
+        self.constants.iter().find(|(name, _)| name == constant).map(|&(_, value)| value)
+    }
 }
 
 impl PartialEq for WrittenBounds {
-    /// Always returns true, so that formatting does not affect the comparison of snapshots.
-    fn eq(&self, _: &WrittenBounds) -> bool {
-        true
+    /// Compares only the constants, so that formatting does not affect the comparison of snapshots.
+    fn eq(&self, other: &WrittenBounds) -> bool {
+        self.constants == other.constants
     }
 }
 

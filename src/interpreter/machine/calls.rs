@@ -532,11 +532,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let is_kept = slot.storage != Storage::Fixed;
             for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(declared).filter(|_| !is_kept) {
                 let (lower, extent) = (lower.unwrap_or(one), self.forms.extent(dimension.lower, dimension.upper));
-                let upper = Integer {
-                    value: lower.value.saturating_add(extent.value) - 1,
-                    form: self.forms.combination((extent.form, 1), (lower.form, 1)),
-                };
-                *dimension = Dimension { lower, upper, ..*dimension };
+                *dimension = Dimension { lower, upper: self.upper_bound(lower, extent), ..*dimension };
             }
             return Ok(Rc::new(view));
         }

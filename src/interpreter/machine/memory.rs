@@ -278,6 +278,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         view.dimensions.iter().map(|dimension| self.forms.extent(dimension.lower, dimension.upper)).collect()
     }
 
+    /// Returns the upper bound of a dimension with this lower bound and number of elements.
+    pub(crate) fn upper_bound(&mut self, lower: Integer, extent: Integer) -> Integer {
+        let form = self.forms.combination((extent.form, 1), (lower.form, 1));
+        Integer { value: lower.value.saturating_add(extent.value) - 1, form }
+    }
+
     pub(crate) fn size(&mut self, view: &View) -> Integer {
         let shape = self.shape(view);
         view.assumed_size.unwrap_or_else(|| {

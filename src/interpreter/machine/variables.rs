@@ -157,7 +157,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let own_groups = groups.flatten().filter(|group| group.name.map_or("", |name| file.text(name.name)) == block);
         for member in own_groups.flat_map(|group| &group.entities) {
             let symbol = file.names.find(entity.symbol().scope, member.name.name).map(|id| file.names.symbol(id));
-            let Some(size) = symbol.and_then(byte_size) else {
+            let Some(size) = symbol.and_then(Symbol::byte_size) else {
                 return self.not_modelled(format!("the size of '{}' in COMMON", file.text(member.name.name)));
             };
             position = position.end..position.end.saturating_add(size);
@@ -455,7 +455,7 @@ fn equivalence_owner(entity: Entity<'_>) -> Option<Entity<'_>> {
         let is_alone = sets.iter().filter(|(_, objects)| has(objects, own.name)).count() == 1;
         let type_ = |symbol: &Symbol| symbol.type_.and_then(|own| Some((own.intrinsic()?.category, own.bytes()?)));
         let is_alike = type_(own) == type_(symbol) && type_(own).is_some_and(|own| own.0 != TypeCategory::Character);
-        (starts && is_alone && is_alike && !member.declaration().is_initialised()).then_some((member, byte_size(own)?))
+        (starts && is_alone && is_alike && !member.declaration().is_initialised()).then_some((member, own.byte_size()?))
     };
     let members = objects.iter().map(member).collect::<Option<Vec<_>>>()?;
     let &(owner, size) =
@@ -471,13 +471,4 @@ fn is_automatic(entity: Entity<'_>) -> bool {
         .as_ref()
         .is_some_and(|shape| shape.bounds.iter().any(|bounds| bounds.lower.is_none() || bounds.upper.is_none()));
     has_variable_bounds && !symbol.is_allocatable && !symbol.is_pointer && !entity.declaration().is_initialised()
-}
-
-fn byte_size(symbol: &Symbol) -> Option<i64> {
-    let type_ = symbol.type_?;
-    let element_size = if type_.is_character() { type_.length.unwrap_or(1) } else { type_.bytes()? };
-    let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds).filter(|_| !symbol.is_pointer);
-    bounds.try_fold(element_size, |size, bounds| {
-        size.checked_mul(bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?.max(0))
-    })
 }

@@ -8,6 +8,7 @@ use std::sync::{Arc, PoisonError};
 use camfort_project::program::Termination;
 use camfort_semantics::flow::{ends_program, may_jump};
 use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_source::contains_word;
 use camfort_syntax::intrinsics::{self, IntrinsicClass, library_procedure};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
@@ -41,12 +42,17 @@ pub(crate) struct Effects {
 }
 
 impl Entity<'_> {
-    /// Returns a hash that identifies a module variable, or the whole COMMON block of a variable. All variables of a
-    /// module that are in EQUIVALENCE statements have the same.
-    pub(crate) fn storage_key(self) -> u64 {
+    /// Returns the name of a module variable, or of the whole COMMON block of a variable. All variables of a module
+    /// that are in EQUIVALENCE statements have the module's name.
+    pub fn storage_name(self) -> String {
         let name = self.qualified_name();
         let module = name.rsplit_once("::").map(|(module, _)| module).filter(|_| self.symbol().is_equivalenced);
-        hash_text(self.common_block().or(module).unwrap_or(&name))
+        self.common_block().or(module).unwrap_or(&name).to_owned()
+    }
+
+    /// Returns the hash of the [storage name](Entity::storage_name).
+    pub(crate) fn storage_key(self) -> u64 {
+        hash_text(self.storage_name())
     }
 }
 
@@ -59,6 +65,23 @@ impl Program<'_> {
         let never_returns = self.ends_program(procedure, 0);
         let effects = Arc::new(Effects { never_returns, ..self.statement_effects(procedure, procedure.statements()) });
         Arc::clone(table().entry(procedure.key()).or_insert(effects))
+    }
+
+    /// Returns whether a procedure may mention a dummy argument outside its declaration.
+    pub fn may_use(&self, procedure: ProgramUnit<'_>, dummy: Entity<'_>) -> bool {
+        let is_named = |id: StatementId| {
+            let is_letter = |byte: &&u8| byte.is_ascii_alphanumeric() || **byte == b'_';
+            // The name after a percent sign is that of a component.
+            procedure.file.source_text(id).split(|&byte| byte == b'%').enumerate().any(|(index, text)| {
+                let start = if index == 0 { 0 } else { text.iter().take_while(is_letter).count() };
+                contains_word(&text[start..], dummy.name().as_bytes())
+            })
+        };
+        let bounds = &procedure.file.tree.units[procedure.id];
+        let mut statements = (bounds.first.index() + 1..bounds.last.index()).map(StatementId::new);
+        let declarations = dummy.file.declaring_statements(dummy.symbol().scope, dummy.symbol().name);
+        self.effects(procedure).used_locals.contains(&dummy.id)
+            || statements.any(|id| !declarations.contains(&id) && is_named(id))
     }
 
     /// Returns whether a procedure certainly changes nothing but its result and its local variables.

@@ -5,15 +5,17 @@ use std::rc::Rc;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::*;
 
-use super::invent::Source;
 use super::observe::Root;
-use super::{Layout, Machine, Result};
+use super::source::Source;
+use super::{Axis, DummyRole, Extent, Layout, Machine, Result};
 use crate::execution::DummyShape;
 use crate::hash::{hash_text, mix};
-use crate::machine::memory::{SlotId, Storage};
+use crate::inputs::InputKind;
+use crate::machine::memory::{SlotId, Status, Storage};
+use crate::machine::references::Referent;
 use crate::program::{Declaration, Entity};
 use crate::trace::Trace;
-use crate::value::{Data, Type};
+use crate::value::{Data, Integer, Type};
 
 impl<'p> Machine<'p> {
     /// Invents an argument for the call with this number. Each call gets other values.
@@ -23,6 +25,11 @@ impl<'p> Machine<'p> {
         declaration: &Declaration<'p>,
         call: u64,
     ) -> Result<SlotId> {
+        let role = self.role(entity);
+        if let Some(variable) = role.and_then(|role| role.variable) {
+            let actual = Referent::Whole(self.static_slot(variable)?);
+            return self.bind_argument(entity, declaration, Some(actual));
+        }
         let (symbol, source) = (entity.symbol(), self.argument_source(entity, declaration, call));
         let mut slot = self.entity_slot(entity, declaration)?;
         slot = if matches!(symbol.kind, SymbolKind::Variable) {
@@ -30,24 +37,35 @@ impl<'p> Machine<'p> {
             if let Some(last) = bounds.len().checked_sub(1).filter(|&last| symbol.is_placeholder_bound(last)) {
                 bounds[last].1 = None;
             }
+            for ((lower, upper), extent) in bounds.iter_mut().zip(role.iter().flat_map(|role| &role.extents)) {
+                if let (None, Some(extent)) = (&upper, extent) {
+                    let extent = self.invent_extent(extent, call);
+                    *upper = Some(self.upper_bound(lower.unwrap_or(Integer::constant(1)), extent));
+                }
+            }
             self.invent_with_bounds(slot, bounds, source.clone())?
         } else {
             self.invent_procedure(&source)
         };
+        if role.is_some_and(|role| role.is_absent) {
+            slot.presence = Status::known(false);
         // No existing call omits an argument that used to be required.
-        if symbol.is_optional && self.old_dummy(entity).is_none_or(|old| old.symbol().is_optional) {
+        } else if symbol.is_optional && self.old_dummy(entity).is_none_or(|old| old.symbol().is_optional) {
             slot.presence = self.invent_status(&source.property("present", None));
         }
         let (view, storage) = (slot.view.clone().filter(|_| slot.presence.holds), slot.storage);
         let slot = self.add_slot(slot)?;
         let is_explicit = |shape: &ArraySpec| !matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_)));
-        if let (Some(view), Some(shape), Some(position), Storage::Fixed) =
-            (&view, declaration.shape, self.position(entity), storage)
-        {
-            let (lower_bounds, extents) = view.dimensions.iter().map(|own| (own.lower.value, own.length())).unzip();
+        if let (Some(view), Some(shape), Storage::Fixed) = (&view, declaration.shape, storage) {
+            let shared = |axis: Axis| {
+                let (own, [below, above]) = (view.dimensions[axis.position], axis.margins);
+                (own.lower.value + below, own.length() - below - above)
+            };
+            let (lower_bounds, extents) =
+                Layout::axes(source.layout.as_deref(), view.dimensions.len()).map(shared).unzip();
             let shape =
                 DummyShape { name: Rc::clone(&source.name), lower_bounds, extents, is_assumed: !is_explicit(shape) };
-            self.world.execution.dummy_shapes.insert(position, shape);
+            self.world.execution.dummy_shapes.insert(source.variable, shape);
         }
         match (view, symbol.intent) {
             (Some(_), Some(Intent::Out)) if storage == Storage::Allocatable => self.associate(slot, None, Trace::NONE),
@@ -71,36 +89,40 @@ impl<'p> Machine<'p> {
     }
 
     fn argument_source(&self, entity: Entity<'p>, declaration: &Declaration<'p>, call: u64) -> Source {
-        // Arguments correspond by position, so that they can be renamed.
-        let position = self.position(entity).map_or(hash_text(entity.name()), |position| position as u64);
-        let mut source = Source::new(entity.name(), mix(hash_text("argument"), position));
+        let (symbol, role) = (entity.symbol(), self.role(entity));
+        let mut source = Source::new(entity.name(), role.map_or_else(|| hash_text(entity.name()), |role| role.key));
+        source.unshared = role.filter(|role| role.is_unshared).map(|role| role.key);
         (source.layout, source.is_undefined) = (self.layout_of(entity), self.becomes_undefined(entity));
+        self.follow_move(entity, &mut source);
         if call > 0 {
             source.key = mix(source.key, call);
         }
-        let symbol = entity.symbol();
         if let Some(shape) = declaration.shape.filter(|_| !symbol.is_allocatable && !symbol.is_pointer) {
             // The caller's elements are the same whichever lower bounds the procedure gives them.
-            let order = |position: usize| {
-                source.layout.as_ref().and_then(|layout| layout.dimensions.get(position)).map_or(position, |own| own.0)
-            };
-            let dimensions = (0..shape.dimensions.len()).map(|position| (order(position), true)).collect();
-            source.layout = Some(Rc::new(Layout { dimensions }));
+            source.layout = Some(Rc::new(Layout::by_position(source.layout.as_deref(), shape.dimensions.len())));
         }
         source
     }
 
-    /// Returns the position of a dummy argument of the tested procedure.
-    fn position(&self, entity: Entity<'p>) -> Option<usize> {
-        self.program
-            .signature(self.world.entry)
-            .dummies()
-            .iter()
-            .position(|dummy| dummy.is_some_and(|dummy| dummy.key() == entity.key()))
+    /// Evaluates an extent with the values that the other version's size arguments have in a call.
+    fn invent_extent(&mut self, extent: &Extent, call: u64) -> Integer {
+        extent.terms.iter().fold(Integer::constant(extent.constant), |sum, &(key, factor)| {
+            let source = Source { key: if call > 0 { mix(key, call) } else { key }, ..Source::new("", key) };
+            let size = self.invent_integer(&source, InputKind::Integer);
+            let value = sum.value.saturating_add(size.value.saturating_mul(factor));
+            Integer { value, form: self.forms.combination((sum.form, 1), (size.form, factor)) }
+        })
+    }
+
+    /// Returns the role of a dummy argument of the tested procedure.
+    fn role(&self, entity: Entity<'p>) -> Option<&'p DummyRole<'p>> {
+        let dummies = self.program.signature(self.world.entry).dummies();
+        let position = dummies.iter().position(|dummy| dummy.is_some_and(|dummy| dummy.key() == entity.key()))?;
+        self.world.environment.dummy_role(position)
     }
 
     fn old_dummy(&self, entity: Entity<'p>) -> Option<Entity<'p>> {
-        self.world.environment.old_dummy(self.position(entity)?)
+        self.role(entity)?.old
     }
 
     /// Returns whether an argument of the tested procedure has INTENT(OUT) only in this version. One that has it in

@@ -4,7 +4,7 @@ use camfort_semantics::names::SymbolKind;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::*;
 
-use super::invent::Source;
+use super::source::Source;
 use super::{Frame, Machine, Result};
 use crate::execution::HaltKind;
 use crate::inputs::Assumption;

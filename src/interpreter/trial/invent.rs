@@ -8,10 +8,12 @@ use camfort_semantics::names::SymbolKind;
 use camfort_syntax::intrinsics::wrap_to_kind;
 use rustc_hash::FxHashSet;
 
+use super::counterparts::Trail;
 use super::observe::Root;
 use super::relations::Shared;
+use super::source::Source;
 use super::{Arguments, Layout, Machine, Result};
-use crate::execution::{Element, Input, Origin};
+use crate::execution::{Element, Input, Origin, Surplus};
 use crate::hash::{hash_text, mix};
 use crate::inputs::{InputId, InputKind, Stress};
 use crate::machine::calls::{Callee, undeclared_type};
@@ -20,7 +22,7 @@ use crate::machine::records::RecordType;
 use crate::machine::variables::DeclaredBounds;
 use crate::program::{Component, Declaration, Entity, ProgramUnit, TypeKey};
 use crate::trace::{Sample, Step, Trace};
-use crate::value::{Data, Fingerprint, Integer, Number, RecordId, Type, Value};
+use crate::value::{Data, Integer, Number, RecordId, Type, Value};
 
 /// The length of an invented string whose declaration gives none.
 const STRING_LENGTH: u32 = 16;
@@ -31,113 +33,6 @@ const LONG_STRING_LENGTH: u32 = 1100;
 const MAX_CHAIN: usize = 10;
 /// The cost of inventing a value, in steps.
 const STEPS_PER_INPUT: usize = 2;
-
-/// The name of a variable or a component, with the hashes from which its values are invented.
-#[derive(Clone, Debug)]
-pub(super) struct Source {
-    pub(super) name: Rc<str>,
-    /// The hash of the name without any subscripts.
-    pub(super) variable: u64,
-    /// The hash of the name with the subscripts of the objects that contain it.
-    pub(super) key: u64,
-    pub(super) origin: Origin,
-    pub(super) is_property: bool,
-    /// Whether the values are undefined until they are assigned.
-    pub(super) is_undefined: bool,
-    pub(super) unshared: Option<u64>,
-    pub(super) layout: Option<Rc<Layout>>,
-    /// The hash and origin of the call that produced the values, if they are not inputs.
-    pub(super) salt: Option<(Fingerprint, Trace)>,
-}
-
-impl Source {
-    pub(super) fn new(name: &str, key: u64) -> Source {
-        Source {
-            name: name.into(),
-            variable: key,
-            key,
-            origin: Origin::Argument,
-            is_property: false,
-            is_undefined: false,
-            unshared: None,
-            layout: None,
-            salt: None,
-        }
-    }
-
-    pub(super) fn component(&self, name: &str, is_shared: bool, layout: Option<Rc<Layout>>) -> Source {
-        let hash = hash_text(name);
-        let variable = mix(self.variable, hash);
-        let unshared = if is_shared { self.unshared } else { Some(variable) };
-        Source {
-            name: format!("{}%{name}", self.name).into(),
-            variable,
-            key: mix(self.key, hash),
-            origin: if self.origin == Origin::Argument { Origin::Shared } else { self.origin },
-            unshared,
-            layout,
-            ..*self
-        }
-    }
-
-    /// Returns the name of a property of the variable, such as `size(a,1)`.
-    pub(super) fn property(&self, function: &str, dimension: Option<usize>) -> Source {
-        let hash = mix(hash_text(function), dimension.map_or(0, |dimension| self.shared_position(dimension) as u64));
-        let dimension = dimension.map_or_else(String::new, |dimension| format!(",{}", dimension + 1));
-        let name = format!("{function}({}{dimension})", self.name).into();
-        Source {
-            name,
-            variable: mix(self.variable, hash),
-            key: mix(self.key, hash),
-            is_property: true,
-            layout: None,
-            salt: None,
-            ..*self
-        }
-    }
-
-    /// Returns the position of a dimension in the order that both versions share.
-    fn shared_position(&self, dimension: usize) -> usize {
-        let position =
-            self.layout.as_ref().and_then(|layout| layout.dimensions.iter().position(|own| own.0 == dimension));
-        position.unwrap_or(dimension)
-    }
-
-    pub(super) fn is_shifted(&self, dimension: usize) -> bool {
-        self.layout.as_ref().is_some_and(|layout| layout.dimensions.contains(&(dimension, true)))
-    }
-
-    /// Names the element with this index in array element order.
-    pub(super) fn element(&self, view: &View, index: usize) -> Element {
-        let subscripts = view.subscripts(index);
-        let (mut key, mut sum) = (self.key, 0_i64);
-        for position in 0..subscripts.len() {
-            let shared = self.layout.as_ref().and_then(|layout| layout.dimensions.get(position).copied());
-            let (dimension, is_shifted) = shared.filter(|own| own.0 < subscripts.len()).unwrap_or((position, false));
-            let origin = if is_shifted { view.dimensions[dimension].lower.value - 1 } else { 0 };
-            key = mix(key, (subscripts[dimension] - origin) as u64);
-            sum = sum.wrapping_add(subscripts[dimension] - origin);
-        }
-        Element {
-            key,
-            variable: Rc::clone(&self.name),
-            origin: self.origin,
-            position: sum as i32,
-            is_property: self.is_property,
-            subscripts,
-            unshared: self.unshared,
-        }
-    }
-
-    pub(super) fn scalar(&self) -> Element {
-        self.element(&View::contiguous(0, Type::Unknown, &[]), 0)
-    }
-
-    /// Returns the name of the object in one element of an array.
-    pub(super) fn object(&self, element: &Element) -> Source {
-        Source { name: element.to_string().into(), key: element.key, layout: None, ..*self }
-    }
-}
 
 /// The addresses of one input variable.
 #[derive(Debug)]
@@ -166,7 +61,10 @@ impl<'p> Machine<'p> {
             if let Some(result) = machine.program.result_of(procedure) {
                 let slot = machine.slot_of(result.id)?;
                 machine.world.roots.push(Root {
-                    source: Source::new(result.name(), hash_text("result")),
+                    source: Source {
+                        layout: machine.layout_of(result),
+                        ..Source::new(result.name(), hash_text("result"))
+                    },
                     slot,
                     storage: None,
                     is_global: false,
@@ -177,15 +75,20 @@ impl<'p> Machine<'p> {
     }
 
     pub(super) fn layout_of(&self, entity: Entity<'p>) -> Option<Rc<Layout>> {
-        self.world.environment.layout(&entity.qualified_name()).map(Rc::new)
+        self.world.environment.layout(entity.file, &entity.qualified_name()).map(Rc::new)
     }
 
     /// Invents a module variable or a saved variable.
     pub(super) fn invent_static(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
-        let (is_shared, is_local) = (self.world.environment.shares_variable(entity), !entity.symbol().use_associated);
+        let (is_shared, moved) = (
+            self.world.environment.shares_variable(entity),
+            self.world.environment.find_move(&entity.qualified_name()),
+        );
+        let is_local = !entity.symbol().use_associated && !moved.is_some_and(|own| own.is_input);
         let is_constant = declaration.is_initialised()
             && match entity.owner() {
                 Some(owner) if is_local => !self.program.effects(owner).changed_locals.contains(&entity.id),
+                _ if moved.is_some() => false,
                 _ => self.keeps_initial_value(entity),
             };
         // A saved variable of only one version starts as the program starts it, and a second call then tests it.
@@ -193,8 +96,7 @@ impl<'p> Machine<'p> {
             self.world.execution.has_own_state |= !is_constant;
             return self.initialised_variable(entity, declaration);
         }
-        // A variable that moved to another module is recognised by its own name.
-        let key = hash_text(if is_shared { entity.qualified_name() } else { entity.name().to_owned() });
+        let key = hash_text(entity.qualified_name());
         let source = Source { unshared: (!is_shared).then_some(key), ..Source::new(entity.name(), key) };
         let slot = self.invent_root(entity, declaration, source)?;
         if is_local
@@ -220,13 +122,21 @@ impl<'p> Machine<'p> {
             .is_some_and(|(id, _)| !self.file.tree.source.texts.is_in_root(self.file.tree.statements[id].span));
         let key =
             if is_in_header { hash_text(entity.qualified_name()) } else { mix(entity.storage_key(), offset as u64) };
-        self.invent_root(entity, declaration, Source::new(entity.name(), key))
+        let unshared = (!self.world.environment.shares_variable(entity)).then_some(key);
+        self.invent_root(entity, declaration, Source { unshared, ..Source::new(entity.name(), key) })
+    }
+
+    /// Gives a variable the name under which the other version has it, if it has moved.
+    pub(super) fn follow_move(&self, entity: Entity<'p>, source: &mut Source) {
+        let rank = entity.symbol().shape.as_ref().map_or(0, |shape| shape.rank.into());
+        source.follow(Trail::new(entity.qualified_name(), [0; 2], None), rank, self.world.environment);
     }
 
     fn invent_root(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>, mut source: Source) -> Result<SlotId> {
-        let storage = entity.storage_key();
+        let storage = self.world.environment.shared_storage(entity.storage_key());
         source.origin = Origin::Shared;
         source.layout = self.layout_of(entity);
+        self.follow_move(entity, &mut source);
         source.salt = self.world.salts.get(&storage).copied();
         let mut slot = self.entity_slot(entity, declaration)?;
         if matches!(entity.symbol().kind, SymbolKind::Variable) {
@@ -261,12 +171,25 @@ impl<'p> Machine<'p> {
     /// Returns the name of a component of the object with the name `parent`.
     pub(super) fn component_source(&self, parent: &Source, type_: &RecordType<'p>, position: usize) -> Source {
         let (component, environment) = (&type_.components[position], self.world.environment);
+        let path = || format!("{}%{}", component.owner.name(), component.name);
         let mut counterparts = self.world.counterparts.borrow_mut();
-        let (is_shared, layout) = counterparts.entry((type_.ancestry[0].key(), position)).or_insert_with(|| {
-            let array = format!("{}%{}", component.owner.name(), component.name);
-            (environment.shares_component(component), environment.layout(&array).map(Rc::new))
-        });
-        parent.component(component.name, *is_shared, layout.clone())
+        let (is_shared, has_moved, layout) =
+            counterparts.entry((type_.ancestry[0].key(), position)).or_insert_with(|| {
+                let layout = environment.layout(component.owner.file, &path()).map(Rc::new);
+                (environment.shares_component(component), environment.find_move(&path()).is_some(), layout)
+            });
+        let mut source = parent.component(component.name, *is_shared, layout.clone());
+        let longer = parent
+            .trail
+            .as_ref()
+            .map(|own| Trail { path: format!("{}%{}", own.path, component.name), ..Trail::clone(own) });
+        let longer = longer.filter(|trail| environment.find_move(&trail.path).is_some());
+        if let Some(trail) =
+            longer.or_else(|| has_moved.then(|| Trail::new(path(), [parent.variable, parent.key], parent.unshared)))
+        {
+            source.follow(trail, component.declaration.shape.map_or(0, |shape| shape.dimensions.len()), environment);
+        }
+        source
     }
 
     /// Invents a component, if its object is an input. `slot` is `None` for a procedure pointer.
@@ -327,29 +250,18 @@ impl<'p> Machine<'p> {
     ) -> Result<Slot<'p>> {
         let mut bounds = Vec::new();
         for (dimension, (lower, upper)) in declared.into_iter().enumerate() {
+            let [below, above] = source.margins(dimension);
             let lower = match lower {
                 None if slot.storage != Storage::Fixed => {
-                    self.invent_integer(&source.property("lbound", Some(dimension)), InputKind::LowerBound)
+                    self.invent_integer(&source.property("lbound", Some(dimension)), InputKind::LowerBound).plus(-below)
                 }
                 _ => lower.unwrap_or(Integer::constant(1)),
             };
-            let upper = upper.unwrap_or_else(|| {
-                let (kind, is_extent) =
-                    (InputKind::UpperBound(source.shared_position(dimension) as u8), source.is_shifted(dimension));
-                let bound = self
-                    .invent_integer(&source.property(if is_extent { "size" } else { "ubound" }, Some(dimension)), kind);
-                let form = self.forms.combination((bound.form, 1), (lower.form, is_extent.into()));
-                if slot.storage != Storage::Fixed {
-                    self.world
-                        .execution
-                        .guessed_bounds
-                        .extend(self.forms.terms(bound.form).iter().map(|term| (Rc::clone(&source.name), term.0)));
-                }
-                Integer {
-                    value: if is_extent { bound.value.saturating_add(lower.value) - 1 } else { bound.value },
-                    form,
-                }
-            });
+            let upper = match upper {
+                Some(upper) => upper,
+                None if source.is_added(dimension) => lower,
+                None => self.invent_upper_bound(&source, dimension, lower.plus(below), slot.storage).plus(above),
+            };
             bounds.push((lower, upper));
         }
         let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
@@ -381,12 +293,25 @@ impl<'p> Machine<'p> {
         Ok(slot)
     }
 
+    /// Invents the upper bound of a dimension whose lower bound is known.
+    fn invent_upper_bound(&mut self, source: &Source, dimension: usize, lower: Integer, storage: Storage) -> Integer {
+        let (kind, is_extent) =
+            (InputKind::UpperBound(source.shared_position(dimension) as u8), source.is_shifted(dimension));
+        let bound =
+            self.invent_integer(&source.property(if is_extent { "size" } else { "ubound" }, Some(dimension)), kind);
+        if storage != Storage::Fixed {
+            let guesses = self.forms.terms(bound.form).iter().map(|term| (Rc::clone(&source.name), term.0));
+            self.world.execution.guessed_bounds.extend(guesses);
+        }
+        if is_extent { self.upper_bound(lower, bound) } else { bound }
+    }
+
     fn record_input(&mut self, element: Element, data: Data, id: Option<InputId>) -> Trace {
         self.world.execution.inputs.push(Input { element, data, id });
         self.traces.add(Step::Input(self.world.execution.inputs.len() as u32 - 1), [Trace::NONE; 2])
     }
 
-    fn invent_integer(&mut self, source: &Source, kind: InputKind) -> Integer {
+    pub(super) fn invent_integer(&mut self, source: &Source, kind: InputKind) -> Integer {
         let id = self.world.inputs.input(source.variable, source.key, kind);
         Integer { value: self.world.inputs.value(id), form: self.forms.input(id) }
     }
@@ -401,7 +326,12 @@ impl<'p> Machine<'p> {
         let Region { view, source, .. } = &self.world.regions[region];
         let (element, type_, source) =
             (source.element(view, address - view.offset as usize), view.type_, source.clone());
-        if source.is_undefined && source.salt.is_none() && !matches!(type_, Type::Derived(_)) {
+        if element.surplus == Some(Surplus::Slice) {
+            self.world.execution.sliced_array = Some(Rc::clone(&source.name));
+        }
+        if (source.is_undefined && source.salt.is_none() || element.surplus.is_some())
+            && !matches!(type_, Type::Derived(_))
+        {
             return Ok(Data::Undefined(type_).into());
         }
         self.defined_value(region, &element).map_or_else(|| self.invent_value(&source, element, type_), Ok)

@@ -2,6 +2,7 @@
 //!
 //! - `invent` and `arguments` create the inputs, unless `relations` or `assumptions` give their values. `undeclared`
 //!   stands in for the values whose declarations are missing.
+//! - `source` names the inputs, and `counterparts` says which of them the other version has too.
 //! - `opaque`, `transfers` and `skipping` stand in for calls, input/output and statements that are not executed.
 //! - `observe` collects the values that others can see, and `probing` watches operands.
 //! - `learning` passes the roles and constraints of the inputs on to later runs.
@@ -9,6 +10,7 @@
 
 mod arguments;
 mod assumptions;
+mod counterparts;
 mod invent;
 mod learning;
 mod observe;
@@ -16,6 +18,7 @@ mod opaque;
 mod probing;
 mod relations;
 mod skipping;
+mod source;
 #[cfg(test)]
 mod tests;
 mod transfers;
@@ -29,27 +32,21 @@ use std::rc::Rc;
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
-use self::invent::{Region, Source};
+pub use self::counterparts::{Axis, DummyRole, Extent, Layout, Move};
+use self::invent::Region;
 use self::observe::Root;
 use self::opaque::CallLog;
+use self::source::Source;
 use self::undeclared::Tokens;
 use crate::execution::{Budget, Call, Execution};
 use crate::inputs::{Assumption, InputId, Inputs};
 use crate::machine::{Arguments, Frame, Result};
 use crate::probe::{Probes, Slip};
-use crate::program::{Component, Entity, Program, ProgramUnit, Site, TypeKey};
+use crate::program::{Component, Entity, File, Program, ProgramUnit, Site, TypeKey};
 use crate::trace::{Trace, Traces};
 use crate::value::{Fingerprint, Operand, RecordId};
 
 type Machine<'p> = crate::machine::Machine<'p, Invention<'p>>;
-
-/// The correspondence between the elements of an array and those of its other version.
-#[derive(Clone, Debug)]
-pub struct Layout {
-    /// For each dimension in an order that both versions share: its position in this version, and whether its indices
-    /// count from the lower bound, because they have shifted.
-    pub dimensions: Vec<(usize, bool)>,
-}
 
 /// The answers that a run needs about the other version of the program.
 pub trait Environment {
@@ -63,11 +60,27 @@ pub trait Environment {
     fn is_one_sided(&self, name: &str) -> bool;
     /// Returns the other version.
     fn other_program(&self) -> &Program<'_>;
-    /// Returns the old version's dummy argument at a position, if this is the new version of the tested procedure.
-    fn old_dummy(&self, position: usize) -> Option<Entity<'_>>;
+    /// Returns the role of the tested procedure's dummy argument at a position.
+    fn dummy_role(&self, position: usize) -> Option<&DummyRole<'_>>;
+
+    /// Returns how a variable or component has moved. The path starts with a
+    /// [qualified name](Entity::qualified_name) or with the name of a type, and continues with `%component`.
+    fn find_move(&self, path: &str) -> Option<&Move>;
+
+    /// Returns the hash that stands for a [storage](Entity::storage_name) in both versions, given the hash of its name.
+    /// Storages between which variables have moved count as one.
+    fn shared_storage(&self, storage: u64) -> u64;
+
+    /// Returns the name by which both versions know a procedure.
+    fn shared_name(&self, procedure: ProgramUnit<'_>) -> String;
+
+    /// Returns the old version of an unchanged statement.
+    fn old_site(&self, statement: Site) -> Site;
+
     /// Returns the layout of an array that changed, given its [qualified name](Entity::qualified_name) or
-    /// `type%component`.
-    fn layout(&self, array: &str) -> Option<Layout>;
+    /// `type%component`, and the file that declares it.
+    fn layout(&self, file: &File, array: &str) -> Option<Layout>;
+
     /// Returns whether some statements of a unit may be skipped if they fail, because the other version has them too.
     fn may_skip(&self, unit: ProgramUnit<'_>, statements: RangeInclusive<StatementId>) -> bool;
     /// Returns whether a statement, with the construct that it opens, is skipped without an attempt to execute it.
@@ -129,8 +142,8 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
     Execution { halt, traces: machine.traces, steps: machine.steps, ..machine.world.execution }
 }
 
-/// Whether the other version has a component, and the layout of that component there.
-type Counterpart = (bool, Option<Rc<Layout>>);
+/// Whether the other version has a component, whether that or a part of it has moved, and its layout there.
+type Counterpart = (bool, bool, Option<Rc<Layout>>);
 
 /// The state of a run on invented inputs, apart from that of the language.
 struct Invention<'p> {

@@ -2,11 +2,11 @@
 
 use rustc_hash::FxHashSet;
 
-use super::invent::Source;
+use super::source::Source;
 use super::{Machine, Result};
-use crate::execution::Output;
+use crate::execution::{Output, Surplus};
 use crate::hash::mix;
-use crate::machine::memory::{SlotId, Storage, View};
+use crate::machine::memory::{Slot, SlotId, Storage, View};
 use crate::trace::Trace;
 use crate::value::{Data, RecordId, Type, Value};
 
@@ -27,11 +27,35 @@ pub(super) struct Observation {
     pub(super) outputs: Vec<Output>,
     /// The objects that were visited, because pointers may form a cycle.
     visited: FxHashSet<RecordId>,
+    /// The elements that the other version's arrays lack.
+    surplus: Vec<Output>,
 }
 
 impl Observation {
+    fn push(&mut self, output: Output) {
+        if output.element.surplus.is_some() { &mut self.surplus } else { &mut self.outputs }.push(output);
+    }
+
     pub(super) fn add(&mut self, source: &Source, data: Data, trace: Trace, initial: Option<Data>) {
         self.outputs.push(Output { element: source.scalar(), value: Value { data, trace }, initial });
+    }
+
+    /// Adds the status and the bounds that a statement has given an allocatable variable or a pointer.
+    fn add_association(&mut self, slot: &Slot<'_>, source: &Source) {
+        let (trace, was_allocated) =
+            (slot.allocation.trace, slot.input.is_some_and(|(_, was_allocated)| was_allocated));
+        let status = source.property(if slot.storage == Storage::Pointer { "associated" } else { "allocated" }, None);
+        self.add(&status, Data::Logical(slot.allocation.holds), trace, Some(Data::Logical(was_allocated)));
+        if let Some(callee) = &slot.procedure {
+            self.add(source, Data::Text(callee.name.as_bytes().into()), trace, None);
+        }
+        let dimensions = slot.view.iter().filter(|_| slot.allocation.holds).flat_map(|view| &view.dimensions);
+        for (position, dimension) in dimensions.enumerate().filter(|own| !source.is_added(own.0)) {
+            let [below, above] = source.margins(position);
+            let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value + below };
+            let bounds = format!("{lower}:{}", lower + dimension.length() - below - above - 1);
+            self.add(&source.property("bounds", Some(position)), Data::Text(bounds.as_bytes().into()), trace, None);
+        }
     }
 }
 
@@ -49,6 +73,13 @@ impl Machine<'_> {
                 self.record_hazard(|| format!("'{}' has become INTENT(OUT), but is only partly assigned", source.name));
             }
         }
+        for Output { element, value, .. } in observation.surplus {
+            let execution = &mut self.world.execution;
+            execution.surplus_digest = mix(execution.surplus_digest, mix(element.key, value.data.fingerprint().exact));
+            if element.surplus == Some(Surplus::Slice) {
+                execution.sliced_array = Some(element.variable);
+            }
+        }
         observation.outputs.iter_mut().for_each(|output| output.element.key = mix(output.element.key, call));
         self.world.execution.outputs.append(&mut observation.outputs);
         self.world.roots.retain(|root| root.storage.is_some());
@@ -59,8 +90,10 @@ impl Machine<'_> {
     /// matched by their position in each dimension, so a changed leading dimension would otherwise go unnoticed.
     pub(super) fn observe_storage(&mut self, view: &View, source: &Source) {
         let (mut observation, trace) = (Observation::default(), self.statement_trace(Trace::NONE));
-        for (position, dimension) in view.dimensions.iter().enumerate().rev().skip(1) {
-            let extent = Data::integer(dimension.length());
+        for (position, dimension) in
+            view.dimensions.iter().enumerate().rev().skip(1).filter(|own| !source.is_added(own.0))
+        {
+            let extent = Data::integer(dimension.length() - source.margins(position).iter().sum::<i64>());
             observation.add(&source.property("size", Some(position)), extent.clone(), trace, Some(extent));
         }
         self.world.execution.outputs.append(&mut observation.outputs);
@@ -87,27 +120,10 @@ impl Machine<'_> {
         if let Some((region, _)) = input {
             return self.observe_input(region, source, observation);
         }
-        let trace = slot.allocation.trace;
         if slot.is_reassociated {
-            let status =
-                source.property(if slot.storage == Storage::Pointer { "associated" } else { "allocated" }, None);
-            let was_allocated = slot.input.is_some_and(|(_, was_allocated)| was_allocated);
-            observation.add(&status, Data::Logical(slot.allocation.holds), trace, Some(Data::Logical(was_allocated)));
-            if let Some(callee) = &slot.procedure {
-                observation.add(source, Data::Text(callee.name.as_bytes().into()), trace, None);
-            }
+            source.counterparts().iter().for_each(|own| observation.add_association(&slot, own));
         }
         let Some(view) = slot.view.filter(|_| slot.allocation.holds) else { return Ok(()) };
-        for (position, dimension) in view.dimensions.iter().enumerate().filter(|_| slot.is_reassociated) {
-            let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value };
-            let bounds = format!("{lower}:{}", lower + dimension.length() - 1);
-            observation.add(
-                &source.property("bounds", Some(position)),
-                Data::Text(bounds.as_bytes().into()),
-                trace,
-                None,
-            );
-        }
         self.observe_view(&view, source, observation)
     }
 
@@ -121,7 +137,7 @@ impl Machine<'_> {
             } else if cell.is_written {
                 self.spend(1)?;
                 let (initial, _) = self.invent_data(&own_source, &own_source.element(&view, index), view.type_);
-                observation.outputs.push(Output {
+                observation.push(Output {
                     element: source.element(&view, index),
                     value: cell.value,
                     initial: Some(initial),
@@ -137,7 +153,7 @@ impl Machine<'_> {
         for index in 0..view.length() {
             let (element, value) = (source.element(view, index), self.load(view, index)?);
             let Data::Record(record, _) = value.data else {
-                observation.outputs.push(Output { element, value, initial: None });
+                observation.push(Output { element, value, initial: None });
                 continue;
             };
             let object = source.object(&element);

@@ -11,16 +11,16 @@ use camfort_syntax::Intent;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::invent::Source;
 use super::observe::Observation;
+use super::source::Source;
 use super::{Layout, Machine, Result};
-use crate::execution::{Agreement, Call, CallKind, HaltKind, Origin, Output, OutputPair, SideEffects};
+use crate::execution::{Agreement, Call, CallKind, Context, HaltKind, Origin, Output, OutputPair, SideEffects};
 use crate::hash::{hash_text, mix};
 use crate::inputs::Stress;
 use crate::machine::calls::{Actual, Callee, Dummy};
 use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
-use crate::program::{Effects, always_aborts};
+use crate::program::{Effects, Entity, always_aborts};
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, RecordId, Type};
 
@@ -84,17 +84,20 @@ fn identity(arguments: Fingerprint, side_effects: SideEffects) -> u64 {
     mix(mix(arguments.exact, arguments.bits), side_effects as u64)
 }
 
-/// Hashes the selected values, in any order. A value that equals its input does not count.
+/// Hashes the selected values, in any order.
 fn digest(name: &str, values: &[Output], is_selected: impl Fn(&Data) -> bool) -> Fingerprint {
-    let mut sum = Fingerprint::uniform(hash_text(name));
-    for Output { element, value, initial } in values {
-        let fingerprint = value.data.fingerprint();
-        if is_selected(&value.data) && initial.as_ref().is_none_or(|initial| initial.fingerprint() != fingerprint) {
-            let term = Fingerprint::uniform(element.key).mixed(fingerprint);
-            sum = Fingerprint { exact: sum.exact.wrapping_add(term.exact), bits: sum.bits.wrapping_add(term.bits) };
-        }
-    }
-    sum
+    let terms = values.iter().filter(|output| is_selected(&output.value.data)).filter_map(digest_term);
+    terms.fold(Fingerprint::uniform(hash_text(name)), |sum, term| Fingerprint {
+        exact: sum.exact.wrapping_add(term.exact),
+        bits: sum.bits.wrapping_add(term.bits),
+    })
+}
+
+/// Hashes an element with its value, unless that equals its input.
+fn digest_term(Output { element, value, initial }: &Output) -> Option<Fingerprint> {
+    let fingerprint = value.data.fingerprint();
+    let has_changed = initial.as_ref().is_none_or(|initial| initial.fingerprint() != fingerprint);
+    has_changed.then(|| Fingerprint::uniform(element.key).mixed(fingerprint))
 }
 
 impl<'p> Machine<'p> {
@@ -117,14 +120,18 @@ impl<'p> Machine<'p> {
                 .map(|dummy| dummy.name)
                 .or(actual.keyword)
                 .map_or_else(|| format!("argument {}", index + 1), str::to_owned);
-            let shown_name = actual.name.filter(|_| dummy.is_none()).unwrap_or(&name);
-            let source = Source::new(shown_name, position.map_or(hash_text(&name), |position| position as u64));
+            let source = Source::new(
+                actual.name.unwrap_or(&name),
+                position.map_or(hash_text(&name), |position| position as u64),
+            );
             let takes_sequence = dummy.map_or(callee.takes_sequences, |dummy| dummy.is_array);
             if dummy.is_some_and(|dummy| !dummy.is_used && !dummy.may_change) {
                 continue;
             }
+            let declared = callee.body.zip(position).and_then(|(body, position)| *body.dummies().get(position)?);
+            let referent = self.shared_part(&actual.referent, declared)?;
             let known_count = observation.outputs.len();
-            let view = self.observe_argument(&actual.referent, takes_sequence, &source, &mut observation)?;
+            let view = self.observe_argument(&referent, takes_sequence, &source, &mut observation)?;
             if let Some(view) = view.as_ref().filter(|_| dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out))) {
                 // The callee cannot use the values that are left in the argument.
                 observation.outputs.truncate(known_count);
@@ -142,7 +149,7 @@ impl<'p> Machine<'p> {
                 (None, _) => result.is_none() || library.is_some(),
             };
             if may_change && actual.is_definable {
-                targets.push((actual.referent.clone(), view, source, dummy.copied()));
+                targets.push((referent, view, source, dummy.copied()));
             } else if let Some(whole) =
                 actual.undeclared_part.filter(|_| may_change).and_then(|parts| self.modelled_part(whole_parts(parts)))
             {
@@ -176,7 +183,8 @@ impl<'p> Machine<'p> {
             None if callee.is_intrinsic => CallKind::Intrinsic,
             None => CallKind::Missing,
         };
-        let call = self.record_call((&callee.name, kind), observation.outputs, context, side_effects);
+        let name = callee.body.map_or_else(|| callee.name.to_string(), |body| self.world.environment.shared_name(body));
+        let call = self.record_call((&name, kind), observation.outputs, context, side_effects);
         if effects.as_ref().map_or_else(|| always_aborts(&callee.name), |effects| effects.never_returns) {
             return Err(self.halt(HaltKind::Stop(1)));
         }
@@ -190,6 +198,20 @@ impl<'p> Machine<'p> {
         self.add_slot(slot).map(|slot| Some(Referent::Whole(slot)))
     }
 
+    /// Returns the elements of an actual argument that both versions of its dummy argument have, in their old order.
+    fn shared_part(&mut self, actual: &Referent<'p>, dummy: Option<Entity<'p>>) -> Result<Referent<'p>> {
+        let is_absent = matches!(actual, Referent::Whole(slot) if !self.memory.slots[*slot].allocation.holds)
+            || !self.is_present(actual);
+        let layout = dummy.filter(|own| own.symbol().shape.is_some() && !is_absent).and_then(|own| self.layout_of(own));
+        let Some(layout) = layout else { return Ok(actual.clone()) };
+        let view = self.view_of(actual)?;
+        Ok(layout.shared_part(&view).map_or_else(|| actual.clone(), |part| Referent::Part(Rc::new(part))))
+    }
+
+    fn shared_storages(&self, storages: Option<&FxHashSet<u64>>) -> FxHashSet<u64> {
+        storages.into_iter().flatten().map(|&storage| self.world.environment.shared_storage(storage)).collect()
+    }
+
     /// Changes the variables that a callee may change. Unless `is_known`, one kind of run changes all the others too.
     pub(super) fn change_variables(
         &mut self,
@@ -197,7 +219,7 @@ impl<'p> Machine<'p> {
         is_known: bool,
         call: &CallResults,
     ) -> Result<()> {
-        let changed = Vec::from_iter(effects.iter().flat_map(|effects| &effects.changed).copied());
+        let changed = self.shared_storages(effects.map(|effects| &effects.changed));
         self.world.salts.extend(changed.iter().map(|&storage| (storage, call.salt)));
         let changes_all = !is_known && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
         self.world.unknown_change = changes_all.then_some(call.salt).or(self.world.unknown_change);
@@ -243,7 +265,7 @@ impl<'p> Machine<'p> {
             let bounds = [(crate::value::Integer::constant(1), crate::value::Integer::constant(view.length() as i64))];
             View { dimensions: View::contiguous(0, view.type_, &bounds).dimensions, ..View::clone(&view) }
         });
-        let layout = Layout { dimensions: (0..view.dimensions.len()).map(|dimension| (dimension, true)).collect() };
+        let layout = Layout::by_position(None, view.dimensions.len());
         let source = Source { layout: Some(Rc::new(layout)), ..source.clone() };
         let start = observation.outputs.len();
         self.observe_view(flat.as_ref().unwrap_or(&view), &source, observation)?;
@@ -256,20 +278,20 @@ impl<'p> Machine<'p> {
         Ok(Some(view))
     }
 
-    /// Adds the changed variables that a callee mentions. Unless `is_known`, returns a hash of all other changed ones.
+    /// Adds the changed variables that a callee mentions. Unless `is_known`, returns all other changed ones.
     pub(super) fn observe_variables(
         &mut self,
         effects: Option<&Effects>,
         is_known: bool,
         observation: &mut Observation,
-    ) -> Result<Option<u64>> {
-        let mut others = Observation::default();
-        let is_mentioned = |storage: u64| effects.is_some_and(|effects| effects.mentioned.contains(&storage));
+    ) -> Result<Context> {
+        let (mut others, mentioned) = (Observation::default(), self.shared_storages(effects.map(|own| &own.mentioned)));
+        let is_mentioned = |storage: u64| mentioned.contains(&storage);
         for index in 0..self.world.roots.len() {
             let root = &self.world.roots[index];
-            let Some(storage) =
-                root.storage.filter(|&storage| is_mentioned(storage) || !is_known && root.source.unshared.is_none())
-            else {
+            let Some(storage) = root.storage.filter(|&storage| {
+                is_mentioned(storage) || !is_known && (root.source.unshared.is_none() || root.source.trail.is_some())
+            }) else {
                 continue;
             };
             let (slot, source) = (root.slot, root.source.clone());
@@ -285,7 +307,14 @@ impl<'p> Machine<'p> {
                 None,
             );
         }
-        Ok((!is_known).then(|| digest("", &others.outputs, Data::is_usable).exact))
+        let mut context = Context::new();
+        for output in others.outputs.into_iter().filter(|output| output.element.unshared.is_none()) {
+            if let Some(term) = digest_term(&output).filter(|_| output.value.data.is_usable()) {
+                let (_, hash) = context.entry(output.element.name_hash).or_insert((output.element.variable, 0));
+                *hash = hash.wrapping_add(term.exact);
+            }
+        }
+        Ok(context)
     }
 
     /// Records a call, and returns the hashes for its results.
@@ -293,7 +322,7 @@ impl<'p> Machine<'p> {
         &mut self,
         (name, kind): (&str, CallKind),
         arguments: Vec<Output>,
-        context: Option<u64>,
+        context: Context,
         side_effects: SideEffects,
     ) -> CallResults {
         let has_side_effects = side_effects != SideEffects::None;

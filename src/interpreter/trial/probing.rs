@@ -7,7 +7,7 @@ use camfort_semantics::names::PartClass;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind};
 
-use super::invent::Source;
+use super::source::Source;
 use super::{Invention, Machine, Result};
 use crate::execution::HaltKind;
 use crate::hash::{hash_text, mix};

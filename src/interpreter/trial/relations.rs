@@ -10,7 +10,7 @@ use camfort_semantics::names::SymbolId;
 use camfort_syntax::forms::as_name;
 use camfort_syntax::*;
 
-use super::invent::Source;
+use super::source::Source;
 use super::{Frame, Machine, Result};
 use crate::execution::Element;
 use crate::machine::memory::{Slot, Storage, View};
@@ -34,7 +34,7 @@ type Located<'p> = (&'p File, StatementId);
 impl<'p> Machine<'p> {
     pub(super) fn shared(&self, entity: Entity<'p>) -> Option<Shared> {
         let variable = Variable::of(&entity.file.tree, &entity.file.names, entity.id)?;
-        let is_in_both_versions = entity.symbol().in_common || self.world.environment.shares_variable(entity);
+        let is_in_both_versions = self.world.environment.shares_variable(entity);
         Some(Shared { variable, object: None, is_in_both_versions })
     }
 

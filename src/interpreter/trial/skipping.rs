@@ -6,13 +6,13 @@ use std::ops::RangeInclusive;
 use camfort_semantics::flow::{Jumps, may_jump};
 use camfort_semantics::names::SymbolKind;
 use camfort_source::Span;
-use camfort_syntax::print::{Style, statement_text};
+
 use camfort_syntax::visit::{Access, walk_references, walk_subexpressions};
 use camfort_syntax::*;
 
-use super::invent::Source;
 use super::observe::Observation;
 use super::opaque::CallResults;
+use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{CallKind, Halt, HaltKind, SideEffects};
 use crate::hash::{hash_text, mix};
@@ -126,7 +126,7 @@ impl<'p> Machine<'p> {
         else {
             return Ok(None);
         };
-        for mention in mentions {
+        for (number, mention) in (1..).zip(mentions) {
             self.statement = mention.statement;
             let referent = self.modelled_part(mention.parts);
             self.statement = first;
@@ -137,7 +137,8 @@ impl<'p> Machine<'p> {
             let is_pointer =
                 matches!(referent, Referent::Whole(slot) if self.memory.slots[slot].storage == Storage::Pointer);
             let is_changed = mention.is_assigned || mention.is_passed && (is_pointer || !mention.has_intent_in);
-            let source = Source::new(&mention.name, hash_text(&mention.name));
+            // The other version has the same variables in the same order, but may name them differently.
+            let source = Source::new(&mention.name, mix(hash_text("mention"), number));
             if let (Referent::Whole(slot), false) = (&referent, is_changed)
                 && self.observe_input_array(*slot, &source, &mut observation)?
             {
@@ -157,9 +158,8 @@ impl<'p> Machine<'p> {
             }
             targets.extend(is_changed.then_some((referent, view, source, mention.is_assigned)));
         }
-        let text =
-            |&id: &StatementId| hash_text(statement_text(&tree.statements[id].kind, &tree.names, Style::Fortran));
-        let code = statements.iter().map(text).fold(0, mix);
+        let old = self.world.environment.old_site(self.site());
+        let code = mix(old.file.index() as u64, old.statement.index() as u64);
         let effects = self.program.statement_effects(unit, statements);
         let is_known = !effects.is_incomplete && !has_hidden_state;
         let context = self.observe_variables(Some(&effects), is_known, &mut observation)?;

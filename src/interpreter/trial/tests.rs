@@ -36,10 +36,22 @@ impl Environment for Unchanged<'_> {
     fn other_program(&self) -> &Program<'_> {
         self.program
     }
-    fn old_dummy(&self, _: usize) -> Option<Entity<'_>> {
+    fn dummy_role(&self, _: usize) -> Option<&DummyRole<'_>> {
         None
     }
-    fn layout(&self, _: &str) -> Option<Layout> {
+    fn find_move(&self, _: &str) -> Option<&Move> {
+        None
+    }
+    fn shared_storage(&self, storage: u64) -> u64 {
+        storage
+    }
+    fn shared_name(&self, procedure: ProgramUnit<'_>) -> String {
+        procedure.name().to_owned()
+    }
+    fn old_site(&self, statement: Site) -> Site {
+        statement
+    }
+    fn layout(&self, _: &File, _: &str) -> Option<Layout> {
         None
     }
     fn may_skip(&self, _: ProgramUnit<'_>, _: RangeInclusive<StatementId>) -> bool {

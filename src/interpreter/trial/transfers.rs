@@ -2,10 +2,10 @@
 
 use camfort_syntax::*;
 
-use super::invent::Source;
 use super::observe::Observation;
+use super::source::Source;
 use super::{Machine, Result};
-use crate::execution::{CallKind, SideEffects};
+use crate::execution::{CallKind, Context, SideEffects};
 use crate::machine::calls::Dummy;
 use crate::machine::references::Referent;
 use crate::trace::Trace;
@@ -28,7 +28,7 @@ impl<'p> Machine<'p> {
     pub(super) fn record_stop(&mut self, code: Option<&Value>) {
         let mut observation = Observation::default();
         code.iter().for_each(|code| observation.add(&Source::new("the code", 0), code.data.clone(), code.trace, None));
-        self.record_call(("STOP", CallKind::Stop), observation.outputs, None, SideEffects::Known);
+        self.record_call(("STOP", CallKind::Stop), observation.outputs, Context::new(), SideEffects::Known);
     }
 
     pub(super) fn transfer(&mut self, statement: &'p InputOutput) -> Result<()> {
@@ -79,7 +79,7 @@ impl<'p> Machine<'p> {
         observation.add(&Source::new("the number of items", u64::MAX), Data::integer(count as i64), Trace::NONE, None);
         let name = if is_output { "WRITE".to_owned() } else { statement.operation.keywords().to_uppercase() };
         let side_effects = if is_internal { SideEffects::None } else { SideEffects::Ordered };
-        let call = self.record_call((&name, CallKind::Transfer), observation.outputs, None, side_effects);
+        let call = self.record_call((&name, CallKind::Transfer), observation.outputs, Context::new(), side_effects);
         for (referent, source) in results {
             let view = self.view_of(&referent)?;
             self.change_argument(&referent, Some(view), &call.result(&source), Some(RESULT))?;

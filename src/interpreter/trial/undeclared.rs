@@ -9,7 +9,7 @@ use camfort_source::Span;
 use camfort_syntax::BinaryOperator;
 use rustc_hash::FxHashMap;
 
-use super::invent::Source;
+use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{Element, Origin};
 use crate::hash::{hash_text, mix};

@@ -7,7 +7,7 @@ use camfort_semantics::names::ExpressionContext;
 use camfort_source::{Span, limits};
 use camfort_syntax::{BinaryOperator, Expression, InputOutput, UnitKind};
 
-use super::invent::Source;
+use super::source::Source;
 use super::{Invention, Machine, Result};
 use crate::execution::{Halt, Violation};
 use crate::hash::{hash_text, mix};

@@ -94,6 +94,16 @@ impl Symbol {
         matches!(self.kind, SymbolKind::Variable) && self.shape.is_none()
     }
 
+    /// Returns the number of bytes that a variable takes in a COMMON block, if its type and bounds are known.
+    pub fn byte_size(&self) -> Option<i64> {
+        let type_ = self.type_?;
+        let element_size = if type_.is_character() { type_.length.unwrap_or(1) } else { type_.bytes()? };
+        let mut bounds = self.shape.iter().flat_map(|shape| &shape.bounds).filter(|_| !self.is_pointer);
+        bounds.try_fold(element_size, |size, bounds| {
+            size.checked_mul(bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?.max(0))
+        })
+    }
+
     /// Returns whether another name may denote the variable's storage, through a pointer or EQUIVALENCE.
     pub fn may_have_aliases(&self) -> bool {
         self.is_pointer || self.is_target || self.is_equivalenced

@@ -37,7 +37,7 @@ impl Writer<'_> {
     pub(super) fn macro_statement(&mut self, call: &Reference) {
         let start = self.output.len();
         self.reference(call);
-        if let Some(name) = call.parts.first() {
+        if let Some(name) = call.parts.first().filter(|_| self.substitution.is_none()) {
             let length = self.names.text(name.name.name).len();
             self.output[start..start + length].make_ascii_uppercase();
         }
@@ -70,14 +70,14 @@ impl Writer<'_> {
 
     pub(super) fn assign(&mut self, label: u32, variable: &Identifier) {
         self.put("assign ");
-        self.number(label);
+        self.label(label);
         self.keyword_and_name(" to", variable);
     }
 
     pub(super) fn arithmetic_if(&mut self, selector: &Expression, labels: &[u32]) {
         self.condition("if ", selector);
         self.put(" ");
-        self.separated(labels, |writer, label| writer.number(label));
+        self.separated(labels, |writer, &label| writer.label(label));
     }
 
     /// Prints `keyword (condition) action`, as in a one-line IF.
@@ -207,7 +207,7 @@ impl Writer<'_> {
     /// Prints R1120 do-stmt.
     pub(super) fn do_statement(&mut self, label: Option<u32>, control: &DoControl) {
         self.put("do");
-        if let Some(label) = label {
+        if let Some(label) = label.filter(|_| self.substitution.is_none()) {
             self.put(" ");
             self.number(label);
         }

@@ -70,6 +70,9 @@ impl Writer<'_> {
     }
 
     fn literal(&mut self, literal: &Literal) {
+        if let Some(substitution) = self.substitution {
+            return self.put(&substitution.literal(literal));
+        }
         if self.style == Style::Bracketed {
             self.put(match literal.kind {
                 LiteralKind::Integer(Some(_)) | LiteralKind::Character => "",
@@ -160,6 +163,9 @@ impl Writer<'_> {
 
     /// Prints R901 designator.
     pub(super) fn reference(&mut self, reference: &Reference) {
+        if let Some(substitution) = self.substitution {
+            return self.put(&substitution.reference(reference));
+        }
         for (position, part) in reference.parts.iter().enumerate() {
             if position > 0 {
                 self.put("%");
@@ -192,13 +198,13 @@ impl Writer<'_> {
         self.argument_value(&argument.value);
     }
 
-    fn argument_value(&mut self, value: &ArgumentValue) {
+    pub(super) fn argument_value(&mut self, value: &ArgumentValue) {
         match value {
             ArgumentValue::Expression(value) => self.expression(value),
             ArgumentValue::Section(section) => self.section(section),
             ArgumentValue::AlternateReturn(label) => {
                 self.put("*");
-                self.number(label);
+                self.label(*label);
             }
             ArgumentValue::Omitted => {}
             ArgumentValue::Multiple(subscript) => {

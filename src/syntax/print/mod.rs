@@ -29,7 +29,7 @@ pub use tree::{form_name, tree_text};
 
 use oxc_index::index_vec;
 
-use super::ast::expression::Expression;
+use super::ast::expression::{Argument, Expression, Literal, Reference};
 use super::ast::names::{Identifier, Name, NameTable};
 use super::ast::statement::{Statement, StatementKind};
 use super::ast::tree::{StatementId, Tree};
@@ -98,6 +98,47 @@ pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> 
     writer.into_text()
 }
 
+/// Other texts for the references, literals and labels in code. With these, code that means the same can be given the
+/// same text. The label in a DO statement is omitted, because it only marks the end of the loop.
+pub trait Substitution {
+    /// Returns the names of the code.
+    fn names(&self) -> &NameTable;
+
+    /// Returns the text for a whole reference, with its subscripts or arguments.
+    fn reference(&self, reference: &Reference) -> String;
+
+    /// Returns the text for a literal.
+    fn literal(&self, literal: &Literal) -> String {
+        self.names().text(literal.text).to_owned()
+    }
+
+    /// Returns the number for a label to which the code jumps.
+    fn label(&self, label: u32) -> u32;
+}
+
+impl dyn Substitution + '_ {
+    /// Returns the text of a statement without its label.
+    pub fn statement_text(&self, kind: &StatementKind) -> String {
+        self.text(|writer| writer.statement(kind))
+    }
+
+    /// Returns the text of an expression.
+    pub fn expression_text(&self, expression: &Expression) -> String {
+        self.text(|writer| writer.expression(expression))
+    }
+
+    /// Returns the text of a subscript or an actual argument, without its keyword.
+    pub fn argument_text(&self, argument: &Argument) -> String {
+        self.text(|writer| writer.argument_value(&argument.value))
+    }
+
+    fn text(&self, write: impl FnOnce(&mut Writer<'_>)) -> String {
+        let mut writer = Writer { substitution: Some(self), ..Writer::new(self.names(), Style::Fortran) };
+        write(&mut writer);
+        writer.into_text()
+    }
+}
+
 /// Returns the nesting depth of each statement. A header or END has the depth of the code around its construct or unit.
 fn depths(tree: &Tree) -> Vec<usize> {
     let count = tree.statements.len();
@@ -131,6 +172,7 @@ fn depths(tree: &Tree) -> Vec<usize> {
 struct Writer<'a> {
     names: &'a NameTable,
     style: Style,
+    substitution: Option<&'a dyn Substitution>,
     /// Whether the source is in Latin-1.
     is_latin1: bool,
     output: Vec<u8>,
@@ -138,7 +180,7 @@ struct Writer<'a> {
 
 impl<'a> Writer<'a> {
     fn new(names: &'a NameTable, style: Style) -> Self {
-        Writer { names, style, is_latin1: false, output: Vec::new() }
+        Writer { names, style, substitution: None, is_latin1: false, output: Vec::new() }
     }
 
     fn into_text(self) -> String {
@@ -221,8 +263,13 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// Prints a label to which a statement jumps.
+    fn label(&mut self, label: u32) {
+        self.number(self.substitution.map_or(label, |substitution| substitution.label(label)));
+    }
+
     fn labels(&mut self, labels: &[u32]) {
-        self.parenthesised_list(labels, |writer, label| writer.number(label));
+        self.parenthesised_list(labels, |writer, &label| writer.label(label));
     }
 
     /// Prints a statement with its label, on a line of its own.

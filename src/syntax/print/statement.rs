@@ -98,7 +98,7 @@ impl Writer<'_> {
             }
             Kind::GoTo(label) => {
                 self.put("go to ");
-                self.number(label);
+                self.label(*label);
             }
             Kind::ComputedGoTo(labels, selector) => self.computed_go_to(labels, selector),
             Kind::AssignedGoTo(variable, labels) => self.assigned_go_to(variable, labels),

@@ -1,0 +1,300 @@
+//! Collects the evidence that a variable of the new version has replaced one of the old version.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher;
+
+use camfort_diagnostics::edit::differences;
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use similar::{Algorithm, DiffTag};
+
+use super::common::block_of;
+use super::declarations::Declarations;
+use super::{NEW, OLD, Place, SizeArgument, is_within};
+use crate::snapshot::outline::{Designator, Lifetime, StatementOutline, Step, UnitOutline, text_of};
+
+/// The evidence for one pair. Earlier fields count more than later ones.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Evidence {
+    /// Whether both are at the same position in otherwise equal lists of dummy arguments.
+    has_same_position: bool,
+    /// Whether the two versions of a unit write both alike, and whether they at least end in the same name there.
+    has_same_text: bool,
+    has_same_name_in_unit: bool,
+    /// Whether they have the same name, although no unit mentions them.
+    has_same_name: bool,
+    /// The number of times that they stand at the same place in matching statements.
+    votes: usize,
+    /// That number for subscripts, and for edited statements.
+    weak_votes: usize,
+}
+
+impl Evidence {
+    /// Returns whether the evidence is more than weak votes.
+    pub(super) fn is_strong(self) -> bool {
+        self > Evidence { weak_votes: usize::MAX, ..Evidence::default() }
+    }
+}
+
+/// The pairs among which each place can have only one partner: those in the unit pair at this position in which an
+/// argument replaces another variable, or else all others.
+pub(super) type Contest = Option<usize>;
+
+/// The possible pairs of two versions.
+pub(super) struct Candidates<'d, 's> {
+    declarations: &'d Declarations<'s>,
+    pub(super) contests: BTreeMap<Contest, BTreeMap<[Place; 2], Evidence>>,
+    /// The members of COMMON blocks that the new version still uses, each with a module variable of the same name that
+    /// some unit uses in its place.
+    pub(super) half_moved: BTreeSet<[Place; 2]>,
+    pub(super) sizes: BTreeSet<SizeArgument>,
+    /// For each version, the last steps of the designators that a statement without a match assigns.
+    pub(super) redefined: [FxHashSet<&'s str>; 2],
+}
+
+/// Both versions of a unit, with the designators that they and their internal procedures mention.
+struct UnitVersions<'s> {
+    position: usize,
+    units: [&'s UnitOutline; 2],
+    mentions: [Vec<&'s Designator>; 2],
+    /// Whether the unit is an internal procedure. Its callers are then compared with it.
+    is_internal: bool,
+}
+
+impl UnitVersions<'_> {
+    /// Returns whether one version mentions a place of the other, or a part of it.
+    fn has_mention(&self, side: usize, place: &Place) -> bool {
+        let is_same = |(own, other): (&Step, &Step)| own.own_name() == other.own_name();
+        self.mentions[side].iter().any(|own| {
+            let is_same_variable = own.steps[0].name == place.steps[0].name
+                || own.lifetime == Lifetime::Dummy && place.lifetime == Some(Lifetime::Dummy);
+            is_same_variable && own.steps.len() >= place.steps.len() && own.steps.iter().zip(&place.steps).all(is_same)
+        })
+    }
+}
+
+impl<'d, 's> Candidates<'d, 's> {
+    pub(super) fn new(pairs: &[[&'s UnitOutline; 2]], declarations: &'d Declarations<'s>) -> Self {
+        let (contests, half_moved, sizes, redefined) = Default::default();
+        let mut candidates = Candidates { declarations, contests, half_moved, sizes, redefined };
+        let is_host = |unit: &UnitOutline| !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule);
+        for (position, &units) in pairs.iter().enumerate() {
+            if units[OLD].mentions == units[NEW].mentions && units[OLD].variables == units[NEW].variables {
+                continue;
+            }
+            let is_inside = |inner: &UnitOutline, host: &UnitOutline| {
+                is_host(host) && inner.file == host.file && is_within(&inner.path, &host.path)
+            };
+            let family =
+                || pairs.iter().filter(|own| is_inside(own[NEW], units[NEW]) || std::ptr::eq(own[NEW], units[NEW]));
+            let versions = UnitVersions {
+                position,
+                units,
+                mentions: [OLD, NEW].map(|side| family().flat_map(|own| &own[side].mentions).collect()),
+                is_internal: pairs
+                    .iter()
+                    .any(|own| own[NEW].path != units[NEW].path && is_inside(units[NEW], own[NEW])),
+            };
+            candidates.add_positions(&versions);
+            candidates.add_namesakes(&versions);
+            candidates.add_votes(&versions);
+        }
+        for designators in namesakes(declarations.globals.each_ref().map(|globals| globals.iter().copied())) {
+            candidates.add(None, designators, |evidence| evidence.has_same_name = true);
+        }
+        candidates
+    }
+
+    /// Adds the dummy arguments that have only been renamed.
+    fn add_positions(&mut self, versions: &UnitVersions<'s>) {
+        let [old, new] = versions.units.map(|unit| &unit.dummies);
+        let runs = differences(Algorithm::Myers, old, new)
+            .into_iter()
+            .map(|run| (&old[run.old_range()], &new[run.new_range()]));
+        for (before, after) in
+            runs.filter(|(old, new)| old.len() == new.len()).flat_map(|(old, new)| old.iter().zip(new))
+        {
+            let find = |side: usize, name: &str| {
+                versions.units[side].variables.iter().find(|own| own.last().own_name() == name)
+            };
+            if let (Some(old_dummy), Some(new_dummy)) = (find(OLD, before), find(NEW, after))
+                && (before == after || !new.contains(before) && !old.contains(after))
+            {
+                self.add(Some(versions), [old_dummy, new_dummy], |evidence| evidence.has_same_position = true);
+            }
+        }
+    }
+
+    fn add_namesakes(&mut self, versions: &UnitVersions<'s>) {
+        let own = versions.units.map(|unit| {
+            let dummies = unit.variables.iter().filter(|own| own.lifetime == Lifetime::Dummy);
+            unit.mentions.iter().filter(|own| own.extent.is_none()).chain(dummies)
+        });
+        for designators @ [old, new] in namesakes(own) {
+            self.add(Some(versions), designators, |evidence| {
+                evidence.has_same_name_in_unit = true;
+                evidence.has_same_text |= text_of(&old.steps) == text_of(&new.steps);
+            });
+        }
+    }
+
+    /// Aligns the statements by their shapes and by the names that both versions have, and compares their operands.
+    fn add_votes(&mut self, versions: &UnitVersions<'s>) {
+        let name = |designator: &'s Designator| designator.extent.is_none().then(|| designator.last().own_name());
+        let names = versions.units.map(|unit| FxHashSet::from_iter(unit.mentions.iter().filter_map(name)));
+        let [old, new] = [OLD, NEW].map(|side| {
+            let unit = versions.units[side];
+            let shared_name = |&own: &usize| name(&unit.mentions[own]).filter(|name| names[1 - side].contains(name));
+            let token = |own: &StatementOutline| {
+                FxBuildHasher.hash_one((own.shape, Vec::from_iter(own.operands.iter().map(shared_name))))
+            };
+            Vec::from_iter(unit.statements.iter().map(token))
+        });
+        let mut votes: FxHashMap<[usize; 2], [usize; 2]> = FxHashMap::default();
+        let runs = differences(Algorithm::Patience, &old, &new);
+        for run in runs.iter().filter(|run| run.tag() != DiffTag::Equal) {
+            for ((unit, range), redefined) in
+                versions.units.into_iter().zip([run.old_range(), run.new_range()]).zip(&mut self.redefined)
+            {
+                let assignments = unit.statements[range].iter().filter(|own| own.is_assignment);
+                redefined.extend(assignments.map(|own| unit.mentions[own.operands[0]].last().name.as_str()));
+            }
+        }
+        for run in runs.iter().filter(|run| run.old_range().len() == run.new_range().len()) {
+            for (old, new) in run.old_range().zip(run.new_range()) {
+                let (old, new) = (&versions.units[OLD].statements[old], &versions.units[NEW].statements[new]);
+                let lists =
+                    [(&old.operands, &new.operands, run.tag() != DiffTag::Equal), (&old.indices, &new.indices, true)];
+                for (old, new, is_weak) in lists.into_iter().filter(|(old, new, _)| old.len() == new.len()) {
+                    old.iter()
+                        .zip(new)
+                        .for_each(|(&old, &new)| votes.entry([old, new]).or_default()[usize::from(is_weak)] += 1);
+                }
+            }
+        }
+        for (positions, [strong, weak]) in votes {
+            let designators = [OLD, NEW].map(|side| &versions.units[side].mentions[positions[side]]);
+            match designators.iter().position(|own| own.extent.is_some()) {
+                Some(side) if strong > 0 => self.add_size(1 - side, designators[1 - side], designators[side]),
+                Some(_) => {}
+                None => self.add(Some(versions), designators, |evidence| {
+                    evidence.votes += strong;
+                    evidence.weak_votes += weak;
+                }),
+            }
+        }
+        self.add_assigned_sizes(versions);
+    }
+
+    /// Adds the dummy arguments whose namesake in the other version is assigned the size of an array.
+    fn add_assigned_sizes(&mut self, versions: &UnitVersions<'s>) {
+        for (side, unit) in versions.units.into_iter().enumerate() {
+            for statement in &unit.statements {
+                if let [target, value] = statement.operands[..]
+                    && statement.shape == FxBuildHasher.hash_one("? = ?")
+                    && let (target, value) = (&unit.mentions[target], &unit.mentions[value])
+                    && let Some(dummy) = versions.units[1 - side]
+                        .variables
+                        .iter()
+                        .find(|own| text_of(&own.steps) == text_of(&target.steps))
+                {
+                    self.add_size(1 - side, dummy, value);
+                }
+            }
+        }
+    }
+
+    fn add_size(&mut self, side: usize, dummy: &Designator, array: &Designator) {
+        if let (Lifetime::Dummy, [step], None, Some(dimension)) =
+            (dummy.lifetime, &dummy.steps[..], dummy.extent, array.extent)
+        {
+            self.sizes.insert(SizeArgument {
+                side,
+                dummy: step.name.clone(),
+                array: array.steps[0].name.clone(),
+                dimension,
+            });
+        }
+    }
+
+    /// Records some evidence for two designators, if one can have replaced the other.
+    fn add(
+        &mut self,
+        versions: Option<&UnitVersions<'s>>,
+        designators: [&Designator; 2],
+        record: impl Fn(&mut Evidence),
+    ) {
+        for mut places in differing_places(designators) {
+            for place in &mut places {
+                place.steps[0].name = self.declarations.blocks.first_name(&place.steps[0].name).to_owned();
+            }
+            if let Some(contest) = self.contest(versions, &places) {
+                record(self.contests.entry(contest).or_default().entry(places).or_default());
+            }
+        }
+    }
+
+    /// Returns the contest in which two places take part, unless they cannot be a pair.
+    fn contest(&mut self, versions: Option<&UnitVersions<'s>>, places @ [old, new]: &[Place; 2]) -> Option<Contest> {
+        use Lifetime::{Constant, Dummy, Global, Local};
+        let blocks = [old, new].map(|place| Some(block_of(&place.steps[0].name)).filter(|own| own.starts_with('/')));
+        // Within one block, the members correspond by their places in storage.
+        if old == new || old.last().type_ != new.last().type_ || blocks[OLD].is_some() && blocks[OLD] == blocks[NEW] {
+            return None;
+        }
+        let [is_gone, is_added] = [OLD, NEW].map(|side| self.declarations.is_one_sided(side, &places[side]));
+        let is_replaced = |side: usize| {
+            let is_whole_dummy = places[side].lifetime == Some(Dummy) && places[side].steps.len() == 1;
+            versions.is_some_and(|own| !own.has_mention(1 - side, &places[side]))
+                && (!is_whole_dummy || [is_gone, is_added][side])
+        };
+        let scoped = || versions.filter(|own| !own.is_internal).map(|own| Some(own.position));
+        match (old.lifetime, new.lifetime) {
+            (Some(Dummy), Some(Dummy)) if is_gone && is_added => versions.filter(|own| !own.is_internal).map(|_| None),
+            (Some(Dummy), Some(Dummy | Global)) if is_gone && is_replaced(NEW) => scoped(),
+            (Some(Dummy | Global), Some(Dummy)) if is_added && is_replaced(OLD) => scoped(),
+            (Some(Dummy), _) | (_, Some(Dummy)) => None,
+            (old, new) if (old == Some(Constant)) != (new == Some(Constant)) => None,
+            (Some(Local), Some(Local)) if old.steps.len() > 1 || new.steps.len() > 1 => None,
+            _ if is_gone && is_added => Some(None),
+            (Some(Global), Some(Global)) if is_added && blocks[OLD].is_some() && is_replaced(OLD) => {
+                let has_same_name = old.last().own_name() == new.last().own_name();
+                self.half_moved.extend(has_same_name.then(|| places.clone()));
+                None
+            }
+            _ => None,
+        }
+    }
+}
+
+/// Returns the pairs of an old and a new designator that end in the same name, unless both versions have both.
+fn namesakes<'s>(designators: [impl Iterator<Item = &'s Designator>; 2]) -> Vec<[&'s Designator; 2]> {
+    let [old, new] = designators.map(BTreeSet::from_iter);
+    let mut by_name: FxHashMap<&str, Vec<&Designator>> = FxHashMap::default();
+    new.iter().for_each(|&own| by_name.entry(own.last().own_name()).or_default().push(own));
+    let pairs = old
+        .iter()
+        .flat_map(|&old| by_name.get(old.last().own_name()).into_iter().flatten().map(move |&new| [old, new]));
+    pairs.filter(|pair| !new.contains(pair[OLD]) || !old.contains(pair[NEW])).collect()
+}
+
+/// Returns the parts in which two designators differ: the variables, if only their owners differ, and the steps between
+/// the common beginning and the common end.
+fn differing_places(designators @ [old, new]: [&Designator; 2]) -> Vec<[Place; 2]> {
+    let is_alike =
+        |old: &Step, new: &Step| (old.own_name(), old.rank, &old.type_) == (new.own_name(), new.rank, &new.type_);
+    let start = old.steps.iter().zip(&new.steps).take_while(|(old, new)| is_alike(old, new)).count();
+    let mut rests = designators.map(|own| &own.steps[start..]);
+    while let [[.., old_parent, old], [.., new_parent, new]] = rests
+        && (old, old_parent.rank, &old_parent.type_) == (new, new_parent.rank, &new_parent.type_)
+    {
+        rests = rests.map(|steps| &steps[..steps.len() - 1]);
+    }
+    let variables = designators.map(|own| Place { steps: own.steps[..1].to_vec(), lifetime: Some(own.lifetime) });
+    let rest = [OLD, NEW].map(|side| Place {
+        steps: rests[side].to_vec(),
+        lifetime: (start == 0).then_some(designators[side].lifetime),
+    });
+    let has_rest = rests.iter().all(|steps| !steps.is_empty());
+    (start > 0).then_some(variables).into_iter().chain(has_rest.then_some(rest)).collect()
+}

@@ -1,0 +1,96 @@
+//! Gives the members of COMMON blocks one name for each place in storage. Each unit may call them differently.
+
+use std::collections::BTreeMap;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::snapshot::outline::{CommonMember, UnitOutline};
+use crate::snapshot::{Provenance, unqualified_name};
+
+/// A declaration of a COMMON variable that other units have replaced by a module variable.
+#[derive(Clone, Debug)]
+pub(crate) struct StaleMember {
+    /// The qualified names of the member and of its replacement.
+    pub names: [String; 2],
+    pub unit: String,
+    pub provenance: Provenance,
+}
+
+/// Returns the name of a member's block, with its slashes.
+pub(super) fn block_of(member: &str) -> &str {
+    &member[..member.len() - unqualified_name(member).len()]
+}
+
+/// The COMMON blocks of both versions.
+pub(super) struct CommonBlocks<'s> {
+    /// The first name that the old version has for the storage of a member, if that is another one.
+    first_names: FxHashMap<&'s str, &'s str>,
+    /// For each version, the blocks in which a name has several places, or two members overlap in part.
+    irregular: [FxHashSet<&'s str>; 2],
+    /// For each version and first name, the units that use the member.
+    users: [BTreeMap<&'s str, Vec<(&'s UnitOutline, &'s CommonMember)>>; 2],
+}
+
+impl<'s> CommonBlocks<'s> {
+    pub(super) fn new(outlines: &[Vec<&'s UnitOutline>; 2]) -> Self {
+        let members =
+            |side: usize| outlines[side].iter().flat_map(|&unit| unit.members.iter().map(move |own| (unit, own)));
+        let [(first_names, old_irregular), (_, new_irregular)] =
+            [0, 1].map(|side| name_places(members(side).map(|own| own.1)));
+        let mut blocks =
+            CommonBlocks { first_names, irregular: [old_irregular, new_irregular], users: Default::default() };
+        for side in [0, 1] {
+            for (unit, member) in members(side).filter(|(_, member)| member.is_used) {
+                let name = blocks.first_names.get(member.name.as_str()).copied().unwrap_or(&member.name);
+                blocks.users[side].entry(name).or_default().push((unit, member));
+            }
+        }
+        blocks
+    }
+
+    /// Returns the name that stands for all names of a member's storage. Any other name is returned as it is.
+    pub(super) fn first_name<'n>(&'n self, name: &'n str) -> &'n str {
+        self.first_names.get(name).copied().unwrap_or(name)
+    }
+
+    /// Returns the other names of a member that has its first name.
+    pub(super) fn other_names(&self, name: &str) -> impl Iterator<Item = &'s str> {
+        self.first_names.iter().filter(move |(_, first)| **first == name).map(|(other, _)| *other)
+    }
+
+    /// Returns whether all units of one version divide a member's block alike.
+    pub(super) fn is_regular(&self, side: usize, member: &str) -> bool {
+        !self.irregular[side].contains(block_of(member))
+    }
+
+    /// Returns the units of one version that use a member, each with its declaration.
+    pub(super) fn users(&self, side: usize, member: &str) -> &[(&'s UnitOutline, &'s CommonMember)] {
+        self.users[side].get(self.first_name(member)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the first names of the members that one version uses.
+    pub(super) fn used_members(&self, side: usize) -> impl Iterator<Item = &'s str> {
+        self.users[side].keys().copied()
+    }
+}
+
+/// Returns the first name of each member that has another one for the same bytes, and the irregular blocks. The members
+/// of these keep their names.
+fn name_places<'s>(
+    members: impl Iterator<Item = &'s CommonMember>,
+) -> (FxHashMap<&'s str, &'s str>, FxHashSet<&'s str>) {
+    let (mut places, mut names, mut irregular) = (FxHashMap::default(), BTreeMap::new(), FxHashSet::default());
+    let mut first_names = FxHashMap::default();
+    for CommonMember { name, bytes, .. } in members {
+        let Some(bytes) = bytes else { continue };
+        if *places.entry(name).or_insert(bytes) != bytes {
+            irregular.insert(block_of(name));
+        }
+        let first = *names.entry((block_of(name), bytes.start, bytes.end)).or_insert(name.as_str());
+        first_names.extend((first != name).then_some((name.as_str(), first)));
+    }
+    let neighbours = names.keys().zip(names.keys().skip(1));
+    irregular.extend(neighbours.filter(|(own, next)| own.0 == next.0 && next.1 < own.2).map(|(own, _)| own.0));
+    first_names.retain(|name, _| !irregular.contains(block_of(name)));
+    (first_names, irregular)
+}

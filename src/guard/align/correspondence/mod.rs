@@ -1,0 +1,269 @@
+//! The correspondence between the procedures and variables of two versions, which may have been renamed or moved.
+//!
+//! Entry point: [`Correspondence::new`]. `units` pairs the units by their names, and then by the similarity of their
+//! bodies. `candidates` collects the evidence that a variable has replaced another, and `variables` pairs them: by
+//! their names, and then by their places in matching statements. `declarations` knows what each version declares, and
+//! `common` gives the members of COMMON blocks one name for each place in storage.
+//!
+//! A pairing is one to one. If the evidence does not single out a partner, there is none, and a *doubt* names the
+//! candidates. The pairs are assumptions, so `report` lists them.
+
+mod candidates;
+mod common;
+mod declarations;
+mod report;
+mod units;
+mod variables;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::path::Path;
+
+use rustc_hash::FxHashMap;
+
+pub(crate) use self::common::StaleMember;
+use self::declarations::Declarations;
+pub use self::report::PairRecord;
+pub(crate) use self::units::{UnitPair, Unpaired};
+use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of, text_of};
+use crate::snapshot::{MentionKind, Snapshot, plain_name};
+
+/// The indices of the two versions in the arrays that hold something for each.
+pub(crate) const OLD: usize = 0;
+pub(crate) const NEW: usize = 1;
+
+/// A variable with some of its components, or some components of every object of a type.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct Place {
+    pub steps: Vec<Step>,
+    /// The lifetime of the variable, or `None` if the first step is a component.
+    pub lifetime: Option<Lifetime>,
+}
+
+impl Place {
+    /// See [`path_of`].
+    pub(crate) fn path(&self) -> String {
+        path_of(&self.steps)
+    }
+
+    pub(crate) fn last(&self) -> &Step {
+        &self.steps[self.steps.len() - 1]
+    }
+
+    pub(crate) fn rank(&self) -> u8 {
+        self.steps.iter().fold(0, |rank, step| rank.saturating_add(step.rank))
+    }
+}
+
+/// An old and a new variable that are taken to be the same.
+#[derive(Clone, Debug)]
+pub(crate) struct VariablePair {
+    pub places: [Place; 2],
+    /// The name by which both versions know the variable.
+    pub identity: String,
+    /// The old and the new path of the only procedure in which the pair holds, because an argument has replaced
+    /// another variable there. It is `None` if the pair holds everywhere.
+    pub scope: Option<[String; 2]>,
+    /// Whether either variable can stand for the other in a run. Otherwise the pair only helps to compare layouts.
+    pub is_equivalent: bool,
+}
+
+impl VariablePair {
+    /// Returns whether the pair holds in a unit of one version.
+    pub(crate) fn holds_in(&self, side: usize, unit: &str) -> bool {
+        self.is_equivalent && self.scope.as_ref().is_none_or(|scope| is_within(unit, &scope[side]))
+    }
+}
+
+/// Returns whether a unit is another one, or is contained in it.
+fn is_within(unit: &str, host: &str) -> bool {
+    unit.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"))
+}
+
+/// The name by which both versions know a designator.
+pub(crate) struct SharedName {
+    pub text: String,
+    /// The positions of the steps that have pairs.
+    pub paired: Range<usize>,
+}
+
+/// A dummy argument that is the size of an array argument in the other version.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct SizeArgument {
+    pub side: usize,
+    /// The qualified names of the dummy argument, and of the array in the other version.
+    pub dummy: String,
+    pub array: String,
+    /// The dimension from 0.
+    pub dimension: usize,
+}
+
+/// The procedures and variables that are the same in two versions, although their names or places differ.
+#[derive(Clone, Debug, Default)]
+pub struct Correspondence {
+    /// The units of the changed files that both versions have.
+    pub(crate) units: Vec<UnitPair>,
+    pub(crate) unpaired: [Vec<Unpaired>; 2],
+    pub(crate) variables: Vec<VariablePair>,
+    /// For each version, the positions in `variables` by the paths of their places.
+    by_path: [FxHashMap<String, Vec<usize>>; 2],
+    pub(crate) sizes: Vec<SizeArgument>,
+    /// A clause for each variable without a partner that may have one, by its own name.
+    pub(crate) doubts: BTreeMap<String, String>,
+    /// For each version, the qualified names of the members of COMMON blocks that the other version does not use.
+    pub(crate) unshared_members: [BTreeSet<String>; 2],
+    /// The derived types in which a component now stands before one that it used to follow.
+    pub(crate) reordered_types: BTreeSet<String>,
+    pub(crate) stale_members: Vec<StaleMember>,
+    /// The COMMON blocks out of which a variable may have moved, and the procedures whose arguments have changed.
+    /// Every file that mentions them must be recorded.
+    pub(crate) wanted_words: BTreeSet<String>,
+    /// The path and the file of each unit of the new version that mentions a procedure whose arguments have changed,
+    /// by the name of that procedure.
+    pub(crate) callers: BTreeMap<String, Vec<(String, String)>>,
+    /// Those of these procedures that are also passed, bound to a type, or called through a generic name.
+    pub(crate) indirect_callees: BTreeSet<String>,
+}
+
+impl Correspondence {
+    /// Pairs the units and variables in the changed files of two versions.
+    pub(crate) fn new(snapshots: [&Snapshot; 2]) -> Self {
+        let outlines = snapshots.map(|snapshot| units::same_programs(&snapshot.outlines));
+        let (pairs, unpaired) = units::pair_units(&outlines);
+        let mut correspondence = Correspondence { unpaired, ..Correspondence::default() };
+        correspondence.pair_variables(&pairs, &Declarations::new(&outlines));
+        for units in &pairs {
+            correspondence.reordered_types.extend(correspondence.find_reordered_types(*units));
+            let pair = UnitPair::new(*units, correspondence.new_names(units[OLD]));
+            if pair.has_other_arguments {
+                let name = plain_name(&units[NEW].path);
+                let callers = outlines[NEW].iter().filter(|unit| unit.callees.contains(name));
+                let callers = callers.map(|unit| (unit.path.clone(), unit.file.clone())).collect();
+                correspondence.callers.insert(name.to_owned(), callers);
+                correspondence.wanted_words.extend(pair.has_reordered_arguments.then(|| name.to_owned()));
+            }
+            correspondence.units.push(pair);
+        }
+        let mentions = snapshots[NEW]
+            .units
+            .iter()
+            .flat_map(|unit| &unit.mentions)
+            .filter(|own| own.kind == MentionKind::Procedure);
+        let names = mentions.map(|own| &*own.name).filter(|name| correspondence.callers.contains_key(*name));
+        correspondence.indirect_callees = names.map(str::to_owned).collect();
+        correspondence
+    }
+
+    fn add(&mut self, pair: VariablePair, further_paths: [Vec<String>; 2]) {
+        for (side, paths) in further_paths.into_iter().enumerate() {
+            for path in paths.into_iter().chain([pair.places[side].path()]) {
+                self.by_path[side].entry(path).or_default().push(self.variables.len());
+            }
+        }
+        self.variables.push(pair);
+    }
+
+    /// Returns the pair of a [path](Place::path) in a unit of one version. One that holds only there comes first.
+    pub(crate) fn pair(&self, side: usize, unit: &str, path: &str) -> Option<&VariablePair> {
+        let pairs = self.by_path[side].get(path)?.iter().map(|&position| &self.variables[position]);
+        pairs.filter(|pair| pair.holds_in(side, unit)).max_by_key(|pair| pair.scope.is_some())
+    }
+
+    /// Returns each path of one version that has a pair in a unit, with that pair.
+    pub(crate) fn pairs_in(&self, side: usize, unit: &str) -> impl Iterator<Item = (&str, &VariablePair)> {
+        self.by_path[side].keys().filter_map(move |path| Some((path.as_str(), self.pair(side, unit, path)?)))
+    }
+
+    /// Returns the name by which both versions know a designator in a unit, unless none of its steps has a pair.
+    pub(crate) fn identify(&self, side: usize, unit: &str, designator: &Designator) -> Option<SharedName> {
+        let (steps, mut names, mut start, mut paired) = (&designator.steps, Vec::new(), 0, None::<Range<usize>>);
+        while start < steps.len() {
+            let pair = |end: usize| Some((self.pair(side, unit, &path_of(&steps[start..end]))?, end));
+            match (start + 1..=steps.len()).rev().find_map(pair) {
+                Some((pair, end)) => {
+                    names.push(pair.identity.as_str());
+                    (paired, start) = (Some(paired.map_or(start, |own| own.start)..end), end);
+                }
+                None => {
+                    names.push(steps[start].own_name());
+                    start += 1;
+                }
+            }
+        }
+        Some(SharedName { paired: paired?, text: names.join("%") })
+    }
+
+    /// Returns the paths that the pair at a position has in one version. A member of a COMMON block may have several.
+    pub(crate) fn paths_of(&self, side: usize, position: usize) -> impl Iterator<Item = &str> {
+        self.by_path[side].iter().filter(move |(_, pairs)| pairs.contains(&position)).map(|(path, _)| path.as_str())
+    }
+
+    /// Withdraws the pair at a position. `reason` is a clause.
+    pub(crate) fn withdraw(&mut self, position: usize, reason: &str) {
+        let pair = &mut self.variables[position];
+        pair.is_equivalent = false;
+        self.doubts.extend(pair.places.iter().map(|place| (place.last().own_name().to_owned(), reason.to_owned())));
+    }
+
+    fn find_reordered_types(&self, [old, new]: [&UnitOutline; 2]) -> Vec<String> {
+        let new_position = |component: &Step| {
+            let renamed = self.pair(OLD, "", &component.name).map(|pair| &pair.places[NEW].steps[0]);
+            new.components.iter().position(|own| own.name == renamed.unwrap_or(component).name)
+        };
+        let types = old.components.chunk_by(|one, next| one.owner() == next.owner());
+        types
+            .filter(|own| !own.iter().filter_map(new_position).is_sorted())
+            .map(|own| own[0].owner().to_owned())
+            .collect()
+    }
+
+    /// Returns the new text of each plain name in an old unit that has changed.
+    fn new_names(&self, unit: &UnitOutline) -> BTreeMap<String, String> {
+        let rename = |designator: &Designator| {
+            let [variable] = &designator.steps[..] else { return None };
+            let new = text_of(&self.pair(OLD, &unit.path, &variable.name)?.places[NEW].steps);
+            (new != variable.own_name()).then(|| (variable.own_name().to_owned(), new))
+        };
+        unit.mentions.iter().chain(&unit.variables).filter_map(rename).collect()
+    }
+
+    /// Returns the pair of a unit of one version. `file` decides between copies.
+    pub(crate) fn unit(&self, side: usize, path: &str, file: &Path) -> Option<&UnitPair> {
+        let pairs = self.units.iter().filter(|pair| pair.paths[side] == path);
+        pairs.min_by_key(|pair| !file.ends_with(&pair.files[side]))
+    }
+
+    /// Returns the old and the new qualified name of each array that has a pair outside the arguments.
+    pub(crate) fn renamed_arrays(&self) -> impl Iterator<Item = (String, String)> {
+        let pairs = self.variables.iter().filter(|pair| pair.scope.is_none());
+        let arrays =
+            pairs.map(|pair| pair.places.each_ref().map(Place::last)).filter(|[old, new]| old.rank > 0 && new.rank > 0);
+        arrays.map(|[old, new]| (old.name.clone(), new.name.clone()))
+    }
+}
+
+/// Takes from `scores` the pairs whose score is higher than that of any other pair of their members, until there are
+/// no more. What remains are ties between members that have no partner.
+fn take_best_pairs<T: Ord + Clone, S: Ord + Copy>(scores: &mut BTreeMap<[T; 2], S>) -> Vec<[T; 2]> {
+    let mut pairs = Vec::new();
+    loop {
+        // The highest score of each member, and the number of pairs that have it.
+        let mut best: BTreeMap<(usize, &T), (S, usize)> = BTreeMap::new();
+        for (members, &score) in scores.iter() {
+            for member in members.iter().enumerate() {
+                let (highest, count) = best.entry(member).or_insert((score, 0));
+                (*highest, *count) =
+                    if score > *highest { (score, 1) } else { (*highest, *count + usize::from(score == *highest)) };
+            }
+        }
+        let is_best =
+            |(members, score): &(&[T; 2], &S)| members.iter().enumerate().all(|own| best[&own] == (**score, 1));
+        let winners = Vec::from_iter(scores.iter().filter(is_best).map(|(members, _)| members.clone()));
+        if winners.is_empty() {
+            return pairs;
+        }
+        let taken = BTreeSet::from_iter(winners.iter().flat_map(|members| members.iter().enumerate()));
+        scores.retain(|members, _| !members.iter().enumerate().any(|member| taken.contains(&member)));
+        pairs.extend(winners);
+    }
+}

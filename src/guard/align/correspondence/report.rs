@@ -1,0 +1,113 @@
+//! Lists the pairs that were assumed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_diagnostics::counts::counted;
+use serde::Serialize;
+
+use super::{Correspondence, NEW, OLD, Place, VariablePair};
+use crate::snapshot::outline::{Lifetime, text_of};
+use crate::snapshot::plain_name;
+
+/// The maximum number of pairs in one line of the summary.
+const MAX_LISTED: usize = 8;
+
+/// The JSON record of two names that are taken to denote the same thing.
+#[derive(Serialize, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct PairRecord {
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = ["procedure", "variable"])))]
+    kind: &'static str,
+    /// The name in the old version, in lower case: `module::name`, `/block/name` or `type%component`.
+    old: String,
+    /// The name in the new version.
+    new: String,
+}
+
+impl Correspondence {
+    /// Returns the old and the new path of each procedure that was renamed, or that has moved without its host.
+    fn moved_units(&self) -> impl Iterator<Item = &[String; 2]> {
+        let paths = self.units.iter().map(|pair| &pair.paths);
+        paths.filter(|[old, new]| old != new && !self.has_moved_with_owner([old, new]))
+    }
+
+    /// Returns whether two qualified names differ only because their owner was renamed.
+    fn has_moved_with_owner(&self, [old, new]: [&str; 2]) -> bool {
+        old.rsplit_once("::")
+            .zip(new.rsplit_once("::"))
+            .is_some_and(|(old, new)| old.1 == new.1 && self.units.iter().any(|pair| pair.paths == [old.0, new.0]))
+    }
+
+    fn moved_variables(&self) -> impl Iterator<Item = &VariablePair> {
+        self.variables.iter().filter(|pair| {
+            let [old, new] = pair.places.each_ref().map(Place::path);
+            let ranks = |side: usize| pair.places[side].steps.iter().map(|step| step.rank);
+            let is_same_name = old == new || self.has_moved_with_owner([&old, &new]);
+            pair.is_equivalent && !(is_same_name && (ranks(OLD).eq(ranks(NEW)) || ranks(OLD).len() == 1))
+        })
+    }
+
+    /// Returns a record for each procedure and variable that was renamed or has moved.
+    pub fn records(&self) -> Vec<PairRecord> {
+        let units = self.moved_units().map(|paths| ("procedure", paths.clone()));
+        let variables = self.moved_variables().map(|pair| ("variable", pair.places.each_ref().map(Place::path)));
+        let records = units.chain(variables).map(|(kind, [old, new])| PairRecord { kind, old, new });
+        BTreeSet::from_iter(records).into_iter().collect()
+    }
+
+    /// Returns the lines that list these pairs, with one line for each unit, COMMON block or type.
+    pub fn summary(&self) -> Vec<String> {
+        let mut groups: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+        let mut moves: BTreeMap<[&str; 2], Vec<&str>> = BTreeMap::new();
+        for [old, new] in self.moved_units() {
+            let host = |path: &'_ str| path.len() - plain_name(path).len();
+            let (old, new) = if old[..host(old)] == new[..host(new)] {
+                (plain_name(old), plain_name(new))
+            } else {
+                (&**old, &**new)
+            };
+            groups.entry("").or_default().insert(format!("'{old}' is now '{new}'"));
+        }
+        for VariablePair { places, scope, .. } in self.moved_variables() {
+            let (owners, [old, new]) =
+                (places.each_ref().map(|own| own.steps[0].owner()), places.each_ref().map(written));
+            let clause = match (old == new, places.each_ref().map(|own| own.lifetime == Some(Lifetime::Dummy))) {
+                (true, [false, true]) => format!("'{}' is now the argument '{new}'", places[OLD].path()),
+                (true, [true, false]) => format!("the argument '{old}' is now '{}'", places[NEW].path()),
+                (true, _) => {
+                    moves.entry(owners).or_default().push(places[NEW].last().own_name());
+                    continue;
+                }
+                (false, _) => format!("'{old}' is now '{new}'"),
+            };
+            groups.entry(scope.as_ref().map_or(owners[NEW], |scope| &scope[NEW])).or_default().insert(clause);
+        }
+        for ([old, new], names) in moves {
+            let subject = if let [name] = names[..] {
+                format!("'{name}' has")
+            } else {
+                format!("{} have", counted(names.len(), "variable"))
+            };
+            groups.entry(new).or_default().insert(format!("{subject} moved here from '{old}'"));
+        }
+        let line = |(owner, clauses): (&str, BTreeSet<String>)| {
+            let place = if owner.is_empty() { String::new() } else { format!(" in '{owner}'") };
+            let more = (clauses.len() > MAX_LISTED)
+                .then(|| format!("and {} more (`--format json` lists them)", clauses.len() - MAX_LISTED));
+            format!("assumed{place}: {}", Vec::from_iter(clauses.into_iter().take(MAX_LISTED).chain(more)).join(", "))
+        };
+        groups.into_iter().map(line).collect()
+    }
+}
+
+/// Returns a place as a statement writes it. The arrays among several steps are marked: `p(:)%x`.
+fn written(place: &Place) -> String {
+    if place.steps.len() == 1 {
+        return text_of(&place.steps);
+    }
+    let parts = place.steps.iter().map(|step| match step.rank {
+        0 => step.own_name().to_owned(),
+        rank => format!("{}({})", step.own_name(), vec![":"; rank.into()].join(",")),
+    });
+    Vec::from_iter(parts).join("%")
+}

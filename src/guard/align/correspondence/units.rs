@@ -1,0 +1,175 @@
+//! Pairs the units of the changed files: by their names, and then by the similarity of their bodies.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher;
+use std::path::Path;
+
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+
+use super::{NEW, OLD, take_best_pairs};
+use crate::snapshot::outline::UnitOutline;
+use crate::snapshot::plain_name;
+
+/// The share of their features, in thousandths, that two procedures must have in common to be paired.
+const MIN_SIMILARITY: usize = 500;
+
+/// The old and the new version of a unit.
+#[derive(Clone, Debug)]
+pub(crate) struct UnitPair {
+    /// The names, qualified by the hosts: `module::procedure`.
+    pub paths: [String; 2],
+    pub files: [String; 2],
+    /// The new text of each name in the old version that has changed, such as `grid%dx` for `dx`.
+    pub new_names: BTreeMap<String, String>,
+    /// Whether the lists of dummy arguments differ.
+    pub has_other_arguments: bool,
+    /// Whether a dummy argument now stands before one that it used to follow.
+    pub has_reordered_arguments: bool,
+}
+
+impl UnitPair {
+    pub(super) fn new(units @ [old, new]: [&UnitOutline; 2], new_names: BTreeMap<String, String>) -> Self {
+        let position = |name: &String| new.dummies.iter().position(|own| own == new_names.get(name).unwrap_or(name));
+        UnitPair {
+            paths: units.map(|unit| unit.path.clone()),
+            files: units.map(|unit| unit.file.clone()),
+            has_other_arguments: old.dummies != new.dummies,
+            has_reordered_arguments: !old.dummies.iter().filter_map(position).is_sorted(),
+            new_names,
+        }
+    }
+}
+
+/// Omits the unchanged units of other programs. A directory holds another program if it has a main program and no
+/// changed file, while a directory with a changed file has a main program too.
+pub(super) fn same_programs(outlines: &[UnitOutline]) -> Vec<&UnitOutline> {
+    let directories = |is_wanted: fn(&UnitOutline) -> bool| {
+        FxHashSet::from_iter(outlines.iter().filter(|unit| is_wanted(unit)).map(|unit| Path::new(&unit.file).parent()))
+    };
+    let (programs, changed) =
+        (directories(|unit| unit.kind == UnitKind::MainProgram), directories(|unit| unit.is_in_changed_file));
+    let others = if changed.is_subset(&programs) { &programs - &changed } else { FxHashSet::default() };
+    outlines.iter().filter(|unit| !others.contains(&Path::new(&unit.file).parent())).collect()
+}
+
+/// A procedure that only one version has.
+#[derive(Clone, Debug)]
+pub(crate) struct Unpaired {
+    pub path: String,
+    pub file: String,
+    /// The paths of the procedures of the other version that it may be.
+    pub candidates: Vec<String>,
+}
+
+/// Pairs the units of the changed files, and returns the procedures that remain.
+pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s UnitOutline; 2]>, [Vec<Unpaired>; 2]) {
+    let is_procedure =
+        |unit: &UnitOutline| !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule | UnitKind::BlockData);
+    let changed =
+        outlines.each_ref().map(|units| Vec::from_iter(units.iter().copied().filter(|unit| unit.is_in_changed_file)));
+    let procedures = changed.each_ref().map(|units| {
+        FxHashSet::from_iter(units.iter().filter(|unit| is_procedure(unit)).map(|unit| unit.path.as_str()))
+    });
+    let host = |side: usize, unit: &'s UnitOutline| {
+        Some(unit.path.rsplit_once("::")?.0).filter(|host| procedures[side].contains(host))
+    };
+    let part = |is_internal: bool| {
+        [OLD, NEW].map(|side| {
+            Vec::from_iter(changed[side].iter().copied().filter(|unit| host(side, unit).is_some() == is_internal))
+        })
+    };
+    let mut outer = Pairing { left: part(false), pairs: Vec::new() };
+    outer.pair_by_key(|unit| (unit.path.as_str(), unit.file.as_str()));
+    outer.pair_by_key(|unit| (unit.path.as_str(), ""));
+    outer.pair_by_key(|unit| (plain_name(&unit.path), ""));
+    outer.left.iter_mut().for_each(|units| units.retain(|unit| is_procedure(unit)));
+    let ties = outer.pair_by_similarity();
+    let describe = |side: usize, unit: &UnitOutline| {
+        let candidates = ties.iter().filter(|tie| std::ptr::eq(tie[side], unit)).map(|tie| tie[1 - side].path.clone());
+        Unpaired { path: unit.path.clone(), file: unit.file.clone(), candidates: candidates.collect() }
+    };
+    let unpaired = [OLD, NEW].map(|side| outer.left[side].iter().map(|unit| describe(side, unit)).collect());
+    let (mut pairs, internal) = (outer.pairs.clone(), part(true));
+    for hosts in outer.pairs {
+        let is_inside = |side: usize, unit: &'s UnitOutline| {
+            host(side, unit) == Some(&hosts[side].path) && unit.file == hosts[side].file
+        };
+        let left = [OLD, NEW].map(|side| internal[side].iter().copied().filter(|unit| is_inside(side, unit)).collect());
+        let mut inner = Pairing { left, pairs: Vec::new() };
+        inner.pair_by_key(|unit| (plain_name(&unit.path), ""));
+        inner.pair_by_similarity();
+        pairs.append(&mut inner.pairs);
+    }
+    (pairs, unpaired)
+}
+
+struct Pairing<'s> {
+    /// The units of each version that have no partner yet.
+    left: [Vec<&'s UnitOutline>; 2],
+    pairs: Vec<[&'s UnitOutline; 2]>,
+}
+
+impl<'s> Pairing<'s> {
+    /// Pairs the units of the same kind whose key no other unit has.
+    fn pair_by_key(&mut self, key: impl Fn(&'s UnitOutline) -> (&'s str, &'s str)) {
+        let mut groups: BTreeMap<_, [Vec<usize>; 2]> = BTreeMap::new();
+        for (side, units) in self.left.iter().enumerate() {
+            for (position, &unit) in units.iter().enumerate() {
+                groups.entry((key(unit), unit.kind)).or_default()[side].push(position);
+            }
+        }
+        let unique = groups.values().filter(|group| group.iter().all(|own| own.len() == 1));
+        self.take(unique.map(|[old, new]| [old[0], new[0]]).collect());
+    }
+
+    /// Pairs the units that resemble each other more than any other. Returns the pairs that are equally likely.
+    fn pair_by_similarity(&mut self) -> Vec<[&'s UnitOutline; 2]> {
+        let features = self.left.each_ref().map(|units| Vec::from_iter(units.iter().map(|unit| features(unit))));
+        let mut scores = BTreeMap::new();
+        for (old, new) in (0..features[OLD].len()).flat_map(|old| (0..features[NEW].len()).map(move |new| (old, new))) {
+            let similarity = similarity([&features[OLD][old], &features[NEW][new]]);
+            if self.left[OLD][old].kind == self.left[NEW][new].kind && similarity >= MIN_SIMILARITY {
+                scores.insert([old, new], similarity);
+            }
+        }
+        let pairs = take_best_pairs(&mut scores);
+        let ties = scores.keys().map(|&positions| self.units_at(positions)).collect();
+        self.take(pairs);
+        ties
+    }
+
+    fn units_at(&self, positions: [usize; 2]) -> [&'s UnitOutline; 2] {
+        [OLD, NEW].map(|side| self.left[side][positions[side]])
+    }
+
+    fn take(&mut self, pairs: Vec<[usize; 2]>) {
+        let units = Vec::from_iter(pairs.iter().map(|&positions| self.units_at(positions)));
+        self.pairs.extend(units);
+        for (side, left) in self.left.iter_mut().enumerate() {
+            let taken = BTreeSet::from_iter(pairs.iter().map(|positions| positions[side]));
+            *left = (0..).zip(left.iter().copied()).filter(|own| !taken.contains(&own.0)).map(|own| own.1).collect();
+        }
+    }
+}
+
+/// Counts the features of a unit. Each statement has two that survive a renaming of its variables, and one that
+/// survives an edit of its formula. The list of arguments is a feature too.
+fn features(unit: &UnitOutline) -> FxHashMap<u64, usize> {
+    let mut counts = FxHashMap::from_iter([(FxBuildHasher.hash_one(&unit.dummies), 1)]);
+    for statement in &unit.statements {
+        let names = BTreeSet::from_iter(statement.operands.iter().map(|&own| unit.mentions[own].last().own_name()));
+        let subscripts = (statement.index_shape, statement.operands.len());
+        for feature in [statement.shape, FxBuildHasher.hash_one(subscripts), FxBuildHasher.hash_one(names)] {
+            *counts.entry(feature).or_default() += 1;
+        }
+    }
+    counts.extend(unit.callees.iter().map(|callee| (FxBuildHasher.hash_one(callee), 1)));
+    counts
+}
+
+/// Returns Dice's coefficient of two multisets, in thousandths.
+fn similarity(features @ [old, new]: [&FxHashMap<u64, usize>; 2]) -> usize {
+    let shared: usize = old.iter().map(|(feature, &count)| count.min(new.get(feature).copied().unwrap_or(0))).sum();
+    2000 * shared / features.into_iter().flat_map(FxHashMap::values).sum::<usize>()
+}

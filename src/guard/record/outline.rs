@@ -1,0 +1,246 @@
+//! Records the outlines of the units of a file.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::hash::BuildHasher;
+
+use camfort_semantics::flow::own_statements;
+use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId, SymbolKind};
+use camfort_syntax::print::Substitution;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::*;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+
+use super::branches::extend_with_new;
+use super::units::{FileRecorder, dummies};
+use crate::snapshot::outline::{CommonMember, Designator, Lifetime, StatementOutline, Step, UnitOutline};
+
+/// Returns the outlines of the units in one configuration of a file. `file` is the name by which the comparison knows
+/// it.
+pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_changed: bool) -> Vec<UnitOutline> {
+    let (recorder, mut used) = (FileRecorder::new(tree, resolved), FxHashSet::default());
+    let mut units = Vec::new();
+    for (id, statements) in own_statements(tree).into_iter_enumerated() {
+        let mut callees = BTreeSet::new();
+        for &statement in &statements {
+            walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
+                let Some(symbol) = resolved.symbol_at(statement, reference.parts[0].name.name) else { return };
+                used.insert(symbol);
+                if is_procedure(&resolved.symbol(symbol).kind) {
+                    let own_name = recorder.text(reference.parts[0].name.name);
+                    callees.insert(resolved.origin(tree, symbol).map_or(own_name, |origin| origin.name).to_owned());
+                }
+            });
+        }
+        if tree.units[id].kind != UnitKind::InterfaceBody && !tree.is_fragment(id) {
+            units.push((id, statements, callees));
+        }
+    }
+    let mut symbols: FxHashMap<_, Vec<SymbolId>> = FxHashMap::default();
+    for (index, symbol) in resolved.symbols().enumerate() {
+        if is_changed && (symbol.declaration_span.is_some() || !symbol.use_associated) {
+            symbols.entry(symbol.scope).or_default().push(SymbolId::from_usize(index));
+        }
+    }
+    let outline = |(id, statements, callees): (UnitId, Vec<StatementId>, _)| {
+        let (unit, context) = (&tree.units[id], recorder.context(tree.units[id].last));
+        let own_symbols = symbols.get(&resolved.scope_of(unit.last)).into_iter().flatten();
+        let writer = OutlineWriter::new(&recorder, unit.last);
+        let is_listed = |&&own: &&StatementId| is_changed && Some(own) != unit.opening && own != unit.last;
+        UnitOutline {
+            path: tree.unit_path(id),
+            kind: unit.kind,
+            file: file.to_owned(),
+            is_in_changed_file: is_changed,
+            dummies: dummies(tree, id),
+            variables: own_symbols
+                .filter_map(|&own| Designator::new(context, own, recorder.array_name(own), &[]))
+                .collect(),
+            components: statements.iter().filter(|_| is_changed).flat_map(|&own| components(&recorder, own)).collect(),
+            members: common_members(&recorder, &statements, &used),
+            statements: statements.iter().filter(is_listed).filter_map(|&own| writer.outline(own)).collect(),
+            mentions: writer.into_mentions(),
+            callees,
+        }
+    };
+    units.into_iter().map(outline).collect()
+}
+
+/// Adds the units, declarations and statements that another preprocessor configuration has.
+pub(super) fn add_outlines(outlines: &mut Vec<UnitOutline>, others: Vec<UnitOutline>) {
+    for other in others {
+        let Some(unit) = outlines.iter_mut().find(|unit| unit.path == other.path && unit.kind == other.kind) else {
+            outlines.push(other);
+            continue;
+        };
+        let mut positions = FxHashMap::from_iter(unit.mentions.iter().cloned().zip(0..));
+        let add = |mention: Designator| {
+            *positions.entry(mention).or_insert_with_key(|mention| {
+                unit.mentions.push(mention.clone());
+                unit.mentions.len() - 1
+            })
+        };
+        let (positions, mut statements) = (Vec::from_iter(other.mentions.into_iter().map(add)), other.statements);
+        for StatementOutline { operands, indices, .. } in &mut statements {
+            operands.iter_mut().chain(indices).for_each(|position| *position = positions[*position]);
+        }
+        extend_with_new(&mut unit.statements, statements, |own| (own.shape, own.operands.clone(), own.indices.clone()));
+        extend_with_new(&mut unit.variables, other.variables, |own| own.steps[0].name.clone());
+        extend_with_new(&mut unit.components, other.components, |own| own.name.clone());
+        for member in other.members {
+            match unit.members.iter_mut().find(|known| known.name == member.name) {
+                Some(known) => known.is_used |= member.is_used,
+                None => unit.members.push(CommonMember { bytes: None, ..member }),
+            }
+        }
+        unit.callees.extend(other.callees);
+    }
+}
+
+fn is_procedure(kind: &SymbolKind) -> bool {
+    matches!(kind, SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure)
+}
+
+/// Returns the components of the type whose definition a statement opens.
+fn components(recorder: &FileRecorder<'_>, id: StatementId) -> Vec<Step> {
+    let (context, resolved) = (recorder.context(id), recorder.resolved);
+    let StatementKind::DerivedType { name, .. } = &recorder.tree.statements[id].kind else { return Vec::new() };
+    let type_ = resolved.symbol_at(id, name.name).and_then(|own| resolved.symbol(own).type_?.derived());
+    let table = type_.and_then(|type_| resolved.derived_type(type_));
+    let components = table.into_iter().flat_map(|table| table.components.iter().map(move |own| (table, own)));
+    components
+        .map(|(table, own)| Step::new(context, format!("{}%{}", table.name, own.name), own.type_, own.shape.as_ref()))
+        .collect()
+}
+
+/// Returns the variables in the COMMON statements of a unit. `used` has the symbols that any statement mentions.
+fn common_members(
+    recorder: &FileRecorder<'_>,
+    statements: &[StatementId],
+    used: &FxHashSet<SymbolId>,
+) -> Vec<CommonMember> {
+    let (tree, resolved) = (recorder.tree, recorder.resolved);
+    let (mut members, mut ends, mut listed) = (Vec::new(), FxHashMap::default(), FxHashSet::default());
+    for &id in statements {
+        if let StatementKind::Namelist(groups) = &tree.statements[id].kind {
+            listed.extend(groups.iter().flat_map(|group| &group.entities).map(|entity| entity.name.name));
+        }
+    }
+    for &id in statements {
+        let StatementKind::Common(groups) = &tree.statements[id].kind else { continue };
+        for (group, entity) in groups.iter().flat_map(|group| group.entities.iter().map(move |own| (group, own))) {
+            let Some(symbol) = resolved.symbol_at(id, entity.name.name) else { continue };
+            let end = ends.entry(group.name.map(|name| name.name)).or_insert(Some(0_i64));
+            let start = *end;
+            *end = start.zip(resolved.symbol(symbol).byte_size()).map(|(start, size)| start.saturating_add(size));
+            members.push(CommonMember {
+                name: format!(
+                    "/{}/{}",
+                    group.name.map_or("", |name| recorder.text(name.name)),
+                    recorder.text(entity.name.name)
+                ),
+                bytes: start.zip(*end).map(|(start, end)| start..end),
+                is_used: used.contains(&symbol) || listed.contains(&entity.name.name),
+                provenance: recorder.provenance(entity.name.span),
+            });
+        }
+    }
+    members
+}
+
+/// Prints statements without the names of their variables and procedures, and collects the variables.
+struct OutlineWriter<'r, 't> {
+    recorder: &'r FileRecorder<'t>,
+    statement: Cell<StatementId>,
+    is_in_subscript: Cell<bool>,
+    current: RefCell<StatementOutline>,
+    /// The position of each designator.
+    mentions: RefCell<FxHashMap<Designator, usize>>,
+}
+
+impl<'r, 't> OutlineWriter<'r, 't> {
+    fn new(recorder: &'r FileRecorder<'t>, statement: StatementId) -> Self {
+        let (is_in_subscript, current, mentions) = Default::default();
+        OutlineWriter { recorder, statement: Cell::new(statement), is_in_subscript, current, mentions }
+    }
+
+    /// Returns the outline of a statement, unless that mentions no variable.
+    fn outline(&self, id: StatementId) -> Option<StatementOutline> {
+        self.statement.set(id);
+        let kind = &self.recorder.tree.statements[id].kind;
+        let shape = FxBuildHasher.hash_one(<dyn Substitution>::statement_text(self, kind));
+        let is_assignment = matches!(kind, StatementKind::Assignment { .. });
+        let outline = StatementOutline { shape, is_assignment, ..self.current.take() };
+        (!outline.operands.is_empty()).then_some(outline)
+    }
+
+    fn into_mentions(self) -> Vec<Designator> {
+        let mut mentions = Vec::from_iter(self.mentions.into_inner());
+        mentions.sort_unstable_by_key(|&(_, position)| position);
+        mentions.into_iter().map(|(designator, _)| designator).collect()
+    }
+
+    fn context(&self) -> ExpressionContext<'t> {
+        self.recorder.context(self.statement.get())
+    }
+
+    fn designator(&self, reference: &Reference) -> Option<Designator> {
+        let id = self.recorder.resolved.symbol_at(self.statement.get(), reference.parts[0].name.name)?;
+        Designator::new(self.context(), id, self.recorder.array_name(id), &reference.parts[1..])
+    }
+
+    /// Describes a reference such as `size(a, 2)`, if `a` is a whole dummy array.
+    fn extent(&self, reference: &Reference) -> Option<Designator> {
+        let (context, names) = (self.context(), &self.recorder.tree.names);
+        let (function, list) = context.intrinsic(reference).filter(|(function, _)| function.name == "size")?;
+        let array =
+            forms::as_reference(function.argument("array", list, names)?).filter(|own| own.as_name().is_some())?;
+        let array = self.designator(array).filter(|own| own.lifetime == Lifetime::Dummy)?;
+        let number = match function.argument("dim", list, names) {
+            Some(number) => context.integer_constant(number)?,
+            None => (array.last().rank == 1).then_some(1)?,
+        };
+        Some(Designator { extent: Some(usize::try_from(number - 1).ok()?), ..array })
+    }
+
+    fn add(&self, designator: Designator) {
+        let (mut mentions, mut current) = (self.mentions.borrow_mut(), self.current.borrow_mut());
+        let count = mentions.len();
+        let position = *mentions.entry(designator).or_insert(count);
+        if self.is_in_subscript.get() { &mut current.indices } else { &mut current.operands }.push(position);
+    }
+
+    fn arguments(&self, parts: &[Part]) -> String {
+        let arguments = parts.iter().flat_map(Part::all_lists).flat_map(|list| &list.items);
+        Vec::from_iter(arguments.map(|argument| <dyn Substitution>::argument_text(self, argument))).join(",")
+    }
+}
+
+impl Substitution for OutlineWriter<'_, '_> {
+    fn names(&self) -> &NameTable {
+        &self.recorder.tree.names
+    }
+
+    fn reference(&self, reference: &Reference) -> String {
+        if let Some(extent) = self.extent(reference) {
+            self.add(extent);
+            return "?".to_owned();
+        }
+        let Some(designator) = self.designator(reference) else {
+            let intrinsic = self.context().intrinsic(reference).map_or("", |(function, _)| function.name);
+            return format!("{intrinsic}({})", self.arguments(&reference.parts));
+        };
+        let (variable, rest) = reference.parts.split_at(designator.steps.len());
+        self.add(designator);
+        let was_in_subscript = self.is_in_subscript.replace(true);
+        let subscripts = self.arguments(variable);
+        self.is_in_subscript.set(was_in_subscript);
+        let index_shape = FxBuildHasher.hash_one((self.current.borrow().index_shape, subscripts));
+        self.current.borrow_mut().index_shape = index_shape;
+        format!("?{}", self.arguments(rest))
+    }
+
+    fn label(&self, _: u32) -> u32 {
+        0
+    }
+}

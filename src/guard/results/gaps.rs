@@ -1,0 +1,73 @@
+//! Explains why a changed statement does not count, and what would make it count.
+
+use camfort_interpreter::program::{File, Site};
+use camfort_source::Span;
+use camfort_syntax::StatementKind;
+
+use super::blame::excerpt;
+use super::changes::location;
+use super::goal::{Gap, Goal};
+use super::obstacle::Obstacle;
+use super::runner::Runner;
+use super::versions::VERSION_NAMES;
+
+/// The advice if other inputs may close a gap.
+const OTHER_INPUTS: &str = "state inputs that reach this case under `[guard] assume` in camfort.toml; or test it in \
+                            another way, and then accept it with `! camfort: allow(G015)`";
+
+/// Returns the obstacle for a gap of a statement of `side`.
+pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap: Gap) -> Obstacle {
+    let file = runner.program(side).file(site.file).unwrap_or(runner.variant.units[side].file);
+    let goal = runner.coverage[side].goals.get(&site);
+    let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
+    let unreached = |reason: String| Obstacle::new(reason).with_help(OTHER_INPUTS);
+    let obstacle = match gap {
+        Gap::NeverRan => {
+            unreached(match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
+                Some(lead) => format!("no run got past `{}` to a changed statement", excerpt(file, lead.obstacle)),
+                None => "no run reached a changed statement".to_owned(),
+            })
+        }
+        Gap::NeverWas(None, outcome) => unreached(format!("the condition of a changed statement was never {outcome}")),
+        Gap::NeverWas(Some(clause), outcome) => {
+            unreached(format!("the changed condition {} was never {outcome}", quote(clause)))
+        }
+        Gap::NoInfluence(operand) => no_influence((file, side, site), goal, operand.map(quote)),
+        Gap::Tie(test) => {
+            Obstacle::new(format!("{} has changed for equal operands, and no run showed the effect", quote(test)))
+        }
+        Gap::DynamicType => Obstacle::new("a changed type guard needs objects of extended types, which no run has"),
+        Gap::OtherValues => {
+            Obstacle::new("a statement computes other values than before, and no run showed their effect")
+        }
+    };
+    obstacle.at(side, site)
+}
+
+/// Explains why a slip in a statement, or in a quoted operand of it, would not have shown.
+fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, operand: Option<String>) -> Obstacle {
+    let slip = match &operand {
+        Some(operand) => format!("a wrong value in place of {operand}"),
+        None => "leaving out a changed statement".to_owned(),
+    };
+    let reason = format!("{slip} changed no output in any run, so a slip there would not have shown");
+    if let Some(&reader) = goal.and_then(|goal| goal.untested_readers.iter().find(|&&reader| reader != site.statement))
+    {
+        let (text, line, version) = (excerpt(file, reader), location(file, reader).start.line, VERSION_NAMES[side]);
+        let cause =
+            format!("its value is used by `{text}` in line {line} of the {version} version, which never ran with it");
+        return Obstacle::new(format!("{reason}: {cause}")).with_help(OTHER_INPUTS);
+    }
+    let kind = &file.tree.statements[site.statement].kind;
+    let cause = match (kind.executed_statement(), operand) {
+        (StatementKind::Assignment { .. }, None) => "its value was overwritten, was already there, or only met a limit",
+        (StatementKind::Call { .. }, _) => "the callee made no use of it that reached an output",
+        _ if file.extent(site.statement).end() > &site.statement => {
+            "the statements that it controls had no lasting effect"
+        }
+        _ => "it was overwritten, multiplied by 0 or outweighed in a MIN, a MAX or a test",
+    };
+    let help =
+        "compare the two versions of this statement by reading, and accept the change with `! camfort: allow(G015)`";
+    Obstacle::new(format!("{reason}: perhaps {cause}")).with_help(help)
+}

@@ -1,0 +1,108 @@
+//! The changed layouts through which the elements of arrays are matched.
+
+use std::sync::Arc;
+
+use camfort_diagnostics::Location;
+use camfort_interpreter::program::{Entity, File};
+use camfort_interpreter::{Axis, Layout};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::versions::{NEW, OLD};
+use crate::align::dimensions::LayoutChange;
+use crate::align::disambiguate::without_file;
+use crate::layout::array_report::{ArrayReport, UseClass};
+use crate::snapshot::affine::{SymbolicSubscript, is_zero};
+
+/// An array whose old elements all have known places in its new layout.
+#[derive(Clone, Debug)]
+pub(super) struct ChangedLayout {
+    pub(super) change: LayoutChange,
+    /// The bounds in the old declaration.
+    pub(super) old_bounds: Arc<[SymbolicSubscript]>,
+    /// The name of the declaring file, if other files have a copy of its module.
+    file: Option<String>,
+    /// Whether a use means the same as before if it has the same subscripts in each dimension, and is up to date.
+    pub(super) keeps_indices: bool,
+}
+
+impl ChangedLayout {
+    /// Returns how one version's elements correspond to the other's.
+    pub(super) fn layout(&self, side: usize) -> Layout {
+        let axis = |old: usize| {
+            let new = self.change.new_dimension(old)?;
+            let bounds = &self.change.bounds[new];
+            let margins = bounds.constant_growth().filter(|_| side == NEW).unwrap_or_default().map(|own| own.max(0));
+            Some(Axis { position: if side == OLD { old } else { new }, is_shifted: !is_zero(&bounds.shift), margins })
+        };
+        Layout { axes: (0..self.change.old_rank).filter_map(axis).collect() }
+    }
+}
+
+/// The changed layouts of a program.
+#[derive(Default)]
+pub(super) struct Layouts {
+    /// For each version, the arrays by their qualified names.
+    arrays: [FxHashMap<String, Vec<ChangedLayout>>; 2],
+    /// The uses in the new version that are up to date.
+    up_to_date: FxHashSet<Location>,
+}
+
+impl Layouts {
+    pub(super) fn new(reports: &[ArrayReport]) -> Self {
+        let mut layouts = Layouts::default();
+        for report @ ArrayReport { layout: change, .. } in reports.iter().filter(|own| own.is_settled) {
+            let only_grows = change
+                .bounds
+                .iter()
+                .all(|own| own.constant_growth().is_some_and(|[below, above]| below >= 0 && above >= 0));
+            if !change.dropped_dimensions().is_empty() || !only_grows && !change.moves_indices() {
+                continue;
+            }
+            let keeps_indices = only_grows && !change.shifts_indices() && report.has_one_slice && !report.has_table;
+            for (side, declaration) in [&report.old_declaration, &report.new_declaration].into_iter().enumerate() {
+                let (name, file) = without_file(declaration.as_ref().map_or(&report.array, |own| &own.array));
+                let layout = ChangedLayout {
+                    change: change.clone(),
+                    old_bounds: report.old_declaration.as_ref().map(|own| Arc::clone(&own.bounds)).unwrap_or_default(),
+                    file: file.map(str::to_owned),
+                    keeps_indices,
+                };
+                layouts.arrays[side].entry(name).or_default().push(layout);
+            }
+            let uses = report.uses.iter().filter(|own| own.class == UseClass::UpToDate);
+            layouts.up_to_date.extend(uses.map(|own| own.location.location()));
+        }
+        layouts
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.arrays[NEW].is_empty()
+    }
+
+    /// Returns the layout of an array of one version, given its qualified name. `file` returns the file that declares
+    /// it, if that is known.
+    pub(super) fn get<'f>(
+        &self,
+        side: usize,
+        array: &str,
+        file: impl Fn() -> Option<&'f File>,
+    ) -> Option<&ChangedLayout> {
+        let is_in = |name: &String| file().is_none_or(|file| file.tree.source.texts.root().path.ends_with(name));
+        self.arrays[side].get(array)?.iter().find(|own| own.file.as_ref().is_none_or(is_in))
+    }
+
+    /// Returns the layout of a variable of one version.
+    pub(super) fn of(&self, side: usize, array: Entity<'_>) -> Option<&ChangedLayout> {
+        self.get(side, &array.qualified_name(), || Some(array.file))
+    }
+
+    /// Returns the qualified names of the arrays in the new version.
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
+        self.arrays[NEW].keys().map(String::as_str)
+    }
+
+    /// Returns whether the use at a location of the new version is up to date.
+    pub(super) fn is_up_to_date(&self, location: &Location) -> bool {
+        self.up_to_date.contains(location)
+    }
+}

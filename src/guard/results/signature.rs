@@ -1,0 +1,255 @@
+//! Pairs the dummy arguments of two versions of a procedure.
+//!
+//! The two can run on the same inputs if each dummy argument without a partner is accounted for: it stands for another
+//! variable, is a size that the other version takes from an array, is new and optional, or is never used.
+
+use camfort_interpreter::hash::{hash_text, mix};
+use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_interpreter::{DummyRole, Extent};
+
+use camfort_syntax::DimensionSpec;
+
+use super::versions::{NEW, OLD, ProgramPair, VERSION_NAMES};
+use crate::align::correspondence::VariablePair;
+use crate::align::dimensions;
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, shifted, sum_of};
+use crate::snapshot::outline::Lifetime;
+use crate::snapshot::unqualified_name;
+
+/// What the other version has in place of a dummy argument.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Fate<'p> {
+    /// The dummy argument at this position.
+    Paired(usize),
+    /// A module or COMMON variable, or a component of another argument.
+    Replaced(&'p VariablePair),
+    /// Other variables in place of its components.
+    Dissolved,
+    /// The size of an array.
+    Size,
+    /// Nothing, because it is new and optional.
+    Absent,
+    /// Nothing, and it is never used.
+    Unused,
+    Unmatched,
+}
+
+/// The dummy arguments of both versions of a procedure.
+pub(super) struct Signature<'p> {
+    pair: &'p ProgramPair<'p>,
+    units: [ProgramUnit<'p>; 2],
+    /// The dummy arguments in order. An alternate return is `None`.
+    pub(super) dummies: [Vec<Option<Entity<'p>>>; 2],
+    pub(super) fates: [Vec<Fate<'p>>; 2],
+}
+
+impl<'p> Signature<'p> {
+    pub(super) fn new(pair: &'p ProgramPair<'p>, units: [ProgramUnit<'p>; 2]) -> Self {
+        let dummies = [OLD, NEW].map(|side| pair.programs[side].signature(units[side]).dummies());
+        let fates = dummies.each_ref().map(|dummies| vec![Fate::Unmatched; dummies.len()]);
+        let mut signature = Signature { pair, units, dummies, fates };
+        let [old_names, new_names] = [OLD, NEW]
+            .map(|side| Vec::from_iter(signature.dummies[side].iter().map(|&own| signature.identity(side, own))));
+        for (old, name) in old_names.iter().enumerate() {
+            let is_renamed = || {
+                old_names.len() == new_names.len() && !new_names.contains(name) && !old_names.contains(&new_names[old])
+            };
+            let has_pair = |side: usize| {
+                signature.dummies[side][old].is_some_and(|own| signature.variable_pair(side, own).is_some())
+            };
+            let namesake = new_names
+                .get(old)
+                .filter(|own| *own == name)
+                .map(|_| old)
+                .or_else(|| new_names.iter().position(|own| own == name));
+            let new = namesake.or_else(|| (is_renamed() && !has_pair(OLD) && !has_pair(NEW)).then_some(old));
+            if let Some(new) = new.filter(|&new| signature.are_alike([old, new])) {
+                (signature.fates[OLD][old], signature.fates[NEW][new]) = (Fate::Paired(new), Fate::Paired(old));
+            }
+        }
+        for side in [OLD, NEW] {
+            for position in 0..signature.fates[side].len() {
+                if let (Fate::Unmatched, Some(dummy)) =
+                    (signature.fates[side][position], signature.dummies[side][position])
+                {
+                    signature.fates[side][position] = signature.fate(side, dummy);
+                }
+            }
+        }
+        signature
+    }
+
+    fn variable_pair(&self, side: usize, dummy: Entity<'_>) -> Option<&'p VariablePair> {
+        self.pair.surroundings.correspondence.pair(side, &self.units[side].path(), &dummy.qualified_name())
+    }
+
+    /// Returns the name by which both versions know a dummy argument.
+    pub(super) fn identity(&self, side: usize, dummy: Option<Entity<'p>>) -> &'p str {
+        dummy.map_or("*", |dummy| self.variable_pair(side, dummy).map_or(dummy.name(), |pair| &pair.identity))
+    }
+
+    /// Returns whether two dummy arguments have the same type, and the same rank or a known change of it.
+    fn are_alike(&self, positions: [usize; 2]) -> bool {
+        let [old, new] = [OLD, NEW].map(|side| self.dummies[side][positions[side]]);
+        let has_layout = new.is_some_and(|own| self.pair.surroundings.layouts.of(NEW, own).is_some());
+        old.map(type_name) == new.map(type_name) && (old.map(rank) == new.map(rank) || has_layout)
+    }
+
+    /// Decides on a dummy argument that has no partner.
+    fn fate(&self, side: usize, dummy: Entity<'p>) -> Fate<'p> {
+        let (correspondence, unit) = (&self.pair.surroundings.correspondence, self.units[side]);
+        let prefix = format!("{}%", dummy.qualified_name());
+        let is_other_variable = |pair: &&VariablePair| pair.scope.is_some() || pair.places[1 - side].steps.len() > 1;
+        let is_size = || {
+            let mut extents =
+                (0..self.dummies[1 - side].len()).flat_map(|array| self.symbolic_extents(1 - side, array));
+            extents.any(|extent| extent.is_some_and(|own| own.atoms().any(|name| name == dummy.name())))
+        };
+        let is_new = || self.dummies[OLD].iter().flatten().all(|old| old.name() != dummy.name());
+        match self.variable_pair(side, dummy).filter(is_other_variable) {
+            Some(pair) => Fate::Replaced(pair),
+            None if correspondence.pairs_in(side, &unit.path()).any(|(path, _)| path.starts_with(&prefix)) => {
+                Fate::Dissolved
+            }
+            None if is_size() => Fate::Size,
+            None if side == NEW && dummy.symbol().is_optional && is_new() => Fate::Absent,
+            None if !self.pair.programs[side].may_use(unit, dummy) => Fate::Unused,
+            None => Fate::Unmatched,
+        }
+    }
+
+    /// Returns the extents of an assumed shape of `side`, in terms of the other version's integer arguments.
+    fn symbolic_extents(&self, side: usize, position: usize) -> Vec<Option<TextualSum>> {
+        let (Some(array), Fate::Paired(other)) = (self.dummies[side][position], self.fates[side][position]) else {
+            return Vec::new();
+        };
+        let (Some(shape), Some(other)) = (array.declaration().shape, self.dummies[1 - side][other]) else {
+            return Vec::new();
+        };
+        let is_argument = |name: &String| self.position(1 - side, name).is_some();
+        let extent = |(dimension, own): (usize, &DimensionSpec)| {
+            let declared = other.declaration().shape.and_then(|shape| shape.dimensions.get(dimension));
+            let bounds = declared
+                .map(|own| SymbolicSubscript::from_dimension(own, &|bound| sum_of(bound, &other.file.tree.names)));
+            let declared = bounds.and_then(|own| Some(shifted(&dimensions::extent(&own)?, 1)));
+            let mut sizes = self.pair.surroundings.correspondence.sizes.iter().filter(|own| {
+                (own.side, own.dimension) == (1 - side, dimension) && own.array == array.qualified_name()
+            });
+            let stated = || {
+                Some(TextualSum::atom(unqualified_name(&sizes.next()?.dummy).to_owned()))
+                    .filter(|_| sizes.next().is_none())
+            };
+            let extent = declared.or_else(stated).filter(|_| matches!(own, DimensionSpec::Colon(_)))?;
+            let is_dropped = |name: &String| {
+                self.position(1 - side, name).is_some_and(|own| !matches!(self.fates[1 - side][own], Fate::Paired(_)))
+            };
+            (extent.atoms().all(is_argument) && extent.atoms().any(is_dropped)).then_some(extent)
+        };
+        let is_fixed = !array.symbol().is_allocatable && !array.symbol().is_pointer;
+        shape.dimensions.iter().enumerate().filter(|_| is_fixed).map(extent).collect()
+    }
+
+    /// Returns the position of an integer scalar among the dummy arguments of one version.
+    fn position(&self, side: usize, name: &str) -> Option<usize> {
+        let is_it = |own: Entity<'_>| {
+            own.name() == name && rank(own).is_none() && own.symbol().type_.is_some_and(|type_| type_.is_integer())
+        };
+        self.dummies[side].iter().position(|dummy| dummy.is_some_and(is_it))
+    }
+
+    /// Returns whether a call that has not changed may now mean something else.
+    pub(super) fn is_changed(&self) -> bool {
+        let is_in_place =
+            |(position, fate): (usize, &Fate<'_>)| matches!(*fate, Fate::Paired(other) if other == position);
+        !self.fates.iter().all(|fates| fates.iter().enumerate().all(is_in_place)) || self.has_other_result()
+    }
+
+    /// Returns whether the result is an array with a new layout.
+    pub(super) fn has_other_result(&self) -> bool {
+        self.units[NEW].result().is_some_and(|result| self.pair.surroundings.layouts.of(NEW, result).is_some())
+    }
+
+    /// Returns a dummy argument that is only assumed to have the value of something with another name or place.
+    pub(super) fn assumed_argument(&self) -> Option<Entity<'p>> {
+        let is_assumed = |side: usize, (dummy, fate): &(&Option<Entity<'p>>, &Fate<'p>)| match **fate {
+            Fate::Paired(other) => self.dummies[1 - side][other].map(Entity::name) != dummy.map(Entity::name),
+            Fate::Replaced(_) | Fate::Dissolved | Fate::Size => true,
+            Fate::Absent | Fate::Unused | Fate::Unmatched => false,
+        };
+        [NEW, OLD]
+            .into_iter()
+            .find_map(|side| *self.dummies[side].iter().zip(&self.fates[side]).find(|own| is_assumed(side, own))?.0)
+    }
+
+    /// Returns whether a dummy argument now stands before one that it used to follow.
+    pub(super) fn is_reordered(&self) -> bool {
+        !self.fates[OLD]
+            .iter()
+            .filter_map(|fate| if let Fate::Paired(new) = fate { Some(new) } else { None })
+            .is_sorted()
+    }
+
+    /// Returns a clause about the first dummy argument or result that keeps the versions from running on the same
+    /// inputs, with that entity if the new version has it.
+    pub(super) fn mismatch(&self) -> Option<(String, Option<Entity<'p>>)> {
+        let [old, new] = [OLD, NEW].map(|side| self.pair.programs[side].signature(self.units[side]).result());
+        if old.map(|own| (type_name(own), rank(own))) != new.map(|own| (type_name(own), rank(own))) {
+            return Some(("its result has another type or rank".to_owned(), new));
+        }
+        let unmatched = |side: usize| {
+            let position = self.fates[side].iter().position(|fate| matches!(fate, Fate::Unmatched))?;
+            Some((side, self.dummies[side][position]))
+        };
+        let (side, dummy) = unmatched(NEW).or_else(|| unmatched(OLD))?;
+        let name = dummy.map_or("*", Entity::name);
+        let clause = match side {
+            _ if self.dummies[1 - side].iter().flatten().any(|own| own.name() == name) => "has another type or rank",
+            NEW => "is new",
+            _ => "was removed",
+        };
+        Some((format!("the argument '{name}' {clause}"), dummy.filter(|_| side == NEW)))
+    }
+
+    /// Returns the module variable that a dummy argument of `side` stands for, if its own version has that too.
+    pub(super) fn variable(&self, side: usize, pair: &VariablePair) -> Option<Entity<'p>> {
+        let place = Some(&pair.places[1 - side]).filter(|own| own.lifetime == Some(Lifetime::Global))?;
+        let ([variable], [_]) = (&place.steps[..], &pair.places[side].steps[..]) else { return None };
+        self.pair.programs[side].module(self.units[side].file, variable.owner())?.declared(variable.own_name())
+    }
+
+    /// Returns the roles of one version's dummy arguments in a run.
+    pub(super) fn roles(&self, side: usize) -> Vec<DummyRole<'p>> {
+        // Paired arguments get the values for their old position.
+        let key = |side: usize, position: usize| match self.fates[side][position] {
+            Fate::Paired(old) if side == NEW => mix(hash_text("argument"), old as u64),
+            Fate::Paired(_) => mix(hash_text("argument"), position as u64),
+            _ => mix(hash_text(VERSION_NAMES[side]), position as u64),
+        };
+        let extent = |sum: TextualSum| {
+            let terms = sum.terms().map(|(name, factor)| Some((key(1 - side, self.position(1 - side, name)?), factor)));
+            Some(Extent { terms: terms.collect::<Option<_>>()?, constant: sum.constant_term() })
+        };
+        let role = |(position, &fate): (usize, &Fate<'p>)| DummyRole {
+            key: key(side, position),
+            is_unshared: !matches!(fate, Fate::Paired(_) | Fate::Size | Fate::Absent),
+            is_absent: matches!(fate, Fate::Absent),
+            old: if let (NEW, Fate::Paired(old)) = (side, fate) { self.dummies[OLD][old] } else { None },
+            variable: if let Fate::Replaced(pair) = fate { self.variable(side, pair) } else { None },
+            extents: self.symbolic_extents(side, position).into_iter().map(|sum| extent(sum?)).collect(),
+        };
+        self.fates[side].iter().enumerate().map(role).collect()
+    }
+}
+
+/// Returns the type without its kind.
+fn type_name(entity: Entity<'_>) -> Option<String> {
+    let type_ = entity.symbol().type_?;
+    match type_.intrinsic() {
+        Some(intrinsic) => Some(intrinsic.category.to_string()),
+        None => Some(entity.file.names.derived_type(type_.derived()?)?.name.clone()),
+    }
+}
+
+fn rank(entity: Entity<'_>) -> Option<u8> {
+    entity.symbol().shape.as_ref().map(|shape| shape.rank)
+}

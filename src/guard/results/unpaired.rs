@@ -1,0 +1,81 @@
+//! Withholds the verdicts that the correspondence cannot support: those of procedures whose arguments were reordered
+//! without all callers following, and of procedures that may replace deleted ones.
+
+use camfort_interpreter::program::ProgramUnit;
+
+use super::obstacle::{Obstacle, not_compared};
+use super::procedures::ChangedProcedure;
+use super::verdict::{ProcedureResult, Verdict};
+use super::versions::{NEW, OLD, ProgramPair, units};
+use super::witness::listed;
+
+/// Withdraws the verdict "same" from each procedure whose arguments were reordered, unless it has callers and all of
+/// them are the same. `results` has an entry for each of the `procedures`.
+pub(super) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut [ProcedureResult]) {
+    for (index, procedure) in procedures.iter().enumerate() {
+        let (variant, name) = (&procedure.variants[0], procedure.unit().name());
+        if results[index].verdict >= Verdict::NotCompared
+            || procedure.has_new_arguments
+            || !variant.signature().is_reordered()
+        {
+            continue;
+        }
+        let correspondence = &variant.pair.surroundings.correspondence;
+        let callers = correspondence.callers.get(name).map_or(&[][..], Vec::as_slice);
+        let verdict = |(path, file): &(String, String)| {
+            let is_caller = |own: &&ProcedureResult| {
+                own.path.ends_with(file)
+                    && (*path == own.procedure || path.starts_with(&format!("{}::", own.procedure)))
+            };
+            results.iter().find(is_caller).map(|own| own.verdict)
+        };
+        let doubtful = callers.iter().find(|caller| verdict(caller).is_none_or(|own| own >= Verdict::NotCompared));
+        let cause = match doubtful {
+            _ if correspondence.indirect_callees.contains(name) => "it may be called under another name".to_owned(),
+            _ if callers.is_empty() => "no caller shows that its calls follow".to_owned(),
+            Some(caller) if verdict(caller).is_none() => {
+                format!("its caller '{}' is outside the given paths", caller.0)
+            }
+            Some((caller, _)) => {
+                // The finding of that caller says what to do.
+                results[index]
+                    .withdraw_clearance(format!("its arguments were reordered, and '{caller}' is not the same"));
+                continue;
+            }
+            None => continue,
+        };
+        let help = "add all its callers to the paths; or check them, and accept this with `! camfort: allow(G015)`";
+        let obstacle = Obstacle::new(format!("its arguments were reordered, and {cause}")).with_help(help);
+        results[index] = ProcedureResult::untested(procedure, obstacle);
+    }
+}
+
+/// Returns a result for each added procedure that no run has reached, if there is such a deleted procedure too.
+pub(super) fn unpaired_results(pair: &ProgramPair<'_>, results: &[ProcedureResult]) -> Vec<ProcedureResult> {
+    let [deleted, added] = [OLD, NEW].map(|side| {
+        let unpaired = pair.surroundings.correspondence.unpaired[side].iter();
+        let untested = unpaired.filter(|own| !results.iter().any(|result| result.reached[side].contains(&own.path)));
+        let find = |path: &str, file: &str| {
+            let mut own_units =
+                pair.edited_files(side).filter(|own| own.tree.source.texts.root().path.ends_with(file)).flat_map(units);
+            own_units.find(|unit| unit.path() == path && unit.file.tree.subprogram(unit.id).is_some())
+        };
+        Vec::from_iter(untested.filter_map(|own| Some((find(&own.path, &own.file)?, &own.candidates))))
+    });
+    let result = |&(unit, candidates): &(ProgramUnit<'_>, &Vec<String>)| {
+        let quoted = |paths: Vec<String>| listed(paths.iter().map(|path| format!("'{path}'")).collect());
+        let reason = match candidates.len() {
+            0 => format!(
+                "it is new and no run reached it, and it may replace the deleted {}",
+                quoted(deleted.iter().map(|own| own.0.path()).collect())
+            ),
+            1 => format!("it resembles the deleted {}, but so does another new procedure", quoted(candidates.clone())),
+            _ => format!("it resembles the deleted {} equally", quoted(candidates.clone())),
+        };
+        let help = "if it replaces a deleted procedure, rename that in a commit of its own; if not, accept this with `! camfort: allow(G015)`";
+        let mut result = ProcedureResult::for_units([unit; 2], Verdict::NotCompared, Some(reason.clone()));
+        result.findings.push(not_compared(unit, &reason, Some(help)));
+        result
+    };
+    added.iter().filter(|_| !deleted.is_empty()).map(result).collect()
+}

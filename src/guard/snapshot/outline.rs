@@ -1,0 +1,169 @@
+//! The outline of a unit: the variables that it declares and mentions, and the shapes of its statements.
+//!
+//! Outlines are all that is needed to find out which procedures and variables of two versions are the same.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use camfort_semantics::names::{BaseType, ExpressionContext, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType};
+use camfort_syntax::{Part, UnitKind};
+
+use super::{Provenance, unqualified_name};
+
+/// The outline of a program unit or a procedure. For an unchanged file, it has only the `members` and the `callees`.
+#[derive(Clone, Debug, PartialEq)]
+pub struct UnitOutline {
+    /// The lower-case name, qualified by the hosts: `module::procedure`.
+    pub(crate) path: String,
+    pub(crate) kind: UnitKind,
+    /// The name by which the comparison knows the file.
+    pub(crate) file: String,
+    pub(crate) is_in_changed_file: bool,
+    /// The names of the dummy arguments in order.
+    pub(crate) dummies: Vec<String>,
+    /// The variables and constants that the unit declares.
+    pub(crate) variables: Vec<Designator>,
+    /// The components of the types that the unit defines.
+    pub(crate) components: Vec<Step>,
+    pub(crate) members: Vec<CommonMember>,
+    /// The designators in the statements, each once.
+    pub(crate) mentions: Vec<Designator>,
+    pub(crate) statements: Vec<StatementOutline>,
+    /// The names of the procedures that the statements mention.
+    pub(crate) callees: BTreeSet<String>,
+}
+
+/// A statement without the names of its variables and procedures.
+#[derive(Clone, Debug, PartialEq, Default)]
+pub(crate) struct StatementOutline {
+    /// A hash of the text without these names, and without subscripts.
+    pub shape: u64,
+    /// Whether the statement assigns its first operand.
+    pub is_assignment: bool,
+    /// The position of each designator among the unit's mentions, from left to right.
+    pub operands: Vec<usize>,
+    /// The same for the designators in subscripts.
+    pub indices: Vec<usize>,
+    /// A hash of the subscripts without their names.
+    pub index_shape: u64,
+}
+
+/// One unit's declaration of a variable in COMMON.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct CommonMember {
+    /// The qualified name: `/block/name`.
+    pub name: String,
+    /// The bytes in the block, if the sizes of this member and of those before it are known.
+    pub bytes: Option<Range<i64>>,
+    /// Whether a statement mentions the variable, or it has an initial value.
+    pub is_used: bool,
+    pub provenance: Provenance,
+}
+
+/// The kinds of variables that can take each other's place.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) enum Lifetime {
+    /// A module or COMMON variable.
+    Global,
+    /// A saved variable of a procedure.
+    Saved,
+    /// A variable of a main program.
+    Main,
+    Constant,
+    Dummy,
+    Local,
+}
+
+/// A variable or a component.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct Step {
+    /// The qualified name: `unit::name`, `/block/name` or `type%component`.
+    pub name: String,
+    pub rank: u8,
+    /// The type without its kind: `real`, or the name of a derived type.
+    pub type_: String,
+    pub is_derived: bool,
+}
+
+impl Step {
+    pub(crate) fn new(
+        context: ExpressionContext<'_>,
+        name: String,
+        type_: Option<SymbolType>,
+        shape: Option<&Shape>,
+    ) -> Self {
+        let derived = type_.and_then(|type_| context.resolved.derived_type(type_.derived()?));
+        let intrinsic = || type_.and_then(SymbolType::intrinsic).map(|own| own.category.to_string());
+        Step {
+            name,
+            rank: shape.map_or(0, |shape| shape.rank),
+            type_: derived.map(|table| table.name.clone()).or_else(intrinsic).unwrap_or_default(),
+            is_derived: type_.is_some_and(|type_| matches!(type_.base, BaseType::Derived(_) | BaseType::Class(_))),
+        }
+    }
+
+    /// Returns the name without its owner.
+    pub(crate) fn own_name(&self) -> &str {
+        unqualified_name(&self.name)
+    }
+
+    /// Returns the name of the unit, the `/block/` or the type that has the variable or component.
+    pub(crate) fn owner(&self) -> &str {
+        self.name[..self.name.len() - self.own_name().len()].trim_end_matches([':', '%'])
+    }
+}
+
+/// A variable with some of its components, without subscripts.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct Designator {
+    /// The variable, followed by the components. There is at least one step.
+    pub steps: Vec<Step>,
+    pub lifetime: Lifetime,
+    /// For `size(a, 2)` and its kin, the dimension from 0.
+    pub extent: Option<usize>,
+}
+
+impl Designator {
+    /// Describes a declared variable or constant with this qualified `name`, followed by as many of the `components`
+    /// as are known to be data. Returns `None` for anything else, and for the variables of a construct.
+    pub(crate) fn new(context: ExpressionContext<'_>, id: SymbolId, name: String, components: &[Part]) -> Option<Self> {
+        let (ExpressionContext { tree, resolved, .. }, symbol) = (context, context.resolved.symbol(id));
+        let owner = if let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) { Some(unit) } else { None };
+        let lifetime = match symbol.kind {
+            _ if symbol.is_doubtful || symbol.is_result || owner.is_none() && !symbol.use_associated => return None,
+            SymbolKind::Parameter(_) => Lifetime::Constant,
+            SymbolKind::Variable if symbol.use_associated || symbol.in_common => Lifetime::Global,
+            SymbolKind::Variable if symbol.is_dummy => Lifetime::Dummy,
+            SymbolKind::Variable if tree.units[owner?].kind == UnitKind::MainProgram => Lifetime::Main,
+            SymbolKind::Variable if symbol.is_saved => Lifetime::Saved,
+            SymbolKind::Variable => Lifetime::Local,
+            _ => return None,
+        };
+        let (mut steps, mut type_) =
+            (vec![Step::new(context, name, symbol.type_, symbol.shape.as_ref())], symbol.type_);
+        for part in components {
+            let found =
+                type_.and_then(|own| resolved.component_with_owner(own.derived()?, tree.names.text(part.name.name)));
+            let Some((component, owner)) = found.filter(|(component, _)| !component.is_procedure) else { break };
+            let name = format!("{}%{}", owner.name, component.name);
+            steps.push(Step::new(context, name, component.type_, component.shape.as_ref()));
+            type_ = component.type_;
+        }
+        Some(Designator { steps, lifetime, extent: None })
+    }
+
+    pub(crate) fn last(&self) -> &Step {
+        &self.steps[self.steps.len() - 1]
+    }
+}
+
+/// Joins some steps: `module::variable%component`, or `type%component%component` if the first is a component.
+pub(crate) fn path_of(steps: &[Step]) -> String {
+    let rest = steps.iter().skip(1).map(Step::own_name);
+    Vec::from_iter(steps.first().map(|step| step.name.as_str()).into_iter().chain(rest)).join("%")
+}
+
+/// Joins the steps as a statement writes them: `variable%component`.
+pub(crate) fn text_of(steps: &[Step]) -> String {
+    Vec::from_iter(steps.iter().map(Step::own_name)).join("%")
+}

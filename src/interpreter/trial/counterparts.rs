@@ -1,0 +1,132 @@
+//! The ways in which a variable, its elements and its components correspond to those of the other version.
+
+use crate::execution::Surplus;
+use crate::hash::mix;
+use crate::machine::memory::{Dimension, View};
+use crate::program::Entity;
+
+/// One dimension that both versions of an array have.
+#[derive(Clone, Copy, Debug)]
+pub struct Axis {
+    /// The position of the dimension in this version, from 0.
+    pub position: usize,
+    /// Whether the indices count from the first element that both versions have, because they may have shifted.
+    pub is_shifted: bool,
+    /// The numbers of elements that only this version has, at the lower and at the upper end.
+    pub margins: [i64; 2],
+}
+
+/// The correspondence between the elements of an array and those of its other version.
+#[derive(Clone, Debug)]
+pub struct Layout {
+    /// The dimensions that both versions have, in an order that both share. In any further dimension, the other
+    /// version has only the elements with the first index.
+    pub axes: Vec<Axis>,
+}
+
+impl Layout {
+    /// Returns a layout in which elements correspond by their positions, whatever their bounds.
+    pub(super) fn by_position(layout: Option<&Layout>, rank: usize) -> Layout {
+        let shifted = |axis: Axis| Axis { is_shifted: true, ..axis };
+        Layout { axes: Layout::axes(layout, rank).map(shifted).collect() }
+    }
+
+    /// Returns the axes of an array with this rank. Without a layout, both versions have the same subscripts.
+    pub(super) fn axes(layout: Option<&Layout>, rank: usize) -> impl Iterator<Item = Axis> {
+        let own = layout.map(|layout| &layout.axes).filter(|axes| axes.iter().all(|axis| axis.position < rank));
+        let plain = (0..if own.is_some() { 0 } else { rank }).map(|position| Axis {
+            position,
+            is_shifted: false,
+            margins: [0; 2],
+        });
+        own.into_iter().flatten().copied().chain(plain)
+    }
+
+    /// Returns the elements of an array that both versions have, in the order that both share.
+    pub(super) fn shared_part(&self, array: &View) -> Option<View> {
+        let mut view = View { dimensions: Vec::new(), ..array.clone() };
+        for &Axis { position, margins: [below, above], .. } in &self.axes {
+            let Dimension { lower, upper, stride } = *array.dimensions.get(position)?;
+            view.offset = view.offset.saturating_add(below.saturating_mul(stride));
+            view.dimensions.push(Dimension { lower: lower.plus(below), upper: upper.plus(-above), stride });
+        }
+        Some(view)
+    }
+
+    /// Returns why the other version lacks an element, if it does.
+    pub(super) fn surplus(&self, dimensions: &[Dimension], subscripts: &[i64]) -> Option<Surplus> {
+        (0..).zip(dimensions.iter().zip(subscripts)).find_map(|(position, (Dimension { lower, upper, .. }, &index))| {
+            match self.axes.iter().find(|axis| axis.position == position) {
+                Some(&Axis { margins: [below, above], .. }) => {
+                    (below > index - lower.value || above > upper.value - index).then_some(Surplus::Halo)
+                }
+                None => (index != lower.value).then_some(Surplus::Slice),
+            }
+        })
+    }
+}
+
+/// A variable or component that has another name or place in the other version, or that contains such a component.
+#[derive(Clone, Debug, Default)]
+pub struct Move {
+    /// The hash by which both versions know it. It is `None` if only its components have moved.
+    pub identity: Option<u64>,
+    /// Whether its elements correspond by their positions, because it is a dummy argument in one version.
+    pub is_by_position: bool,
+    /// Whether its values are invented even if it is a saved local variable, because the other version's is not one.
+    pub is_input: bool,
+    /// For an array of records, the identities of the components that are arrays in the other version.
+    pub columns: Vec<u64>,
+}
+
+/// The number of elements in a dimension, as a linear function of integer arguments.
+#[derive(Clone, Debug)]
+pub struct Extent {
+    /// The [key](DummyRole::key) of each argument, with its coefficient.
+    pub terms: Vec<(u64, i64)>,
+    /// The constant term.
+    pub constant: i64,
+}
+
+/// The relation between a dummy argument of the tested procedure and the other version.
+#[derive(Clone, Debug, Default)]
+pub struct DummyRole<'e> {
+    /// The hash from which its values are invented.
+    pub key: u64,
+    /// Whether the other version lacks its value.
+    pub is_unshared: bool,
+    /// Whether it is optional and new, so that no existing call passes it.
+    pub is_absent: bool,
+    /// Its old version, if this is the new one.
+    pub old: Option<Entity<'e>>,
+    /// The module variable that the other version uses in its place, and that callers therefore pass.
+    pub variable: Option<Entity<'e>>,
+    /// For each dimension of an assumed shape, the extent that the size arguments of the other version give it.
+    pub extents: Vec<Option<Extent>>,
+}
+
+/// The path from a variable or an object to a component, as long as it may lead to a [`Move`].
+#[derive(Clone, Debug)]
+pub(super) struct Trail {
+    /// The path as [`Environment::find_move`](super::Environment::find_move) takes it.
+    pub(super) path: String,
+    /// The two hashes of the object at which the path starts, or 0 if it starts at a variable.
+    pub(super) start: [u64; 2],
+    /// The [hash](crate::execution::Element::unshared) of that object, if the other version lacks it.
+    pub(super) unshared: Option<u64>,
+    /// The subscripts of the arrays on the path. The other version may have them at another part.
+    pub(super) subscripts: Vec<i64>,
+    pub(super) columns: Vec<u64>,
+}
+
+impl Trail {
+    pub(super) fn new(path: String, start: [u64; 2], unshared: Option<u64>) -> Self {
+        Trail { path, start, unshared, subscripts: Vec::new(), columns: Vec::new() }
+    }
+
+    /// Returns the hashes of a moved variable's name, without and with the subscripts on the path.
+    pub(super) fn hashes(&self, identity: u64) -> [u64; 2] {
+        let [variable, key] = self.start.map(|start| mix(start, identity));
+        [variable, self.subscripts.iter().fold(key, |key, &subscript| mix(key, subscript as u64))]
+    }
+}

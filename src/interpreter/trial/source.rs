@@ -1,0 +1,157 @@
+//! Names variables, components and elements by hashes on which both versions agree.
+
+use std::rc::Rc;
+
+use super::counterparts::Trail;
+use super::{Axis, Environment, Layout};
+use crate::execution::{Element, Origin};
+use crate::hash::{hash_text, mix};
+use crate::machine::memory::View;
+use crate::trace::Trace;
+use crate::value::{Fingerprint, Type};
+
+/// The name of a variable or a component, with the hashes from which its values are invented.
+#[derive(Clone, Debug)]
+pub(super) struct Source {
+    pub(super) name: Rc<str>,
+    /// The hash of the name without any subscripts.
+    pub(super) variable: u64,
+    /// The hash of the name with the subscripts of the objects that contain it.
+    pub(super) key: u64,
+    pub(super) origin: Origin,
+    pub(super) is_property: bool,
+    /// Whether the values are undefined until they are assigned.
+    pub(super) is_undefined: bool,
+    pub(super) unshared: Option<u64>,
+    pub(super) layout: Option<Rc<Layout>>,
+    pub(super) trail: Option<Rc<Trail>>,
+    /// The hash and origin of the call that produced the values, if they are not inputs.
+    pub(super) salt: Option<(Fingerprint, Trace)>,
+}
+
+impl Source {
+    pub(super) fn new(name: &str, key: u64) -> Source {
+        Source {
+            name: name.into(),
+            variable: key,
+            key,
+            origin: Origin::Argument,
+            is_property: false,
+            is_undefined: false,
+            unshared: None,
+            layout: None,
+            trail: None,
+            salt: None,
+        }
+    }
+
+    /// Takes the hashes that the other version has for the end of a trail, if that has moved. `rank` is its own.
+    pub(super) fn follow(&mut self, trail: Trail, rank: usize, environment: &dyn Environment) {
+        let Some(found) = environment.find_move(&trail.path) else { return };
+        if let Some(identity) = found.identity {
+            ([self.variable, self.key], self.unshared) = (trail.hashes(identity), trail.unshared);
+        }
+        if found.is_by_position {
+            self.layout = Some(Rc::new(Layout::by_position(self.layout.as_deref(), rank)));
+        }
+        self.trail = Some(Rc::new(Trail { columns: found.columns.clone(), ..trail }));
+    }
+
+    /// Returns the arrays of the other version that must have this one's status and bounds.
+    pub(super) fn counterparts(&self) -> Vec<Source> {
+        let Some(trail) = self.trail.as_ref().filter(|trail| !trail.columns.is_empty()) else {
+            return vec![self.clone()];
+        };
+        let hashes = trail.columns.iter().map(|&identity| trail.hashes(identity));
+        hashes.map(|[variable, key]| Source { variable, key, unshared: None, ..self.clone() }).collect()
+    }
+
+    pub(super) fn component(&self, name: &str, is_shared: bool, layout: Option<Rc<Layout>>) -> Source {
+        let hash = hash_text(name);
+        let variable = mix(self.variable, hash);
+        let unshared = if is_shared { self.unshared } else { Some(variable) };
+        Source {
+            name: format!("{}%{name}", self.name).into(),
+            variable,
+            key: mix(self.key, hash),
+            origin: if self.origin == Origin::Argument { Origin::Shared } else { self.origin },
+            unshared,
+            layout,
+            trail: None,
+            ..*self
+        }
+    }
+
+    /// Returns the name of a property of the variable, such as `size(a,1)`.
+    pub(super) fn property(&self, function: &str, dimension: Option<usize>) -> Source {
+        let hash = mix(hash_text(function), dimension.map_or(0, |dimension| self.shared_position(dimension) as u64));
+        let dimension = dimension.map_or_else(String::new, |dimension| format!(",{}", dimension + 1));
+        Source {
+            name: format!("{function}({}{dimension})", self.name).into(),
+            variable: mix(self.variable, hash),
+            key: mix(self.key, hash),
+            is_property: true,
+            layout: None,
+            trail: None,
+            salt: None,
+            ..*self
+        }
+    }
+
+    /// Returns the axis of a dimension, with its position in the order that both versions share.
+    fn axis(&self, dimension: usize) -> Option<(usize, &Axis)> {
+        self.layout.as_ref()?.axes.iter().enumerate().find(|(_, axis)| axis.position == dimension)
+    }
+
+    pub(super) fn shared_position(&self, dimension: usize) -> usize {
+        self.axis(dimension).map_or(dimension, |(position, _)| position)
+    }
+
+    pub(super) fn is_shifted(&self, dimension: usize) -> bool {
+        self.axis(dimension).is_some_and(|(_, axis)| axis.is_shifted)
+    }
+
+    pub(super) fn margins(&self, dimension: usize) -> [i64; 2] {
+        self.axis(dimension).map_or([0; 2], |(_, axis)| axis.margins)
+    }
+
+    /// Returns whether the other version of the array lacks a dimension.
+    pub(super) fn is_added(&self, dimension: usize) -> bool {
+        self.layout.is_some() && self.axis(dimension).is_none()
+    }
+
+    /// Names the element with this index in array element order.
+    pub(super) fn element(&self, view: &View, index: usize) -> Element {
+        let subscripts = view.subscripts(index);
+        let (mut key, mut sum) = (self.key, 0_i64);
+        for Axis { position, is_shifted, margins } in Layout::axes(self.layout.as_deref(), subscripts.len()) {
+            let origin = if is_shifted { view.dimensions[position].lower.value + margins[0] - 1 } else { 0 };
+            key = mix(key, (subscripts[position] - origin) as u64);
+            sum = sum.wrapping_add(subscripts[position] - origin);
+        }
+        Element {
+            key,
+            variable: Rc::clone(&self.name),
+            name_hash: self.variable,
+            origin: self.origin,
+            position: sum as i32,
+            is_property: self.is_property,
+            surplus: self.layout.as_ref().and_then(|layout| layout.surplus(&view.dimensions, &subscripts)),
+            subscripts,
+            unshared: self.unshared,
+        }
+    }
+
+    pub(super) fn scalar(&self) -> Element {
+        self.element(&View::contiguous(0, Type::Unknown, &[]), 0)
+    }
+
+    /// Returns the name of the object in one element of an array.
+    pub(super) fn object(&self, element: &Element) -> Source {
+        let longer = |trail: &Rc<Trail>| {
+            Rc::new(Trail { subscripts: [&trail.subscripts[..], &element.subscripts].concat(), ..Trail::clone(trail) })
+        };
+        let trail = self.trail.as_ref().map(longer);
+        Source { name: element.to_string().into(), key: element.key, layout: None, trail, ..*self }
+    }
+}
