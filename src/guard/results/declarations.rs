@@ -39,6 +39,7 @@ impl<'m> Canonical<'_, 'm> {
         Canonical { file, id, depth: self.depth + 1, ..*self }
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the declaration shows all that any other statement adds")]
     fn new_entity(&self, entity: Entity<'m>, with_shape: bool) -> u64 {
         let (file, symbol, mut hasher) = (entity.file, entity.symbol(), FxHasher::default());
         let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_));

@@ -67,7 +67,6 @@ fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, o
         }
         _ => "it was overwritten, multiplied by 0 or outweighed in a MIN, a MAX or a test",
     };
-    let help =
-        "compare the two versions of this statement by reading, and accept the change with `! camfort: allow(G015)`";
+    let help = "check by reading that the listed statements keep the results, and accept the change with `! camfort: allow(G015)`";
     Obstacle::new(format!("{reason}: perhaps {cause}")).with_help(help)
 }

@@ -20,6 +20,9 @@ const OTHER_TEST: &str = "test the change in another way, and then accept it wit
 /// The number of missing modules that a message names.
 const MAX_MODULES: usize = 3;
 
+/// The end of the label on the edit that a difference is blamed on.
+pub(super) const CAUSES_DIFFERENCE: &str = "causes the difference";
+
 /// A reason why a procedure is not compared.
 #[derive(Clone, Debug)]
 pub(super) struct Obstacle {
@@ -80,7 +83,11 @@ impl Obstacle {
         let mut finding = not_compared(unit, &reason, help.as_deref());
         finding.location = own_location.unwrap_or(finding.location);
         if let Some(difference) = difference {
-            let Finding { location, marks, notes, records, .. } = *difference;
+            let Finding { location, mut marks, notes, records, .. } = *difference;
+            for mark in &mut marks {
+                mark.label =
+                    mark.label.replace(CAUSES_DIFFERENCE, "gave a difference, perhaps only because of invented values");
+            }
             return (reason, Finding { location, marks, notes, records, ..finding });
         }
         match place.zip(file) {

@@ -35,6 +35,9 @@ const MAX_RUN_STEPS: u64 = 4_000_000;
 pub(super) const MAX_RUN_BYTES: usize = 300 << 20;
 /// The cost of starting a run, in steps.
 const SET_UP_STEPS: u64 = 2000;
+/// The number of steps in a run above which named sizes shrink. A full search with longer runs needs a large share of
+/// the budget.
+const SHORT_RUN_STEPS: u64 = USUAL_RUN_STEPS / 4;
 
 /// Returns the budget for a variation of a run that took this number of steps.
 fn step_limit(steps: u64) -> u64 {
@@ -102,7 +105,7 @@ impl<'p> Runner<'p> {
             budget,
             steps: 0,
             longest_run: 0,
-            max_steps: USUAL_RUN_STEPS,
+            max_steps: SHORT_RUN_STEPS,
             is_optional: false,
             shortage: None,
             ranges: Adjustments::default(),
@@ -151,7 +154,7 @@ impl<'p> Runner<'p> {
         let limit = match earlier {
             Some(old) => step_limit(old.steps).max(self.max_steps),
             None if self.is_optional => step_limit(self.longest_run).max(USUAL_RUN_STEPS),
-            None if is_strange => step_limit(self.longest_run).max(USUAL_RUN_STEPS / 4),
+            None if is_strange => step_limit(self.longest_run).max(SHORT_RUN_STEPS),
             None => self.max_steps,
         };
         let rest = self.budget.steps.saturating_sub(self.steps);
@@ -220,9 +223,13 @@ impl<'p> Runner<'p> {
         }
         let may_get_memory =
             matches!(halt.kind, HaltKind::Budget(Resource::Memory)) && self.budget.bytes < MAX_RUN_BYTES;
-        let variant = self.variant;
+        let (variant, was_short) = (self.variant, is_long && self.max_steps < USUAL_RUN_STEPS);
+        if was_short {
+            self.max_steps = USUAL_RUN_STEPS;
+        }
         is_long
             && (shortcuts::shrink_constants(&variant, &mut self.environments)
+                || was_short
                 || side == OLD && shortcuts::shorten_loop(&variant, &mut self.environments, run)
                 || std::mem::replace(&mut self.max_steps, MAX_RUN_STEPS) < MAX_RUN_STEPS)
             || !may_get_memory

@@ -202,8 +202,8 @@ impl ProcedureResult {
             (None, None) => {
                 let callers = Vec::from_iter(tests.iter().map(|(caller, _)| format!("'{}'", caller.name)));
                 let obstacle = match callers.first() {
-                    Some(caller) => Obstacle::new(format!("{change}, so only a caller can test it, and the runs of {caller} did not clear it"))
-                        .with_help(format!("resolve the finding for {caller} if it has one; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
+                    Some(caller) => Obstacle::new(format!("{change}, so only a caller can test it, and its caller {caller} is not known to give the same results"))
+                        .with_help(format!("first resolve the other findings for {caller} and its callees; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
                     None => Obstacle::new(format!("{change}, so only a caller can test it, and no run of a caller reached it"))
                         .with_help("add its callers to the paths; or test the change in another way, and then accept it with `! camfort: allow(G015)`"),
                 };

@@ -116,7 +116,7 @@ impl Witness<'_> {
             origins[NEW] = first.unwrap_or(origins[NEW]);
             call.or_else(|| self.declaration(difference.traces())).or_else(|| self.suspects.culprit(origins))
         };
-        edit.iter().for_each(|edit| edit.mark(&mut finding, "causes the difference"));
+        edit.iter().for_each(|edit| edit.mark(&mut finding, super::obstacle::CAUSES_DIFFERENCE));
         self.describe(&mut finding, difference.traces(), sentence, values);
         (finding, edit.map(|edit| edit.site()))
     }
@@ -173,7 +173,7 @@ impl Witness<'_> {
                         let (version, element) =
                             (VERSION_NAMES[usize::from(new.is_some())], new.or(old).map(|own| own.element.to_string()));
                         format!(
-                            "{} in {} gets {} only in the {version} version",
+                            "{} in {} can read {}, which only the {version} version sets before it",
                             subject(call),
                             self.line(NEW, call.site),
                             element.unwrap_or_default()
@@ -354,7 +354,10 @@ impl Witness<'_> {
     fn describe_run(&self, finding: &mut Finding) {
         let any = |test: fn(&Execution) -> bool| self.runs.iter().any(test);
         let remarks = [
-            (any(|run| run.is_forced), "This run forced the outcomes of comparisons of reals"),
+            (
+                any(|run| run.is_forced),
+                "To reach rare branches, this run chose the outcomes of comparisons, whatever the values were",
+            ),
             (
                 !self.runs[NEW].mirrored.is_empty(),
                 "This run changed arguments of functions such as SQRT, for which a compiled program computes NaN",

@@ -234,6 +234,25 @@ impl<'d, 's> Candidates<'d, 's> {
         }
     }
 
+    /// Returns whether the other version lacks a place of `side`. A component is looked for in the namesake of its
+    /// variable too, because the procedure or module that declares that may have another name.
+    fn is_one_sided(&self, versions: Option<&UnitVersions<'s>>, side: usize, place: &Place) -> bool {
+        let own_variables = versions
+            .into_iter()
+            .flat_map(|own| own.units[1 - side].variables.iter().chain(own.mentions[1 - side].iter().copied()));
+        let variables =
+            own_variables.chain(self.declarations.globals[1 - side].iter().copied()).map(|own| &own.steps[0]);
+        let namesake = variables
+            .take_while(|_| place.steps.len() > 1 && place.lifetime.is_some())
+            .find(|own| own.own_name() == place.steps[0].own_name());
+        self.declarations.is_one_sided(side, place)
+            && namesake.is_none_or(|namesake| {
+                let mut moved = place.clone();
+                moved.steps[0].name.clone_from(&namesake.name);
+                self.declarations.is_one_sided(side, &moved)
+            })
+    }
+
     /// Returns the contest in which two places take part, unless they cannot be a pair.
     fn contest(&mut self, versions: Option<&UnitVersions<'s>>, places @ [old, new]: &[Place; 2]) -> Option<Contest> {
         use Lifetime::{Constant, Dummy, Global, Local};
@@ -242,7 +261,7 @@ impl<'d, 's> Candidates<'d, 's> {
         if old == new || old.last().type_ != new.last().type_ || blocks[OLD].is_some() && blocks[OLD] == blocks[NEW] {
             return None;
         }
-        let [is_gone, is_added] = [OLD, NEW].map(|side| self.declarations.is_one_sided(side, &places[side]));
+        let [is_gone, is_added] = [OLD, NEW].map(|side| self.is_one_sided(versions, side, &places[side]));
         let is_replaced = |side: usize| {
             let is_whole_dummy = places[side].lifetime == Some(Dummy) && places[side].steps.len() == 1;
             versions.is_some_and(|own| !own.has_mention(1 - side, &places[side]))
