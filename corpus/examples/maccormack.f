@@ -43,8 +43,8 @@ c= stencil -diff(dim=1, at=1/2) :: RM; readOnce, pointed :: RHO
 c= stencil -diff(dim=1, at=1/2) :: P; diff(dim=1, at=1/2) :: RHO
 c= stencil value - 2*diff(dim=1, at=1/2)/RHO :: RM
             RMP(I) = RM(I) - C*(RM(I+1)*UR + P(I+1) - RM(I)*U - P(I))
-c= stencil value - diff(dim=1, at=1/2)/RHO :: EN; diff(dim=1, at=1/2) :: RHO
-c= stencil -diff(dim=1, at=1/2)/RHO :: P, RM
+c= stencil value - diff(dim=1, at=1/2) :: EN; -diff(dim=1, at=1/2) :: P, RM
+c= stencil diff(dim=1, at=1/2) :: RHO
             ENP(I) = EN(I) - C*((EN(I+1) + P(I+1))*UR
      1                        - (EN(I) + P(I))*U)
    30    CONTINUE
@@ -77,9 +77,9 @@ c= stencil 1/2*value - diff(dim=1, at=-1/2)/RHOP :: RMP
 c= stencil readOnce, pointed :: RM, SM
             RM(I) = 0.5D0*(RM(I) + RMP(I) - C*(RMP(I)*U + PP(I)
      1            - RMP(I-1)*UR - PP(I-1))) + SM(I)
-c= stencil 1/2*value - 1/2*diff(dim=1, at=-1/2)/RHOP :: ENP
-c= stencil -1/2*diff(dim=1, at=-1/2)/RHOP :: PP, RMP
-c= stencil 1/2*diff(dim=1, at=-1/2) :: RHOP; readOnce, pointed :: EN, SE
+c= stencil 1/2*value - 1/2*diff(dim=1, at=-1/2) :: ENP
+c= stencil -1/2*diff(dim=1, at=-1/2) :: PP, RMP; readOnce, pointed :: EN, SE
+c= stencil 1/2*diff(dim=1, at=-1/2) :: RHOP
             EN(I) = 0.5D0*(EN(I) + ENP(I) - C*((ENP(I) + PP(I))*U
      1            - (ENP(I-1) + PP(I-1))*UR)) + SE(I)
    60    CONTINUE

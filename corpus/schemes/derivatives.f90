@@ -89,7 +89,7 @@ contains
     integer, intent(in) :: l1, l2, m
     real, intent(in) :: f(n,n), dx_1(n)
     real, intent(out) :: df(l2-l1+1)
-    != stencil diff(dim=1, free)*dx_1 :: f
+    != stencil diff(dim=1)*dx_1 :: f
     df = 0.5*dx_1(l1:l2)*(f(l1+1:l2+1,m) - f(l1-1:l2-1,m))
   end subroutine pencil
 

@@ -26,4 +26,29 @@ contains
       face(i) = (h(i+1)*t(i) + h(i)*t(i+1))/(h(i) + h(i+1))
     end do
   end subroutine to_face
+
+  subroutine finite_volumes(n, t, h, d)
+    integer, intent(in) :: n
+    real, intent(in) :: t(n), h(n)
+    real, intent(inout) :: d(n)
+    real :: below, above
+    integer :: i
+    do i = 2, n - 1
+      above = 2*(t(i+1) - t(i))/(h(i) + h(i+1))
+      below = 2*(t(i) - t(i-1))/(h(i-1) + h(i))
+      != stencil (diff(dim=1, at=1/2, widths=h) - diff(dim=1, at=-1/2, widths=h))/h :: t
+      d(i) = (above - below)/h(i)
+    end do
+  end subroutine finite_volumes
+
+  subroutine gradient_at_face(n, t, dz, d)
+    integer, intent(in) :: n
+    real, intent(in) :: t(n), dz(n)
+    real, intent(inout) :: d(n)
+    integer :: i
+    do i = 1, n - 1
+      != stencil diff(dim=1, at=1/2)/dz(i+1) :: t
+      d(i) = (t(i+1) - t(i))/dz(i+1)
+    end do
+  end subroutine gradient_at_face
 end module stretched

@@ -6,11 +6,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_project::program::definitions::{Definitions, Relation, Variable};
-use camfort_project::workspace::{Project, SummaryLookup};
+use camfort_project::workspace::{FileView, Project, SummaryLookup};
 use camfort_semantics::names::ImportOrigin;
 
-use crate::computations::{FileReadSummaries, SummaryLibrary, constant_in_module, value_in_file};
-use crate::formula::Formula;
+use crate::computations::{FileReadSummaries, SummaryLibrary, array_in_file, constant_in_module, value_in_file};
+use crate::formula::{ArrayDefinition, Formula};
 
 /// Supplies the read summaries of the procedures in other files.
 impl SummaryLibrary for SummaryLookup<'_, FileReadSummaries> {
@@ -47,8 +47,20 @@ impl SummaryLibrary for ProgramLibrary<'_> {
     }
 
     fn related_value(&self, relation: &Relation, variable: &Variable, indices: &[i64]) -> Option<Formula> {
-        let (place, _) = relation.sequences.first()?.first()?;
-        let view = self.project.read(&place.file).ok()?.configurations().get(place.configuration)?.in_any_build();
+        let view = self.file_of(relation)?;
         value_in_file(view.tree(), view.names(), relation, variable, indices)
+    }
+
+    fn related_array(&self, relation: &Relation) -> Option<ArrayDefinition> {
+        let view = self.file_of(relation)?;
+        array_in_file(view.tree(), view.names(), relation)
+    }
+}
+
+impl<'p> ProgramLibrary<'p> {
+    /// Returns the file of a relation's first statement, in the configuration that has it.
+    fn file_of(&self, relation: &Relation) -> Option<FileView<'p>> {
+        let (place, _) = relation.sequences.first()?.first()?;
+        Some(self.project.read(&place.file).ok()?.configurations().get(place.configuration)?.in_any_build())
     }
 }

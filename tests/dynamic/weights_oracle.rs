@@ -50,10 +50,14 @@ enum Form {
     AssignedTable,
     InnerLoops,
     SumOfSection,
+    RepeatedSum,
+    WorkArray,
+    MergedMask,
+    BlendedMask,
 }
 
 /// The forms. Those up to `IntegerDivision` suit sections too.
-const FORMS: [Form; 15] = [
+const FORMS: [Form; 19] = [
     Form::Fractions,
     Form::CommonDenominator,
     Form::RoundedDecimals,
@@ -69,6 +73,10 @@ const FORMS: [Form; 15] = [
     Form::AssignedTable,
     Form::InnerLoops,
     Form::SumOfSection,
+    Form::RepeatedSum,
+    Form::WorkArray,
+    Form::MergedMask,
+    Form::BlendedMask,
 ];
 
 /// The values of the spacings `h0` and `h1` in a measurement.
@@ -153,6 +161,10 @@ struct Surroundings {
     before: String,
     after: String,
     procedures: String,
+}
+
+fn divisor_text(term: &Term) -> String {
+    term.divisor.map_or("1".to_owned(), |(spacing, power)| format!("h{spacing}**{power}"))
 }
 
 /// Returns the expression of a term, and adds the code that it needs.
@@ -246,6 +258,26 @@ fn term_text(term: &Term, number: usize, uses_sections: bool, code: &mut Surroun
             );
             format!("t{number}/{denominator}")
         }
+        // `e` and `c` are 1 in a measurement, and `wall` is false.
+        Form::RepeatedSum => {
+            format!(
+                "{}/{denominator}",
+                weighted(&mut |index, numerator| format!("({numerator})*(e(i+{}) - z)", index % 3))
+            )
+        }
+        Form::WorkArray => {
+            code.constants += &format!("real(8) :: w{number}(-1:1)\n");
+            code.before_loop +=
+                &format!("do l = -1, 1\nw{number}(l) = c(l,j)/({denominator}*{})\nend do\n", divisor_text(term));
+            format!("w{number}(i)*({all})")
+        }
+        Form::MergedMask | Form::BlendedMask => {
+            let masked = reads.iter().map(|&(offsets, numerator)| match form {
+                Form::MergedMask => format!(" {numerator:+}*merge(0d0, {}, wall(i{:+}))", read(offsets), offsets[0]),
+                _ => format!(" {numerator:+}*(e(i)*{} + (1 - e(i))*0)", read(offsets)),
+            });
+            format!("({})/{denominator}", String::from_iter(masked))
+        }
         Form::SumOfSection => {
             declare_box(code);
             format!("sum(w{number}*q(i{left:+}:i{right:+},j{bottom:+}:j{top:+}))/{denominator}")
@@ -256,7 +288,8 @@ fn term_text(term: &Term, number: usize, uses_sections: bool, code: &mut Surroun
 fn source(kernel: &Kernel, name: &str, comment: &str) -> String {
     let mut code = Surroundings::default();
     let term = |(number, term): (usize, &Term)| {
-        let divisor = term.divisor.map_or(String::new(), |(spacing, power)| format!("/h{spacing}**{power}"));
+        let divisor = if term.form == Form::WorkArray { String::new() } else { format!("/{}", divisor_text(term)) };
+
         format!("s{number}*{}{divisor}", term_text(term, number, kernel.uses_sections, &mut code))
     };
     let value = kernel.terms.iter().enumerate().map(term).collect::<Vec<_>>().join(" + ");
@@ -268,7 +301,8 @@ fn source(kernel: &Kernel, name: &str, comment: &str) -> String {
         ),
     };
     format!(
-        "subroutine {name}(q, c, d, s0, s1, h0, h1)\nreal(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1), s0, s1, h0, h1\n\
+        "subroutine {name}(q, c, d, s0, s1, h0, h1, e, z, wall)\nreal(8) :: e(-6:6), z\nlogical :: wall(-6:6)\n\
+         real(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1), s0, s1, h0, h1\n\
          real(8) :: t0, t1, g0, g1\ninteger :: i, j, l, m\n{constants}{statement_functions}{body}contains\n{procedures}end subroutine\n"
     )
 }
@@ -278,7 +312,7 @@ fn measure(kernels: &[Kernel]) -> Vec<Measurement> {
     let [h0, h1] = SPACINGS;
     let mut text = format!(
         "subroutine probe(kernel)\nreal(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1)\nc = 1\ndo k = 0, 1\n\
-         do i = -{REACH}, {REACH}\ndo j = -{REACH}, {REACH}\nq = 0\nq(i,j) = 1\ncall kernel(q, c, d, 1d0 - k, 0d0 + k, {h0}d0, {h1}d0)\n\
+         do i = -{REACH}, {REACH}\ndo j = -{REACH}, {REACH}\nq = 0\nq(i,j) = 1\ncall kernel(q, c, d, 1d0 - k, 0d0 + k, {h0}d0, {h1}d0, spread(1d0, 1, 13), 0d0, spread(.false., 1, 13))\n\
          if (abs(d(0,0)) > 1d-9) write (*, '(3i3, es24.15)', advance='no') k, i, j, d(0,0)\nend do\nend do\nend do\nprint *\nend\n"
     );
     text.extend(kernels.iter().enumerate().map(|(number, kernel)| source(kernel, &format!("k{number}"), "")));
@@ -334,7 +368,8 @@ fn records(sources: &[String], arguments: &[&str], list: &str) -> Vec<Vec<Value>
 /// Returns the weights of each term of the operator that `infer` found for the last computation, if it found one.
 fn inferred_weights(computations: &[Value]) -> Option<Vec<BTreeMap<[i64; 2], f64>>> {
     let specifications = computations.last()?["specifications"].as_array()?;
-    let terms = specifications.iter().find_map(|specification| specification["operator"].as_array())?;
+    let is_of_q = |specification: &&Value| specification["variables"].as_array().unwrap().contains(&"q".into());
+    let terms = specifications.iter().filter(is_of_q).find_map(|specification| specification["operator"].as_array())?;
     let entry = |(offsets, weight): (&Value, &Value)| {
         let text = weight.as_str().unwrap();
         let (numerator, denominator) = text.split_once('/').unwrap_or((text, "1"));
@@ -383,9 +418,10 @@ pub fn operators_have_the_weights_that_kernels_compute() {
             weights.iter().map(move |(&offsets, weight)| (offsets, weight * divisor))
         });
         // After a slip, the best name may have a named constant as a symbolic factor, whose value it does not state.
-        let named_forms = [Form::NamedConstants, Form::DataTable, Form::AssignedTable];
-        let has_constants = kernels[number].terms.iter().any(|term| named_forms.contains(&term.form));
-        let is_right = match number >= count && has_constants {
+        let has_form = |forms: &[Form]| kernels[number].terms.iter().any(|term| forms.contains(&term.form));
+        let has_constants = has_form(&[Form::NamedConstants, Form::DataTable, Form::AssignedTable]);
+        // The number in a work array is a symbolic factor too.
+        let is_right = match number >= count && has_constants || has_form(&[Form::WorkArray]) {
             true => is_combination(measured, &terms),
             false => are_equal(terms.into_iter().flatten(), measured),
         };
@@ -467,6 +503,11 @@ pub fn operators_on_stretched_grids_are_exact_for_polynomials() {
         let start = *random.pick(&subscripts);
         let offset = value[start..start + 2].parse::<i64>().unwrap() + random.pick(&[-1, 0, 0, 1]);
         value.replace_range(start..start + 2, &format!("{offset:+}"));
+        // A factor from the grid is its value at the assigned element, unless it has a subscript.
+        let (factor, divisor) = *random.pick(&[("", "1"), ("/g", "g(0)"), ("/g(i+1)", "g(1)")]);
+        let value =
+            format!("({value})/{}", if factor.is_empty() { "1" } else { *random.pick(&["g(i)", "g(i)", "g(i+1)"]) });
+        let exact = format!("{exact}/{divisor}");
         let (_, points) = operator.split_once("points=").unwrap();
         let (first, last) = points.split_once(',').unwrap().0.split_once("..").unwrap();
         program += &format!(
@@ -476,7 +517,7 @@ pub fn operators_on_stretched_grids_are_exact_for_polynomials() {
         );
         kernels.push(format!(
             "subroutine k{number}(q, g, d)\nreal(8) :: q(-6:6), g(-6:6), d(-1:1)\ndo i = -1, 1\n\
-             != stencil {operator} :: q\nd(i) = {value}\nend do\nend\n"
+             != stencil {operator}{factor} :: q\nd(i) = {value}\nend do\nend\n"
         ));
     }
     let output = output_of(&format!("{}{program}end\n", kernels.concat()));

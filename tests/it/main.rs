@@ -25,6 +25,7 @@ mod examples;
 mod expansion;
 mod experiments;
 mod formats;
+mod formulas;
 mod grammar;
 mod growth;
 mod guard_agreement;

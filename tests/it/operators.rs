@@ -37,7 +37,7 @@ fn a_malformed_or_impossible_operator_is_explained() {
         "diff(dim=1, at=1/0)",
         "readOnce, diff(dim=1)",
         "diff(dim=1) :: q;",
-        "diff(dim=1)/dx(i)",
+        "diff(dim=1)/dx(:)",
         "diff(dim=1)/(dx + dy)",
         "dx/diff(dim=1)",
         "diff(dim=1)**2",
@@ -46,7 +46,8 @@ fn a_malformed_or_impossible_operator_is_explained() {
         "diff(dim=1) + dx",
         "diff(dim=1, grid=d(i))",
         "diff(dim=1, grid=d, widths=d)",
-        "diff(dim=1, grid=d)/d",
+        "diff(dim=1)/d(i*2)",
+        "-dif(dim=1)/dx",
     ];
     let output = |operator| {
         let body = format!("!= stencil {operator} :: q\n{FOURTH_ORDER}").replace("; :: q", ";");

@@ -48,8 +48,6 @@ pub enum OperatorError {
     LowerOrderOnGrid,
     #[error("Cell averages need the widths of the cells: write 'widths=' in place of 'grid='")]
     CellsWithoutWidths,
-    #[error("'{0}' describes a grid, so it cannot also be a factor: the weights include the division by lengths")]
-    GridAsFactor(String),
     #[error("Dimension {0} has different grids in different terms")]
     SeveralGrids(usize),
     #[error("The operator is too large: it has more than {MAX_POINTS} points, or its weights have too many digits")]

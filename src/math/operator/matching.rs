@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{NamedFactors, Operator, OperatorError, OperatorSum, Point, Rational, Term, Weights};
+use super::{CheckedArithmetic, NamedFactors, Operator, OperatorError, OperatorSum, Point, Rational, Term, Weights};
 use crate::{Budget, BudgetExhausted};
 
 /// The weights of an array that share one symbolic factor.
@@ -59,17 +59,28 @@ pub struct PartialSums<'o> {
 
 impl<'o> PartialSums<'o> {
     /// Prepares comparisons with the weights of an array, whose rank must include the dimensions of all operators. An
-    /// operator with a grid takes its weights on the trial grid with the given number.
+    /// operator with a grid takes its weights on the trial grid with the given number. `value_of` returns the value of
+    /// each factor that is an element of that grid.
     ///
     /// # Errors
     ///
     /// If the sum is invalid, or the budget is exhausted.
-    pub fn new(sum: &'o OperatorSum, rank: usize, trial: usize, budget: &mut Budget) -> Result<Self, OperatorError> {
-        let (terms, names) = (&sum.terms[..], sum.names());
+    pub fn new(
+        sum: &'o OperatorSum,
+        rank: usize,
+        trial: usize,
+        value_of: &dyn Fn(&str) -> Option<Rational>,
+        budget: &mut Budget,
+    ) -> Result<Self, OperatorError> {
+        let (terms, mut names) = (&sum.terms[..], sum.names());
+        names.retain(|name| value_of(name).is_none());
         let line = |operator: &Operator| operator.weights_on(operator.trial_grid(trial));
         let (mut sums, mut free_weights) = (vec![Some(Weights::default())], Vec::new());
         for term in terms {
-            let weights = term.product(rank, line)?;
+            let mut values = term.names.powers().filter_map(|(name, power)| Some((value_of(name)?, power)));
+            let factor = values.try_fold(term.factor, |product, (value, power)| product.times(value.power(power)?));
+            let weights =
+                Term::new(factor.ok_or(OperatorError::TooLarge)?, term.operators.clone()).product(rank, line)?;
             for set in 0..sums.len() {
                 budget.spend(sums[set].as_ref().map_or(0, Weights::len) + weights.len())?;
                 let has_same_names =

@@ -132,8 +132,6 @@ impl OperatorSum {
         let others = self.operators().filter(|other| other.dimension == operator.dimension);
         if others.flat_map(|other| &other.grid).any(|other| other.kind != grid.kind) {
             return Err(OperatorError::SeveralGrids(operator.dimension));
-        } else if self.terms.iter().any(|term| term.names.power(&grid.array) != 0) {
-            return Err(OperatorError::GridAsFactor(grid.array.to_string()));
         }
         Ok(())
     }

@@ -148,7 +148,8 @@ fn weights_have_the_names_that_an_author_would_use() {
 /// Returns whether a sum has the weights of some groups in two dimensions, if the code reads all points or none.
 fn agree(sum: &OperatorSum, groups: &[WeightGroup], are_points_read: bool) -> bool {
     let budget = &mut crate::Budget::new(u64::MAX);
-    PartialSums::new(sum, 2, 0, budget).and_then(|sums| sums.mismatch(groups, |_| are_points_read, budget)) == Ok(None)
+    PartialSums::new(sum, 2, 0, &|_| None, budget).and_then(|sums| sums.mismatch(groups, |_| are_points_read, budget))
+        == Ok(None)
 }
 
 #[test]

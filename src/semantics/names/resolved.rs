@@ -422,6 +422,14 @@ impl Resolved {
             && scopes().all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
     }
 
+    /// Returns whether a name certainly denotes nothing at a statement: no statement of its scopes mentions it, and no
+    /// module supplies it. `names` must be the tree's name table or an extension of it.
+    pub fn is_absent(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
+        let mut scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
+        self.symbol_at(statement, name).is_none()
+            && scopes.all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
+    }
+
     /// Looks a name up in the modules that a scope uses.
     pub(super) fn find_in_used_modules<'a>(
         &'a self,

@@ -112,7 +112,13 @@ impl<'t> RegionScopes<'t> {
         let constants = &|name: &str| self.constant(name, unit);
         let default_dimensions = access.map_or(&[][..], |access| &access.default_dimensions);
         let pointed = &access.map(ArrayAccess::pointed_components).unwrap_or_default();
-        denote(region, rank, &RegionEnvironment { regions, constants, default_dimensions, pointed }, budget)
+        let free_dimensions = &access.map(ArrayAccess::free_dimensions).unwrap_or_default();
+        denote(
+            region,
+            rank,
+            &RegionEnvironment { regions, constants, default_dimensions, pointed, free_dimensions },
+            budget,
+        )
     }
 
     /// Returns the value of a named constant in a unit.

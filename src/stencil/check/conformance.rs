@@ -118,11 +118,7 @@ pub(super) fn weights_violation(
     operator: &OperatorSum,
     budget: &mut Budget,
 ) -> Option<Violation> {
-    let compare = |formula: &GridFormula| {
-        let weights = formula.weights(access, operator.into())?;
-        weights.disagreement(&weights.comparison(operator, budget)?, &weights.readings(), budget)
-    };
-    match formula.map_err(Obstacle::clone).and_then(compare) {
+    match formula.map_err(Obstacle::clone).and_then(|formula| formula.verdict(access, operator, budget)) {
         Ok(disagreement) => disagreement.map(|disagreement| Violation::Weights(Box::new(disagreement))),
         Err(obstacle) => Some(Violation::UnknownWeights(obstacle)),
     }

@@ -85,6 +85,9 @@ pub(super) fn violation_finding(
             explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
         }
         Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
+        Violation::Weights(_) if let Some(unknown) = weights::unknown_name_finding(input, &claim.claim) => {
+            finding = unknown
+        }
         Violation::Weights(disagreement) => {
             if disagreement.unknowns.is_empty() {
                 let message = format!("The weights of '{name}' do not match its specification");
@@ -97,6 +100,11 @@ pub(super) fn violation_finding(
                     input.detail.obstacles.iter().filter(|own| words().any(|word| word == own.0.as_bytes()))
                 {
                     finding.add_remark(format!("The definition of '{name}' is not used: {obstacle}"));
+                }
+                if specification.operator().is_some_and(|operator| !operator.names().is_empty()) {
+                    finding.add_remark(
+                        "If such a value holds a stated factor, name it in the operator in place of that factor",
+                    );
                 }
             }
             weights::explain(&mut finding, specification.operator(), disagreement);

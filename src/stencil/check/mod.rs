@@ -229,12 +229,12 @@ fn add_hints<'s, 'j>(
     let repair_counts = repair::repair_counts(&statement_repairs);
     for repairs in &statement_repairs {
         let hints = repairs.likeliest(&repair_counts);
-        let coefficient_changes = if hints.is_empty() { repairs.coefficient_changes(input) } else { Vec::new() };
+        let coefficient_change = hints.is_empty().then(|| repairs.coefficient_change(input)).flatten();
         for number in repairs.finding_indices() {
             let finding = &mut findings[number].finding;
             repair::attach_hints(input, &hints, finding);
             finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &repair_counts));
-            repair::attach_coefficient_hints(input, &coefficient_changes, finding);
+            coefficient_change.iter().for_each(|edit| repair::attach_coefficient_hint(input, edit, finding));
         }
     }
 }
@@ -399,8 +399,8 @@ impl<'s> Checker<'s, '_> {
                 let violated_claim = &group.consistent[*index];
                 let finding =
                     finding::violation_finding(self.input, violated_claim, access, violation, &inferred_texts);
-                let verdict = Verdict::from_rule(finding.rule);
-                let edits = if verdict == Verdict::Fails {
+                let (rule, verdict) = (finding.rule, Verdict::from_rule(finding.rule));
+                let edits = if verdict == Verdict::Fails && rule != &rules::MALFORMED_SPECIFICATION {
                     self.inferred_edits(&group, access, &inferred_texts)
                 } else {
                     CommentEdits::new()
@@ -412,7 +412,10 @@ impl<'s> Checker<'s, '_> {
                     let stale = |claim: Claim<'_>| StaleClaim::new(tree, &claim.attached.text, Some(claim.variable));
                     entry.stale_claims = violated_claims.map(stale).collect();
                 }
-                self.record_checked(&remaining_claims, Some(violation));
+                self.record_checked(
+                    &remaining_claims,
+                    Some(violation).filter(|_| rule != &rules::MALFORMED_SPECIFICATION),
+                );
                 verdict
             }
         }
@@ -516,7 +519,8 @@ impl<'s> Checker<'s, '_> {
     fn inferred_texts(&self, group: &ClaimGroup<'_>, claim: Claim<'_>) -> Vec<String> {
         let location = || self.input.statement_location(claim.computation.statement);
         let given = self.filter.and_then(|filter| filter(&location(), &claim.array.name()));
-        let inferred = || specifications_of(claim.computation, claim.array.index, self.language(group));
+        let stated = claim.attached.specification.operator();
+        let inferred = || specifications_of(claim.computation, claim.array.index, self.language(group), stated);
         given.filter(|texts| !texts.is_empty()).unwrap_or_else(inferred)
     }
 

@@ -8,7 +8,11 @@ use camfort_math::operator::{
     Weights,
 };
 
-use crate::formula::Disagreement;
+use super::claim::Claim;
+use super::input::CheckInput;
+use crate::attach::{RegionScopes, finding, whole_span};
+use crate::formula::{Disagreement, base_name};
+use crate::rules;
 
 /// The maximum number of offsets in a table of weights. Of more, only those that differ are shown.
 const MAX_COLUMNS: usize = 13;
@@ -26,6 +30,26 @@ pub(super) fn unknowns_text(unknowns: &BTreeSet<String>) -> String {
     let last = texts.pop().unwrap_or_default();
     let others = if texts.is_empty() { String::new() } else { format!("{} and ", texts.join(", ")) };
     format!("it holds only for certain values of {others}{last}, which are unknown")
+}
+
+/// Returns the finding for an operator that names a variable which neither its scope nor its formula has.
+pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Option<Finding> {
+    let (&RegionScopes { tree, resolved, .. }, sum) = (input.scopes, claim.attached.specification.operator()?);
+    let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(|name| base_name(name).to_ascii_lowercase()));
+    let is_unknown = |name: &str| {
+        let (name, mut names) = (name.to_ascii_lowercase(), tree.names.clone());
+        let variable = names.intern(name.split('%').next().unwrap_or_default());
+        !used.contains(&name) && resolved.is_absent(claim.attached.statement, variable, &names)
+    };
+    let grids = sum.operators().filter_map(|operator| Some(&*operator.grid.as_ref()?.array));
+    let name = sum.names().into_iter().chain(grids).map(base_name).find(|name| is_unknown(name))?;
+    let message = format!("The operator names '{name}', which is not a variable here");
+    let mut finding = finding(tree, &rules::MALFORMED_SPECIFICATION, whole_span(&claim.attached.text), message);
+    let distance = |own: &&String| strsim::osa_distance(own, &name.to_ascii_lowercase());
+    if let [similar] = Vec::from_iter(used.iter().filter(|own| own.len() > 1 && distance(own) == 1))[..] {
+        finding.add_remark(format!("The code uses '{similar}'"));
+    }
+    Some(finding)
 }
 
 /// Completes a finding with both sets of weights and a sentence on what the code computes instead.

@@ -9,7 +9,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId};
 
-use super::coordinate::{ClassifiedRead, LeftSide};
+use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
 use super::relative::relate;
 use super::{GridFormula, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
@@ -95,6 +95,16 @@ impl ArrayAccess {
         self.reads
             .iter()
             .all(|read| !read.is_carried && read.statement.raw().abs_diff(statement.raw()) > MAX_NEARBY_STATEMENTS)
+    }
+
+    /// Returns the dimensions, from 0, whose subscripts vary with a loop that the left side lacks, while it has no
+    /// other that they could follow.
+    pub fn free_dimensions(&self) -> Vec<usize> {
+        let is_free = |(dimension, pointed): &(usize, Component<Interval>)| {
+            matches!(pointed, Component::Within(own) if own.direction() == Some(Direction::Free))
+                && !self.classified.iter().any(|read| matches!(read.coordinates[*dimension], Coordinate::Absolute(_)))
+        };
+        self.pointed_components().into_iter().enumerate().filter(is_free).map(|(dimension, _)| dimension).collect()
     }
 
     /// Returns the meaning of `pointed` without arguments in each dimension. A dimension may be free or fixed only if

@@ -138,6 +138,25 @@ impl<'t> FileDefinitions<'t> {
         Some(self.by_statements(statements, &|own| own == symbol, indices))
     }
 
+    /// Returns the only statement of the file that may define a local array, if that is an assignment.
+    pub(super) fn only_assignment(&self, symbol: SymbolId) -> Option<StatementId> {
+        let is_allocation = |id: StatementId| {
+            let (kind, is_source) =
+                (self.tree.statements[id].kind.executed_statement(), |name| self.tree.names.text(name) == "source");
+            matches!(kind, StatementKind::Deallocate { .. })
+                || matches!(kind, StatementKind::Allocate { options, .. } if !options.iter().any(|own| is_source(own.0.name)))
+        };
+        let statements = self.others.get_or_init(|| self.index(false)).get(&symbol)?;
+        let [statement] = Vec::from_iter(statements.iter().copied().filter(|&id| !is_allocation(id)))[..] else {
+            return None;
+        };
+        let mut is_assigned = !self.declarations.get_or_init(|| self.index(true)).contains_key(&symbol);
+        self.visit_definers(statement, &mut |own, definer| {
+            is_assigned &= own != symbol || matches!(definer, Definer::Assignment(..))
+        });
+        (is_assigned && !self.may_hide(self.resolved.symbol(symbol).name)).then_some(statement)
+    }
+
     /// Returns the definitions of an element of a shared variable by one of the sequences of a relation, if this file
     /// has one in its present configuration. A sequence in the unit `preferred` comes first.
     pub(super) fn by_relation(

@@ -190,6 +190,11 @@ pub trait SummaryLibrary {
     fn related_value(&self, _relation: &Relation, _variable: &Variable, _indices: &[i64]) -> Option<Formula> {
         None
     }
+
+    /// Returns the definition of a whole array by these statements, if they are in another file or configuration.
+    fn related_array(&self, _relation: &Relation) -> Option<crate::formula::ArrayDefinition> {
+        None
+    }
 }
 
 /// A `SummaryLibrary` that provides no summaries, for analysing a file on its own.

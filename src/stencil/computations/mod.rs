@@ -60,7 +60,7 @@ pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands, may_be
 pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
-pub use splice::{SplicedFormula, constant_in_module, value_in_file};
+pub use splice::{SplicedFormula, array_in_file, constant_in_module, value_in_file};
 pub use subscript::{ArrayReference, ReadId, Subscript, SubscriptKind};
 pub use summarise::file_summaries;
 pub use unit::UnitContext;

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 
-use camfort_math::operator::Point;
+use camfort_math::Budget;
+use camfort_math::operator::{OperatorSum, Point};
 use camfort_math::region::DecodedIndex;
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::Span;
@@ -13,18 +14,23 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use super::classify::Classifier;
 use super::contribution::SharedDistance;
 use super::origins::origin_on_left;
-use super::splice::SplicedFormula;
+use super::splice::{SplicedFormula, has_other_subscripts};
 use super::subscript::ReadId;
 use super::unit::UnitContext;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
-use crate::formula::{ArrayWeights, ElementId, Formula, GridRead, Obstacle, Operation, Sample, StatedNames};
-use crate::indices::IndexSum;
+use crate::formula::{
+    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, Formula, GridRead, Node, Obstacle, Operation, Sample,
+    StatedNames, index_text,
+};
+use crate::indices::{Distance, IndexSum};
 
 /// The formula of a computation, with the position of each element.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GridFormula {
     pub formula: Formula,
     pub samples: IndexVec<ElementId, Sample>,
+    /// The definitions of the coefficient arrays, if the computation is detailed.
+    definitions: ArrayDefinitions,
     /// A hash of the value of each subscript of each element.
     index_hashes: IndexVec<ElementId, Vec<u64>>,
     /// The names of the scalars that have capital letters in the source.
@@ -39,6 +45,27 @@ impl GridFormula {
     /// If a read is not one element of the formula.
     pub fn weights<'f>(&'f self, access: &ArrayAccess, names: StatedNames<'f>) -> Result<ArrayWeights<'f>, Obstacle> {
         Ok(ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?, names))
+    }
+
+    /// Returns `None` if the weights of an array agree with an operator, and otherwise their difference.
+    ///
+    /// # Errors
+    ///
+    /// If the weights are unknown, or the budget is exhausted.
+    pub fn verdict(
+        &self,
+        access: &ArrayAccess,
+        operator: &OperatorSum,
+        budget: &mut Budget,
+    ) -> Result<Option<Disagreement>, Obstacle> {
+        self.weights(access, operator.into())?.verdict(operator, &self.definitions, budget)
+    }
+
+    /// Returns the names of the scalars and arrays in the formula, and in the definitions of its coefficient arrays.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        let formulas = self.definitions.values().flatten().map(|own| &own.formula).chain([&self.formula]);
+        let scalars = formulas.flat_map(|formula| &formula.nodes).filter_map(Node::name);
+        scalars.chain(self.samples.iter().map(|sample| &*sample.array))
     }
 
     /// Returns the span of a read of an array, given by its lower-case name, in an inner loop.
@@ -103,7 +130,7 @@ impl SplicedFormula {
                 reads.entry(element).and_modify(|only_read| *only_read = None).or_insert(Some(read));
             }
         }
-        let mut fields = BTreeMap::new();
+        let (mut fields, mut definitions) = (BTreeMap::new(), ArrayDefinitions::new());
         let (mut samples, mut index_hashes) = (IndexVec::new(), IndexVec::new());
         for (element, site) in self.elements.iter_enumerated() {
             // The elements of a table must differ even if their array has no description.
@@ -122,7 +149,19 @@ impl SplicedFormula {
             let next = (fields.len(), &site.read.spelling);
             let (field, spelling) = *fields.entry((&site.read.array, lines)).or_insert(next);
             let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
-            samples.push(Sample { array: spelling.as_str().into(), field, offsets, origins, is_in_inner_loop });
+            let subscripts = only_read
+                .map_or_else(|| ["?".into(), "?".into()], |read| subscript_texts(unit, [site.position, root], read));
+            samples.push(Sample {
+                array: spelling.as_str().into(),
+                field,
+                offsets,
+                origins,
+                subscripts,
+                is_in_inner_loop,
+            });
+            if let Some(definition) = self.definitions.get(&site.read.array) {
+                definitions.entry(field).or_insert_with(|| definition.clone());
+            }
         }
         let spellings = self.formula.nodes.iter().filter_map(|node| {
             let (Operation::Symbol(name) | Operation::Named(name, _)) = &node.operation else { return None };
@@ -130,8 +169,36 @@ impl SplicedFormula {
             (text != name.as_bytes() && text.eq_ignore_ascii_case(name.as_bytes()))
                 .then(|| String::from_utf8_lossy(text).into())
         });
-        GridFormula { samples, index_hashes, spellings: spellings.collect(), formula: self.formula }
+        GridFormula { samples, definitions, index_hashes, spellings: spellings.collect(), formula: self.formula }
     }
+}
+
+/// Returns the [subscripts](Sample::subscripts) of a read, given the positions of its statement and of the root.
+fn subscript_texts(unit: &UnitContext<'_>, positions: [FlowPosition; 2], read: &ClassifiedRead) -> [Box<str>; 2] {
+    let context = unit.values.expression_context(positions[0]);
+    let written = |dimension: usize| {
+        let subscript = read.subscripts.get(dimension).filter(|_| read.ordinal == 0 && !read.is_carried);
+        let text = subscript
+            .filter(|own| {
+                own.span != read.span && !has_other_subscripts(&unit.values, own.span, positions, &Distance::new())
+            })
+            .map(|own| context.text(own.span));
+        text.filter(|text| !text.contains([':', ','])).unwrap_or_else(|| "?".to_owned())
+    };
+    let value = |(dimension, coordinate): (usize, &Coordinate)| match *coordinate {
+        Coordinate::Relative(Axis::Variable(symbol), offset) => {
+            index_text(context.tree.names.text(context.resolved.symbol(symbol).name), offset)
+        }
+        Coordinate::Relative(..) | Coordinate::Absolute(_) | Coordinate::Other(..) => coordinate
+            .value()
+            .and_then(|own| own.as_constant())
+            .map_or_else(|| written(dimension), |index| index.to_string()),
+    };
+    let lists = [
+        Vec::from_iter(read.coordinates.iter().enumerate().map(value)),
+        (0..read.coordinates.len()).map(written).collect(),
+    ];
+    lists.map(|texts| texts.join(",").into())
 }
 
 /// Splits a subscript into the part that neighbours share and an offset. A number is an offset only beside a row on the

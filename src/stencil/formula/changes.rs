@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 
 use camfort_math::operator::{CheckedArithmetic, Rational, Weights, decimal_text};
 use camfort_source::{Prescanned, Span, limits};
+use oxc_index::IndexSlice;
 use smallvec::smallvec;
 
-use super::{Formula, Node, NodeId, Operation};
+use super::structure::name_in;
+use super::{ElementId, Formula, Node, NodeId, Operation, Sample, base_name};
 
 /// The maximum number of nodes in a formula for which changes are tried. The time is quadratic in that number.
 const MAX_NODES: usize = 400;
@@ -68,37 +70,60 @@ impl Formula {
         changes
     }
 
-    /// Returns the edits of one scalar, or of a power of one, after which `is_repaired` accepts the formula. `powers`
-    /// are the names that the operators state, each with a power.
+    /// Returns the edits of one factor, or of a power of one, after which `is_repaired` accepts the formula. `powers`
+    /// are the names that the operators state, each with a power. A name replaces only one that resembles it.
     pub fn name_repairs(
         &self,
         powers: &BTreeSet<(&str, i32)>,
+        samples: &IndexSlice<ElementId, [Sample]>,
         source: &Prescanned,
         mut is_repaired: impl FnMut(&Formula) -> bool,
     ) -> Vec<TokenEdit> {
-        let is_scalar =
-            |node: &Node| matches!(node.operation, Operation::Symbol(_) | Operation::Named(..)) && node.literal == 0.0;
-        let is_power = |node: &Node| matches!(&node.operation, Operation::Product(factors) if factors.len() == 1 && is_scalar(&self.nodes[factors[0].0]));
+        let old_name = |node: &Node| {
+            let base = if let Operation::Product(factors) = &node.operation
+                && let [(base, _)] = factors[..]
+            {
+                &self.nodes[base]
+            } else {
+                node
+            };
+            name_in(base, samples).filter(|_| base.literal == 0.0).map(|name| base_name(name).to_ascii_lowercase())
+        };
+        let resembles = |old: &str, new: &str| {
+            let [old, new] =
+                [old, new].map(|name| base_name(name).rsplit('%').next().unwrap_or_default().to_ascii_lowercase());
+            2 * strsim::levenshtein(&old, &new) <= old.len().max(new.len())
+        };
         let replacements =
             BTreeSet::from_iter(powers.iter().flat_map(|&(name, power)| [(name, 1), (name, power.abs())]));
         let mut edits: Vec<TokenEdit> = Vec::new();
         let is_small = !limits::exceeds!(self.nodes.len(), MAX_NODES);
-        for (id, node) in
-            self.used_nodes().filter(|(_, node)| is_small && !node.is_foreign && (is_scalar(node) || is_power(node)))
-        {
+        for (id, node) in self.used_nodes().filter(|(_, node)| is_small && !node.is_foreign) {
+            let old = String::from_utf8_lossy(source.texts.bytes(node.span));
+            let is_written = |name: &String| old.to_ascii_lowercase().starts_with(name);
+            let Some(old_name) = old_name(node).filter(is_written) else { continue };
             // If another name is enough, its power need not be marked too.
             let is_marked = edits.iter().any(|edit| node.span.encloses(edit.span));
             let Some(&(name, power)) = replacements
                 .iter()
-                .filter(|_| !is_marked)
+                .filter(|(name, _)| !is_marked && resembles(&old_name, name))
                 .find(|&&(name, power)| is_repaired(&self.with_power(id, name, power)))
             else {
                 continue;
             };
-            let old = String::from_utf8_lossy(source.texts.bytes(node.span));
             let new = if power == 1 { name.to_owned() } else { format!("{name}**{power}") };
-            let (label, clause) = (format!("should be '{new}'"), format!("'{old}' is changed to '{new}'"));
-            edits.push(TokenEdit { span: node.span, replacement: Some(new), label, clause });
+            if old.replace(' ', "").eq_ignore_ascii_case(&new) {
+                continue;
+            }
+            let shown = if old.contains('(') && !name.contains('(') {
+                format!("an element of '{new}'")
+            } else {
+                format!("'{new}'")
+            };
+            let (label, clause) = (format!("should be {shown}"), format!("'{old}' is changed to {shown}"));
+            // The operator may not say which subscripts the other array needs.
+            let replacement = (!old.contains('(') || name.contains('(')).then_some(new);
+            edits.push(TokenEdit { span: node.span, replacement, label, clause });
         }
         edits
     }

@@ -5,6 +5,8 @@
 //! coefficients. Where a sum has none, as `x(i+1) - x(i)` has not, its slopes become ordinary symbols, so the field is
 //! taken as linear.
 
+use std::borrow::Cow;
+
 use camfort_math::Budget;
 use camfort_math::operator::{
     CheckedArithmetic, Monomial, Polynomial, Rational, Variable, last_place, rounded_fraction, simple_rational,
@@ -23,6 +25,8 @@ pub(super) enum Factor<'f> {
     Symbol(&'f str, u64),
     /// A dummy argument of a set-up routine, with its identity.
     Argument(&'f str, u64),
+    /// One element of an array that the operator states with subscripts.
+    Element(Cow<'f, str>),
     /// A literal that is not a simple fraction.
     Literal(&'f str),
     /// A literal that may be rounded, with its text unless it is a simple fraction, and the bits of its value.
@@ -216,7 +220,7 @@ impl<'f> Evaluation<'_, 'f> {
 
     fn is_whole(&self, id: NodeId) -> bool {
         let role = self.array.structure.roles[id];
-        role.is_stated || role.part & !self.reading != 0
+        role.is_stated || role.is_copy || role.part & !self.reading != 0
     }
 
     fn variable(&mut self, factor: Factor<'f>) -> Variable {
@@ -238,6 +242,11 @@ impl<'f> Evaluation<'_, 'f> {
         let (array, node) = (self.array, &self.array.formula.nodes[id]);
         let is_rounded = self.setting.uses_all_literals && last_place(node.literal) > 0.0;
         let value = match &node.operation {
+            _ if !self.is_on_grid(node)
+                && let Some(text) = array.names.element_text(node, array.samples) =>
+            {
+                self.symbol(Factor::Element(text))
+            }
             Operation::Number if is_rounded => self
                 .symbol(Factor::Rounded(None, node.literal.to_bits()))
                 .scaled(literal_value(node.literal)?.recip())?,
@@ -271,6 +280,10 @@ impl<'f> Evaluation<'_, 'f> {
             }
         };
         Some(self.values[id].insert(value.scaled(node.coefficient)?).clone())
+    }
+
+    fn is_on_grid(&self, node: &Node) -> bool {
+        matches!(node.operation, Operation::Element(element) if self.setting.elements.contains_key(&element))
     }
 
     fn element(&mut self, element: ElementId) -> Option<Polynomial> {

@@ -17,17 +17,25 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 mod changes;
+mod coefficients;
+
 mod derivatives;
 mod fingerprint;
+mod masks;
+mod names;
 mod naming;
+mod spacing;
+
 mod structure;
 mod verdict;
 mod weights;
 
 pub use changes::{CoefficientChange, TokenEdit};
+pub use coefficients::{ArrayDefinition, ArrayDefinitions};
 pub use fingerprint::text_hash;
+pub use names::StatedNames;
 pub use naming::{NamedWeights, OperatorCache};
-pub use structure::{Reading, StatedNames};
+pub use structure::Reading;
 pub use verdict::{Comparison, Disagreement};
 pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Occurrence, Sample, WrittenGroup};
 
@@ -72,6 +80,10 @@ pub struct Node {
     pub is_foreign: bool,
     /// Whether the node is a dummy argument of a set-up routine, and so may stand for any other name.
     pub is_argument: bool,
+    /// Whether the name of the node has another value at the assignment, or denotes another variable there.
+    pub is_outdated: bool,
+    /// Whether the node is an associate name, and so the same variable as its definition.
+    pub is_alias: bool,
     /// A number that distinguishes symbols, or opaque operations, that have the same text but may have different
     /// values: in another scope, after an assignment, or in another iteration. It means nothing outside one formula.
     pub identity: u64,
@@ -79,7 +91,7 @@ pub struct Node {
 
 impl Node {
     pub fn new(operation: Operation, span: Span, is_integer: bool) -> Self {
-        let (literal, is_term, is_foreign, is_argument, identity) = Default::default();
+        let (literal, is_term, is_foreign, is_argument, is_outdated, is_alias, identity) = Default::default();
         Node {
             coefficient: Rational::ONE,
             literal,
@@ -89,6 +101,8 @@ impl Node {
             is_integer,
             is_foreign,
             is_argument,
+            is_outdated,
+            is_alias,
             identity,
         }
     }
@@ -100,6 +114,16 @@ impl Node {
             None => (Rational::from(value.signum() as i128), Operation::Symbol(format!("{:?}", value.abs()).into())),
         };
         Node { coefficient, literal: value.abs(), ..Node::new(operation, span, is_integer) }
+    }
+
+    /// Returns the text of a symbol, a scalar or an element of a table.
+    pub fn name(&self) -> Option<&str> {
+        if let Operation::Symbol(name) | Operation::Named(name, _) = &self.operation { Some(name) } else { None }
+    }
+
+    /// Returns the array reference that the node is.
+    pub fn element(&self) -> Option<ElementId> {
+        if let Operation::Element(element) = self.operation { Some(element) } else { None }
     }
 
     /// Returns a copy of the node for another formula, given the node that each operand has there.
@@ -139,6 +163,8 @@ pub enum Operation {
 pub const CHOICE: &str = "a choice between several values";
 /// The name of the opaque operation whose operands are conditions, each with its value, and then a last value.
 pub(crate) const CONDITIONAL: &str = "a conditional expression";
+/// The name of the opaque operation whose operands are the values in an array constructor.
+pub(crate) const CONSTRUCTOR: &str = "an array constructor";
 /// The name of the opaque operation that raises its first operand to the power of its second.
 pub(crate) const POWER: &str = "**";
 /// The name of the opaque operation that converts its operand to an integer.
@@ -173,6 +199,15 @@ pub(crate) fn base_name(text: &str) -> Cow<'_, str> {
         depth == 0 && character != ')'
     };
     text.chars().filter(is_outside).collect()
+}
+
+/// Returns the text of a subscript, given its name, which may be empty, and its offset: `k`, `k+1` or `2`.
+pub(crate) fn index_text(name: &str, offset: i64) -> String {
+    match offset {
+        _ if name.is_empty() => offset.to_string(),
+        0 => name.to_owned(),
+        _ => format!("{name}{offset:+}"),
+    }
 }
 
 impl Formula {
@@ -220,13 +255,21 @@ pub enum Obstacle {
         "the array is read in a loop that cannot be unrolled: it needs constant bounds, at most 64 iterations and no branch"
     )]
     InnerLoop(Span),
+    #[error("a condition chooses between different weights, and neither setting is the open interior")]
+    Mask(Span),
+    #[error("the factor '{0}' {1}")]
+    Factor(String, &'static str, Span),
 }
 
 impl Obstacle {
     /// Returns the source text that hides the weights, if there is one.
     pub fn span(&self) -> Option<Span> {
         match *self {
-            Obstacle::IndirectRead(span) | Obstacle::Inside(_, span) | Obstacle::InnerLoop(span) => Some(span),
+            Obstacle::IndirectRead(span)
+            | Obstacle::Inside(_, span)
+            | Obstacle::InnerLoop(span)
+            | Obstacle::Mask(span)
+            | Obstacle::Factor(.., span) => Some(span),
             Obstacle::NoFormula | Obstacle::TooLarge | Obstacle::DependsOnBuild | Obstacle::OwnGradient => None,
         }
     }

@@ -1,5 +1,6 @@
 //! Chooses the operator that `infer` writes for an array.
 
+use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
 use camfort_math::Budget;
@@ -8,9 +9,11 @@ use camfort_project::workspace::digest;
 use rustc_hash::FxHashMap;
 
 use super::derivatives::{Factor, Setting};
+use super::spacing::is_reciprocal_spacing;
+use super::structure::name_in;
 use super::weights::Groups;
 use super::{
-    ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Operation, Reading, Sample, StatedNames,
+    ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Reading, Sample, StatedNames,
     WrittenGroup,
 };
 use crate::spec::is_factor_name;
@@ -73,22 +76,26 @@ impl<'f> ArrayWeights<'f> {
                 is_integer,
                 is_foreign,
                 is_argument,
+                is_outdated,
+                is_alias,
+
                 identity,
             } = node;
-            let flags = [is_term, is_integer, is_foreign, is_argument];
+            let flags = [is_term, is_integer, is_foreign, is_argument, is_outdated, is_alias];
             (coefficient.into_raw(), literal.to_bits(), operation, flags, renumber(*identity))
         }));
-        let samples =
-            Vec::from_iter(self.samples.iter().map(|Sample { array, field, offsets, origins, is_in_inner_loop }| {
+        let samples = Vec::from_iter(self.samples.iter().map(
+            |Sample { array, field, offsets, origins, subscripts: _, is_in_inner_loop }| {
                 (array, field, offsets, Vec::from_iter(origins.iter().copied().map(&mut renumber)), is_in_inner_loop)
-            }));
+            },
+        ));
         let reads = Vec::from_iter(self.reads.iter().map(|GridRead { element, offsets, fixed_indices }| {
             (element, offsets, self.reads.iter().filter(|other| other.fixed_indices < *fixed_indices).count())
         }));
         digest(&(nodes, samples, reads, &self.names))
     }
 
-    /// Returns the operator that describes the weights, if there is one. It states the divisor of each derivative, and
+    /// Returns the operator that describes the weights, if there is one. It states the spacing of each derivative, and
     /// the scalar that probably makes up for a numeric factor.
     pub fn operator(&self) -> Option<NamedWeights> {
         let plain = self.shortest_candidate(&mut Budget::new(MAX_SEARCH_STEPS))?;
@@ -103,6 +110,21 @@ impl<'f> ArrayWeights<'f> {
                 && magnitude(term) > Rational::ONE
                 && term.names.is_empty()
         };
+        // In `2*value + 8*diff`, each number is only a part of its coefficient.
+        let has_partial_number = |group: &WrittenGroup| {
+            let has_number = |own: OperatorSum| own.terms.iter().any(|term| magnitude(term) > Rational::ONE);
+            group.monomial.variables().next().is_some()
+                && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_number)
+        };
+        let has_other_numbers = sum.terms.iter().any(|term| magnitude(term) != magnitude(&sum.terms[0]));
+
+        let has_two_numbers = sum.terms.iter().filter(|term| magnitude(term) > Rational::ONE).count() > 1;
+        if has_other_numbers
+            && has_two_numbers
+            && plain.weights.groups.iter().filter(|group| has_partial_number(group)).count() > 1
+        {
+            return None;
+        }
         let has_factor = plain.weights.groups.iter().any(|group| group.monomial.variables().next().is_some());
         Some(NamedWeights { may_mislead: has_factor && sum.terms.iter().any(is_scaled_mean), sum })
     }
@@ -110,14 +132,20 @@ impl<'f> ArrayWeights<'f> {
     /// Returns the operator of a candidate with its divisors and multipliers, if it has any. Without the other names,
     /// the parts of the formula are different and groups may merge, so the result need not hold.
     fn with_names(&self, plain: &Candidate<'f>, budget: &mut Budget) -> Option<OperatorSum> {
-        let mut names: Vec<&str> = self.structure.divisors.iter().filter_map(|&id| self.name_of(id)).collect();
-        names.sort_unstable();
-        names.dedup();
+        // An integer is a count, and no spacing.
+        let named = |ids: &[NodeId], is_wanted: fn(&str) -> bool| {
+            let names = ids.iter().filter(|&&id| !self.formula.nodes[id].is_integer).filter_map(|&id| self.name_of(id));
+            Vec::from_iter(BTreeSet::from_iter(names.filter(|name| is_wanted(name))))
+        };
+        let (divisors, reciprocals) =
+            (named(&self.structure.divisors, |_| true), named(&self.structure.multipliers, is_reciprocal_spacing));
+        let mut names = Vec::from_iter(BTreeSet::from_iter(divisors.iter().chain(&reciprocals).copied()));
+        let spacing_of = |term: &Term| self.spacing_of(term, [&reciprocals, &divisors]);
         let multipliers = self.missing_numbers(plain);
         if multipliers.is_empty() && (names.is_empty() || plain.sum.terms.iter().all(|term| term.derivative() == 0)) {
             return None;
         }
-        let by_direction = [multipliers.clone(), names.clone()];
+        let by_direction = [[&multipliers[..], &reciprocals].concat(), divisors.clone()];
         names.extend(multipliers.iter().filter(|name| !names.contains(name)).collect::<Vec<_>>());
         let names = StatedNames { factors: names, by_direction, grids: Vec::new() };
         let named = ArrayWeights::new(self.formula, self.samples, self.reads.clone(), names);
@@ -125,7 +153,7 @@ impl<'f> ArrayWeights<'f> {
         for reading in named.structure.readings_like(&self.structure, plain.reading) {
             let Ok(weights) = named.groups_in(reading, &Setting::default(), budget) else { break };
             let Some(Candidate { sum, .. }) = named.candidate(reading, weights, budget) else { continue };
-            let count = sum.terms.iter().filter_map(divisor_of).count();
+            let count = sum.terms.iter().filter_map(spacing_of).count();
             let is_as_simple = sum.terms.len() == plain.sum.terms.len()
                 && sum.terms.iter().zip(&plain.sum.terms).all(|(term, other)| magnitude(term) == magnitude(other));
             if is_as_simple && best.as_ref().is_none_or(|(best_count, _)| count > *best_count) {
@@ -133,8 +161,7 @@ impl<'f> ArrayWeights<'f> {
             }
         }
         let (_, mut sum) = best?;
-        let divisors: Vec<String> = sum.terms.iter().filter_map(divisor_of).map(str::to_owned).collect();
-        let mut stated: Vec<&str> = divisors.iter().map(String::as_str).chain(multipliers).collect();
+        let mut stated: Vec<&str> = sum.terms.iter().filter_map(spacing_of).chain(multipliers).collect();
         stated.sort_unstable();
         stated.dedup();
         sum.terms.iter_mut().for_each(|term| term.names = term.names.restricted_to(&stated));
@@ -229,12 +256,32 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns the name of a scalar or of the array of an element, if a specification can state it.
     fn name_of(&self, id: NodeId) -> Option<&'f str> {
-        let name: &str = match &self.formula.nodes[id].operation {
-            Operation::Symbol(name) | Operation::Named(name, _) => name,
-            Operation::Element(element) => &self.samples[*element].array,
-            Operation::Number | Operation::Sum(_) | Operation::Product(_) | Operation::Opaque(..) => return None,
+        name_in(&self.formula.nodes[id], self.samples).filter(|name| is_factor_name(name))
+    }
+
+    /// Returns the only one of the reciprocals and divisors that a derivative of order N has to the power N, unless it
+    /// varies along another axis.
+    fn spacing_of(&self, term: &Term, [reciprocals, divisors]: [&[&'f str]; 2]) -> Option<&'f str> {
+        let order = i32::try_from(term.derivative()).ok().filter(|order| *order > 0)?;
+        let with_power = |names: &[&'f str], power| {
+            Vec::from_iter(names.iter().copied().filter(|name| term.names.power(name) == power))
         };
-        is_factor_name(name).then_some(name)
+        let [name] = [with_power(reciprocals, order), with_power(divisors, -order)].concat()[..] else { return None };
+        let is_differentiated =
+            |dimension: usize| term.operators.iter().any(|own| own.derivative > 0 && own.dimension == dimension);
+        let axes = (1..).zip(&self.samples[self.reads[0].element].origins);
+        let (own_axes, other_axes): (Vec<_>, Vec<_>) = axes.partition(|&(dimension, _)| is_differentiated(dimension));
+        let is_other =
+            |origin| other_axes.iter().any(|own| own.1 == origin) && own_axes.iter().all(|own| own.1 != origin);
+        let elements =
+            |name: &'f str| self.samples.iter().filter(move |sample| sample.array.eq_ignore_ascii_case(name));
+        let is_across = |name| elements(name).flat_map(|sample| &sample.origins).any(is_other);
+        // Of two arrays along the axis, the multiplier may be a reciprocal of the spacing, and the divisor a density.
+        let mut arrays = self.structure.multipliers.iter().filter_map(|&id| self.name_of(id));
+        let is_rival =
+            |other: &'f str| !reciprocals.contains(&other) && elements(other).next().is_some() && !is_across(other);
+        let has_rival = divisors.contains(&name) && elements(name).next().is_some() && arrays.any(is_rival);
+        (!is_across(name) && !has_rival && !self.structure.has_divisor_sum).then_some(name)
     }
 }
 
@@ -244,10 +291,4 @@ fn has_unit_factors(sum: &OperatorSum) -> bool {
 
 fn magnitude(term: &Term) -> Rational {
     term.factor.max(-term.factor)
-}
-
-/// Returns the only name that divides a derivative of order N to the power N.
-fn divisor_of(term: &Term) -> Option<&str> {
-    let mut names = term.names.powers().filter(|(_, power)| i64::from(*power) == -i64::from(term.derivative()));
-    names.next().filter(|_| names.next().is_none()).map(|(name, _)| name)
 }

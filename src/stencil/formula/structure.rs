@@ -5,13 +5,14 @@
 
 use std::hash::BuildHasher;
 
-use camfort_math::operator::{OperatorSum, Rational};
+use camfort_math::operator::Rational;
 use camfort_source::limits;
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::fingerprint::Values;
-use super::{ElementId, Formula, Node, NodeId, Operation, START, Sample, base_name};
+use super::masks::branches;
+use super::{ElementId, Formula, Node, NodeId, Obstacle, Operation, POWER, START, Sample, StatedNames, base_name};
 
 /// The maximum number of parts for which every reading is tried.
 const MAX_FREE_PARTS: usize = 8;
@@ -20,24 +21,6 @@ const MAX_READINGS: usize = 512;
 
 /// A reading: the set of parts that are replaced, as bits of their indices. Parts beyond the last bit share it.
 pub type Reading = u64;
-
-/// The names that an operator states.
-#[derive(Clone, Default, Debug, Hash)]
-pub struct StatedNames<'f> {
-    pub(super) factors: Vec<&'f str>,
-    /// The factors that multiply some term, and those that divide some term.
-    pub(super) by_direction: [Vec<&'f str>; 2],
-    pub(super) grids: Vec<&'f str>,
-}
-
-impl<'f> From<&'f OperatorSum> for StatedNames<'f> {
-    fn from(sum: &'f OperatorSum) -> Self {
-        let grids = sum.operators().filter_map(|operator| Some(&*operator.grid.as_ref()?.array));
-        let powers = || sum.terms.iter().flat_map(|term| term.names.powers());
-        let with_sign = |sign| powers().filter(|(_, power)| power.signum() == sign).map(|(name, _)| name).collect();
-        StatedNames { factors: sum.names(), by_direction: [1, -1].map(with_sign), grids: grids.collect() }
-    }
-}
 
 /// The properties of one node.
 #[derive(Clone, Copy, Default)]
@@ -48,13 +31,20 @@ pub(super) struct Role {
     pub has_varying_sum: bool,
     /// Whether the node is a scalar that the operator names. It is never replaced.
     pub is_stated: bool,
+    /// Whether the node is a scalar that only copies such a name. It is never replaced either, because its value may
+    /// become another.
+    pub is_copy: bool,
     /// The bit of the part that the node is, or 0.
     pub part: Reading,
     /// Whether a name that the operator states occurs in the value with a power of the stated sign, and whether one
     /// does with the other sign.
-    stated_powers: [bool; 2],
-    /// Whether an array element occurs in the value.
-    has_element: bool,
+    pub stated_powers: [bool; 2],
+    /// The fields whose elements occur in the value, as bits of their numbers. Fields beyond the last bit share it.
+    pub fields: u64,
+    /// Whether the value subtracts two elements of one field.
+    has_difference: bool,
+    /// Whether a condition selects a part of the value.
+    pub has_selection: bool,
     /// Whether an element of a stated grid does. Its effect on the weights must not hide in a symbolic factor.
     has_grid: bool,
     /// Whether the value consists of literals, and whether it consists of literals and names for them.
@@ -87,6 +77,12 @@ pub(super) struct Structure {
     pub has_sum: bool,
     /// The symbols, scalars and elements that divide a weight, directly or through the definition of a multiplier.
     pub divisors: Vec<NodeId>,
+    /// The symbols and elements that multiply a weight.
+    pub multipliers: Vec<NodeId>,
+    /// Whether a sum of elements divides a weight. It may be the spacing.
+    pub has_divisor_sum: bool,
+    /// The reason why a stated factor may not have the power that its name shows.
+    pub hidden_factor: Option<Obstacle>,
 }
 
 /// The ways in which a weight uses the value of a node.
@@ -112,7 +108,11 @@ impl Structure {
     ) -> Self {
         let is_among =
             |names: &[&str], text: &str| names.iter().any(|name| name.eq_ignore_ascii_case(&base_name(text)));
-        let stated_powers = |text: &str| names.by_direction.each_ref().map(|names| is_among(names, text));
+        let stated_powers = |node: &Node| {
+            let text = names.element_text(node, samples).or_else(|| name_in(node, samples).map(base_name));
+            let is_stated = |name: &&str| text.as_ref().is_some_and(|text| name.eq_ignore_ascii_case(text));
+            names.by_direction.each_ref().map(|names| names.iter().any(is_stated))
+        };
         let mut roles: IndexVec<NodeId, Role> = IndexVec::with_capacity(formula.nodes.len());
         for node in &formula.nodes {
             let operands = node.operation.operands();
@@ -121,7 +121,9 @@ impl Structure {
                 varies: any(|role| role.varies),
                 has_varying_sum: any(|role| role.has_varying_sum),
                 stated_powers: [any(|role| role.stated_powers[0]), any(|role| role.stated_powers[1])],
-                has_element: any(|role| role.has_element) || matches!(node.operation, Operation::Element(_)),
+                fields: operands.iter().fold(0, |fields, &operand| fields | roles[operand].fields),
+                has_difference: any(|role| role.has_difference),
+                has_selection: any(|role| role.has_selection) || branches(node).is_some(),
                 has_grid: any(|role| role.has_grid),
                 has_number: node.coefficient != Rational::ONE,
                 ..Role::default()
@@ -137,33 +139,52 @@ impl Structure {
                     (role.is_literal, role.is_number) = (!any(|role| !role.is_literal), !any(|role| !role.is_number));
                     let is_sum = operands.len() > 1 && matches!(node.operation, Operation::Sum(_));
                     role.has_varying_sum |= role.varies && is_sum;
+                    let fields = |is_negative: bool| {
+                        let terms = operands
+                            .iter()
+                            .filter(|&&id| (formula.nodes[id].coefficient < Rational::ZERO) == is_negative);
+                        terms.fold(0, |fields, &term| fields | roles[term].fields)
+                    };
+                    role.has_difference |= is_sum && fields(false) & fields(true) != 0;
                     role.has_number |= if is_sum { role.is_literal } else { any(|role| role.has_number) };
                 }
-                Operation::Symbol(text) => {
-                    (role.stated_powers, role.is_number) = (stated_powers(text), node.literal != 0.0)
+                Operation::Symbol(_) => {
+                    (role.stated_powers, role.is_number) = (stated_powers(node), node.literal != 0.0)
                 }
                 Operation::Element(element) => {
-                    (role.varies, role.stated_powers) = (is_own(*element), stated_powers(&samples[*element].array));
+                    (role.varies, role.stated_powers) = (is_own(*element), stated_powers(node));
+                    role.fields = bit(samples[*element].field);
                     role.has_grid = is_among(&names.grids, &samples[*element].array);
                 }
                 Operation::Opaque(..) => role.stated_powers = [false; 2],
-                Operation::Named(name, _) => {
-                    (role.is_stated, role.is_number) = (is_among(&names.factors, name), any(|role| role.is_number));
-                    role.stated_powers = if role.is_stated { stated_powers(name) } else { role.stated_powers };
+                Operation::Named(name, definition) => {
+                    (role.is_stated, role.is_number) = (stated_powers(node) != [false; 2], any(|role| role.is_number));
+                    let original = copied_node(formula, *definition)
+                        .filter(|&own| roles[own].is_copy || stated_powers(&formula.nodes[own]) != [false; 2]);
+                    // An associate name, or `dx` for `grid%dx`, is the factor itself.
+                    let is_alias = |own: &str| node.is_alias || own.rsplit('%').next() == Some(name);
+                    role.is_copy = !role.is_stated
+                        && original
+                            .and_then(|own| formula.nodes[own].name())
+                            .is_some_and(|own| !is_alias(own) && !own.ends_with(')'));
+                    if role.is_stated || role.is_copy {
+                        role.stated_powers = stated_powers(node);
+                    }
                 }
             }
             roles.push(role);
         }
-        let mut structure = Structure { roles, parts: Vec::new(), has_sum: false, divisors: Vec::new() };
-        structure.find_parts(formula, samples);
+        let (parts, has_sum, divisors, multipliers, has_divisor_sum, hidden_factor) = Default::default();
+        let mut structure = Structure { roles, parts, has_sum, divisors, multipliers, has_divisor_sum, hidden_factor };
+        structure.find_parts(formula, samples, names);
         structure
     }
 
     /// Follows the uses of the nodes from the result, and numbers the parts on which a weight may depend.
-    fn find_parts(&mut self, formula: &Formula, samples: &IndexSlice<ElementId, [Sample]>) {
+    fn find_parts(&mut self, formula: &Formula, samples: &IndexSlice<ElementId, [Sample]>, names: &StatedNames<'_>) {
         let mut usages = index_vec![Usage::default(); formula.nodes.len()];
         usages.last_mut().into_iter().for_each(|result| result.is_differentiated = true);
-        let (mut exact_values, mut indices): (Option<Values>, FxHashMap<_, usize>) = Default::default();
+        let (mut all_values, mut indices): ([Option<Values>; 2], FxHashMap<_, usize>) = Default::default();
         let has_unknown_scalar = formula.used_nodes().any(|(id, node)| {
             matches!(node.operation, Operation::Symbol(_))
                 && !self.roles[id].is_number
@@ -172,17 +193,23 @@ impl Structure {
         for (id, node) in formula.nodes.iter_enumerated().rev() {
             let (mut usage, role) = (usages[id], self.roles[id]);
             usage.is_differentiated &= role.varies;
-            let is_start =
-                usage.is_differentiated && matches!(&node.operation, Operation::Named(name, _) if **name == *START);
+            // A total may start with that of another loop, but not with a further term of this stencil.
+            let is_start = usage.is_differentiated
+                && role.has_varying_sum
+                && matches!(&node.operation, Operation::Named(name, _) if **name == *START);
             let is_evaluated = usage.is_outermost || usage.parents != 0;
             let is_stencil = || !has_unknown_scalar && is_mean_or_spacing(formula, samples, node, usage);
             if is_start || is_evaluated && self.is_part(formula, id, usage) && !is_stencil() {
                 let identity = if let Operation::Named(name, definition) = &node.operation {
                     Ok((&**name, *definition))
                 } else {
-                    // A sum that is written twice is one factor.
-                    let element = |element: ElementId| samples[element].identity(element);
-                    let values = exact_values.get_or_insert_with(|| formula.values(&element, false));
+                    // A sum that is written twice is one factor. Its arrays are frozen, unless it subtracts them.
+                    let element = |element: ElementId| match role.has_difference {
+                        true => samples[element].identity(element),
+                        false => samples[element].field as u64,
+                    };
+                    let values = all_values[usize::from(role.has_difference)]
+                        .get_or_insert_with(|| formula.values(&element, false));
                     let terms = node.operation.operands().into_iter().map(|term| values[term]);
                     Err(terms.reduce(|sum, term| sum + term).map(|sum| sum.fingerprint()))
                 };
@@ -198,8 +225,38 @@ impl Structure {
                     (usage.is_outermost, usage.parents) = (false, bit(index));
                 }
             }
+            if is_evaluated && self.hidden_factor.is_none() {
+                self.hidden_factor = self.factor_obstacle(formula, samples, names, id);
+            }
             self.pass_on(node, id, usage, &mut usages);
         }
+    }
+
+    /// Returns the reason why a factor of the weights may be a stated one, or may not be, whatever its name says.
+    fn factor_obstacle(
+        &self,
+        formula: &Formula,
+        samples: &IndexSlice<ElementId, [Sample]>,
+        names: &StatedNames<'_>,
+        id: NodeId,
+    ) -> Option<Obstacle> {
+        let (node, is_stated) = (&formula.nodes[id], |own: NodeId| self.roles[own].stated_powers != [false; 2]);
+        let obstacle =
+            |own: &Node, clause| Some(Obstacle::Factor(base_name(name_in(own, samples)?).into(), clause, node.span));
+        if let Operation::Opaque(name, operands) = &node.operation
+            && [POWER, "sqrt", "dsqrt", "abs", "dabs"].contains(&&**name)
+        {
+            let base = copied_node(formula, *operands.first()?).filter(|&own| is_stated(own))?;
+            return obstacle(&formula.nodes[base], "also occurs inside a function");
+        }
+        let text = names.element_text(node, samples);
+        let is_unplaced = matches!(&node.operation, Operation::Symbol(own) if node.is_foreign && names.is_grid(own));
+        if is_unplaced || text.as_ref().is_some_and(|text| text.contains('?') || self.roles[id].varies) {
+            return obstacle(node, "has subscripts that cannot be compared");
+        }
+        let is_named = !matches!(node.operation, Operation::Named(..)) || self.roles[id].is_stated;
+        (node.is_outdated && is_named && is_stated(id))
+            .then(|| obstacle(node, "has another value here than at the assignment"))?
     }
 
     /// Returns whether a node may stay whole, and then gives other weights. A scalar that merely abbreviates a product
@@ -214,7 +271,9 @@ impl Structure {
         match &formula.nodes[id].operation {
             Operation::Sum(terms) => terms.len() > 1 && !role.is_literal,
             Operation::Named(_, definition) => {
-                !role.is_stated && (role.is_number || has_other_power || self.roles[*definition].has_number)
+                !role.is_stated
+                    && !role.is_copy
+                    && (role.is_number || has_other_power || self.roles[*definition].has_number)
             }
             Operation::Number
             | Operation::Symbol(_)
@@ -238,6 +297,10 @@ impl Structure {
         let varies = |operand: NodeId| self.roles[operand].varies;
         match &node.operation {
             Operation::Sum(terms) => {
+                self.has_divisor_sum |= usage.divides
+                    && terms.len() > 1
+                    && self.roles[id].fields != 0
+                    && terms.iter().all(|&term| self.roles[term].fields != 0);
                 self.has_sum |= usage.is_differentiated && terms.iter().filter(|&&term| varies(term)).count() > 1;
                 terms.iter().for_each(|&term| add(term, Usage { divides: usage.divides && terms.len() == 1, ..usage }));
             }
@@ -254,7 +317,7 @@ impl Structure {
                     );
                 }
             }
-            Operation::Named(_, definition) if !self.roles[id].is_stated => {
+            Operation::Named(_, definition) if !self.roles[id].is_stated && !self.roles[id].is_copy => {
                 add(*definition, Usage { divides: false, is_in_scalar: !varies(id), ..usage })
             }
             Operation::Number
@@ -264,7 +327,11 @@ impl Structure {
             | Operation::Named(..) => {}
         }
         let has_name = matches!(node.operation, Operation::Symbol(_) | Operation::Element(_) | Operation::Named(..));
-        self.divisors.extend((usage.divides && has_name && !self.roles[id].varies && !node.is_foreign).then_some(id));
+        if has_name && !self.roles[id].varies && !node.is_foreign {
+            self.divisors.extend(usage.divides.then_some(id));
+            self.multipliers
+                .extend((usage.multiplies && !matches!(node.operation, Operation::Named(..))).then_some(id));
+        }
     }
 
     /// Returns the readings that a comparison tries, with the fewest replaced parts first.
@@ -279,7 +346,7 @@ impl Structure {
     /// Returns the likely choices of sums to replace: none, those with an array element and the scalars that hold them,
     /// and all that are outside scalars.
     pub(super) fn bases(&self) -> Vec<Reading> {
-        let fields = self.parts_with(|part| self.roles[part.node].has_element);
+        let fields = self.parts_with(|part| self.roles[part.node].fields != 0);
         let mut bases = vec![0, fields, self.parts_with(|part| !part.is_scalar)];
         bases.sort_unstable();
         bases.dedup();
@@ -341,6 +408,23 @@ fn is_mean_or_spacing(formula: &Formula, samples: &IndexSlice<ElementId, [Sample
     let field = |term: &Node| if let Operation::Element(id) = term.operation { Some(samples[id].field) } else { None };
     let is_gradient = usage.multiplies && !usage.divides && terms().any(|term| term.coefficient < Rational::ZERO);
     !is_gradient && terms().map(field).reduce(|first, other| first.filter(|_| first == other)).flatten().is_some()
+}
+
+/// Returns the text of a symbol or a scalar, or the name of the array of an element.
+pub(super) fn name_in<'f>(node: &'f Node, samples: &'f IndexSlice<ElementId, [Sample]>) -> Option<&'f str> {
+    if let Operation::Element(element) = node.operation { Some(&samples[element].array) } else { node.name() }
+}
+
+/// Returns the operation that a node stands for without its parentheses, unless that is multiplied by a number.
+fn copied_node(formula: &Formula, id: NodeId) -> Option<NodeId> {
+    let node = Some(&formula.nodes[id]).filter(|node| node.coefficient == Rational::ONE)?;
+    if let Operation::Sum(terms) = &node.operation
+        && let [term] = terms[..]
+    {
+        copied_node(formula, term)
+    } else {
+        Some(id)
+    }
 }
 
 fn bit(index: usize) -> Reading {

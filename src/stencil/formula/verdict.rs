@@ -11,8 +11,12 @@ use camfort_math::operator::{
 use rustc_hash::FxHashMap;
 
 use super::derivatives::{Factor, Setting, opaque_text};
+use super::spacing::{is_reciprocal_spacing, is_spacing};
 use super::weights::Groups;
-use super::{ArrayWeights, CHOICE, LOOP_VARIABLE, Obstacle, Operation, Reading, START, Sample, WrittenGroup};
+use super::{
+    ArrayDefinitions, ArrayWeights, CHOICE, CONDITIONAL, CONSTRUCTOR, ElementId, LOOP_VARIABLE, Obstacle, Operation,
+    Reading, START, Sample, WrittenGroup,
+};
 
 /// An operator that is prepared for comparisons with the weights of one array.
 pub struct Comparison<'o> {
@@ -38,9 +42,7 @@ impl<'f> ArrayWeights<'f> {
     pub fn comparison<'o>(&self, sum: &'o OperatorSum, budget: &mut Budget) -> Result<Comparison<'o>, Obstacle> {
         let trial_count = if sum.operators().any(|operator| operator.grid.is_some()) { TRIAL_COUNT } else { 1 };
         let prepare = |trial| {
-            let sums =
-                PartialSums::new(sum, self.reads[0].offsets.len(), trial, budget).map_err(|_| Obstacle::TooLarge)?;
-            let mut elements = FxHashMap::default();
+            let mut elements: FxHashMap<ElementId, Rational> = FxHashMap::default();
             for operator in sum.operators() {
                 let value = |(element, sample)| Some((element, sample, self.grid_value(operator, trial, sample)?));
                 let values: Vec<(_, &Sample, _)> = self.samples.iter_enumerated().filter_map(value).collect();
@@ -48,6 +50,19 @@ impl<'f> ArrayWeights<'f> {
                 let on_first_line = values.iter().filter(|(_, sample, _)| sample.field == values[0].1.field);
                 elements.extend(on_first_line.map(|&(element, _, value)| (element, value)));
             }
+            // Without subscripts, the array of a grid stands for its value at the assigned element.
+            let value_of = |name: &str| {
+                let is_grid = |operator: &&Operator| {
+                    operator.grid.as_ref().is_some_and(|grid| grid.array.eq_ignore_ascii_case(name))
+                };
+                let own =
+                    sum.operators().find(is_grid).and_then(|operator| Some(operator.trial_grid(trial)?.element(0)));
+                own.or_else(|| {
+                    elements.iter().find(|(element, _)| self.samples[**element].is_named(name)).map(|own| *own.1)
+                })
+            };
+            let sums = PartialSums::new(sum, self.reads[0].offsets.len(), trial, &value_of, budget)
+                .map_err(|_| Obstacle::TooLarge)?;
             let uses_all_literals = sum.operators().any(|operator| operator.free_count() > 0);
             Ok((sums, Setting { elements, uses_all_literals }))
         };
@@ -77,6 +92,42 @@ impl<'f> ArrayWeights<'f> {
         operator.trial_grid(trial).filter(|_| is_on_line).map(|grid| grid.element(from_left(dimension, own_dimension)))
     }
 
+    /// Returns `None` if the weights agree with an operator, whose names must be those given to [`ArrayWeights::new`].
+    /// They may do so only in the open interior, or only with the definitions of the coefficient arrays.
+    ///
+    /// # Errors
+    ///
+    /// If the array has no weights, a number gets too large, or the budget is exhausted.
+    pub fn verdict(
+        &self,
+        sum: &OperatorSum,
+        definitions: &ArrayDefinitions,
+        budget: &mut Budget,
+    ) -> Result<Option<Disagreement>, Obstacle> {
+        let mut compare = |weights: &ArrayWeights<'_>| {
+            weights.disagreement(&weights.comparison(sum, budget)?, &weights.readings(), budget)
+        };
+        let mut verdict = compare(self);
+        if verdict == Ok(None) {
+            return verdict;
+        }
+        let interior = self.open_interior(definitions)?;
+        let interior = interior
+            .as_ref()
+            .map(|formula| ArrayWeights::new(formula, self.samples, self.reads.clone(), self.names.clone()));
+        if let Some(interior) = &interior {
+            verdict = compare(interior);
+        }
+        let Ok(Some(Disagreement { mismatch, unknowns })) = &verdict else { return verdict };
+        let Some((formula, samples)) = interior.as_ref().unwrap_or(self).with_definitions(definitions) else {
+            return verdict;
+        };
+        let expanded = compare(&ArrayWeights::new(&formula, &samples, self.reads.clone(), self.names.clone()));
+        // A wrong weight is easier to see without the definitions.
+        let is_plain_fault = unknowns.is_empty() && mismatch.actual != mismatch.specified;
+        if is_plain_fault && matches!(expanded, Ok(Some(_))) { verdict } else { expanded }
+    }
+
     /// Returns `None` if the weights agree with an operator in one of the given readings, and otherwise the difference
     /// in the reading that comes closest.
     ///
@@ -104,7 +155,7 @@ impl<'f> ArrayWeights<'f> {
         let closest = disagreements
             .into_values()
             .rev()
-            .min_by_key(|found| (found.unknowns.is_empty(), distance(&found.mismatch)));
+            .min_by_key(|found| (found.unknowns.is_empty(), distance(&found.mismatch), height(&found.mismatch)));
         closest.map(Some).ok_or(obstacles.into_values().next().unwrap_or(Obstacle::TooLarge))
     }
 
@@ -152,10 +203,11 @@ impl<'f> ArrayWeights<'f> {
             if let Some(mismatch) = sums.mismatch(&groups, is_read, budget).map_err(|_| Obstacle::TooLarge)? {
                 budget.spend(mismatch.groups.len().pow(2) * mismatch.actual.len()).map_err(|_| Obstacle::TooLarge)?;
                 let unknowns = self.decisive_unknowns(sums, &weights, &mismatch).unwrap_or_default();
-                return Ok(Some(Disagreement { mismatch, unknowns }));
+                let hidden = self.structure.hidden_factor.clone().filter(|_| mismatch.actual == mismatch.specified);
+                return hidden.map_or(Ok(Some(Disagreement { mismatch, unknowns })), Err);
             }
         }
-        Ok(None)
+        self.structure.hidden_factor.clone().map_or(Ok(None), Err)
     }
 
     /// Returns the unknown values in the unmatched groups, if some choice of them gives the unmatched terms.
@@ -184,15 +236,25 @@ impl<'f> ArrayWeights<'f> {
             // an array may hold any stated factor.
             let groups = Vec::from_iter(unmatched.clone());
             variables = self.adjustable_variables(&mismatch.specified, &groups, weights).unwrap_or_default();
-            let has_no_divisor =
-                groups.iter().flat_map(|group| group.merged.factor.powers()).all(|(_, power)| power > 0);
+            let divisors =
+                || groups.iter().flat_map(|group| group.merged.factor.powers()).filter(|(_, power)| *power < 0);
+            let (has_no_divisor, has_spacing) =
+                (divisors().next().is_none(), divisors().any(|(name, _)| is_spacing(name)));
+            let states_divisor = !self.names.by_direction[1].is_empty();
             #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor has no part that is unknown")]
             let may_hold_factor = |&variable: &Variable| match weights.factors[variable as usize] {
+                Factor::Symbol(text, _) | Factor::Field(_, text)
+                    if states_divisor && !has_spacing && is_reciprocal_spacing(text) =>
+                {
+                    true
+                }
                 Factor::Symbol(text, _) => {
                     has_no_divisor && self.names.by_direction[0].is_empty() && text != LOOP_VARIABLE
                 }
                 Factor::Field(field, _) => has_no_divisor && !self.is_own_field(field),
-                Factor::Opaque(name, _) => name == CHOICE,
+                Factor::Opaque(name, _) => {
+                    name == CHOICE || has_no_divisor && ["merge", CONDITIONAL, CONSTRUCTOR].contains(&name)
+                }
                 Factor::Argument(..) => true,
                 _ => false,
             };
@@ -231,7 +293,8 @@ impl<'f> ArrayWeights<'f> {
             | Factor::Rounded(..)
             | Factor::Named(..)
             | Factor::WholeSum(..)
-            | Factor::Symbol(LOOP_VARIABLE, _) => true,
+            | Factor::Symbol(LOOP_VARIABLE | "", _)
+            | Factor::Field(_, "") => true,
             Factor::Field(field, _) if self.is_own_field(field) => true,
             ref factor => {
                 factor.text().is_some_and(|text| self.names.factors.iter().any(|name| name.eq_ignore_ascii_case(&text)))
@@ -274,6 +337,12 @@ impl<'f> ArrayWeights<'f> {
         (!basis.is_empty() && rest.is_combination_of(&basis, 0.0) && names.iter().all(|own| needed_names.contains(own)))
             .then(|| parts.iter().flat_map(own_variables).collect())
     }
+}
+
+/// Returns the size of the numbers by which the weights are wrong. It is large if a constant such as 9.81 was replaced.
+fn height(mismatch: &Mismatch) -> i128 {
+    let height = |(_, weight): (Point, Rational)| weight.numer().saturating_abs().saturating_mul(*weight.denom());
+    mismatch.actual.minus(&mismatch.specified).and_then(|error| error.entries().map(height).max()).unwrap_or(0)
 }
 
 /// Returns the size of a mismatch: the number of unmatched groups, of wrong weights, and of names with a wrong power.

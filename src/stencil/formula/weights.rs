@@ -11,8 +11,8 @@ use smallvec::SmallVec;
 
 use super::derivatives::{Derivatives, Factor, Setting};
 use super::fingerprint::Values;
-use super::structure::{StatedNames, Structure};
-use super::{ElementId, Formula, Obstacle, Reading, base_name};
+use super::structure::Structure;
+use super::{ElementId, Formula, Obstacle, Reading, StatedNames, base_name};
 
 /// The maximum number of steps for deriving the weights of one array in all readings, and comparing them.
 pub const MAX_WEIGHT_STEPS: u64 = 10_000_000;
@@ -31,6 +31,9 @@ pub struct Sample {
     pub offsets: Point,
     /// For each offset, a number that identifies its origin. Two arrays with the same origin run along each other.
     pub origins: SmallVec<[u64; 4]>,
+    /// The subscripts in lower case, by their values and as they are written: `i,k+1` and `i,kp`. One that is unknown
+    /// is `?`.
+    pub subscripts: [Box<str>; 2],
     /// Whether the reference is in an inner loop. It may then be missing from the reads of its array.
     pub is_in_inner_loop: bool,
 }
@@ -218,6 +221,7 @@ impl<'f> ArrayWeights<'f> {
                 Factor::Field(field, _) => fields.push(field),
                 Factor::Symbol(..)
                 | Factor::Argument(..)
+                | Factor::Element(_)
                 | Factor::Literal(_)
                 | Factor::Rounded(..)
                 | Factor::Opaque(..)
@@ -238,11 +242,14 @@ impl<'f> ArrayWeights<'f> {
 }
 
 impl<'f> Factor<'f> {
-    /// Returns the name of the factor, or a text for messages that is not a name. A slope has neither.
+    /// Returns the name of the factor, or a text for messages that is not a name. A slope has neither, and nor has the
+    /// variation of a coefficient array.
     pub(super) fn text(&self) -> Option<Cow<'f, str>> {
         match *self {
+            Factor::Symbol("", _) | Factor::Field(_, "") => None,
             Factor::Symbol(text, _) | Factor::Argument(text, _) | Factor::Named(text, _) => Some(base_name(text)),
             Factor::Literal(text) | Factor::Field(_, text) => Some(text.into()),
+            Factor::Element(ref text) => Some(text.clone()),
             Factor::Opaque(name, _)
                 if name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_%".contains(&byte)) =>
             {

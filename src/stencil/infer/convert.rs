@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use camfort_math::operator::OperatorSum;
 use camfort_math::region::{
     Component, InferredRegions, Interval, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, infer_regions,
 };
@@ -10,7 +11,7 @@ use camfort_source::Span;
 use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
-use super::operator::implied_components;
+use super::operator::{implied_components, with_factors_of};
 use super::place::InsertionPoints;
 use super::selection::ArraySource;
 use super::{
@@ -295,13 +296,27 @@ pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximatio
     ReadPattern::new(access, language).regions()
 }
 
-/// Returns the inferred specifications of the array at a position in a computation, one per line.
-pub fn specifications_of(computation: &Computation, index: usize, language: Language) -> Vec<String> {
+/// Returns the inferred specifications of the array at a position in a computation, one per line. An operator keeps the
+/// factors of the `stated` one, if it holds with them.
+pub fn specifications_of(
+    computation: &Computation,
+    index: usize,
+    language: Language,
+    stated: Option<&OperatorSum>,
+) -> Vec<String> {
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
     let access = access.inferred.as_deref().unwrap_or(access);
     let drafts = ReadPattern::for_array(computation, index, access, language).drafts();
     let lines = array_lines(computation, index, access, &drafts, language, &OperatorCache::default());
-    lines.into_iter().map(|line| line.text).collect()
+    let text = |line: InferredSpecification| {
+        let sum = line
+            .operator
+            .as_ref()
+            .zip(stated)
+            .and_then(|(own, stated)| with_factors_of(computation, index, &own.sum, stated));
+        sum.map_or(line.text, |sum| format!("{} {sum} :: {}", line.kind, access.spelling))
+    };
+    lines.into_iter().map(text).collect()
 }
 
 /// Returns the span of the read to report when an array gets no specification: the first read with only absolute

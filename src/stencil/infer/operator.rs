@@ -5,11 +5,11 @@
 use std::borrow::Cow;
 
 use camfort_math::Budget;
-use camfort_math::operator::Term;
+use camfort_math::operator::{OperatorSum, Term};
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 
 use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead};
-use crate::formula::{NamedWeights, OperatorCache, StatedNames};
+use crate::formula::{MAX_WEIGHT_STEPS, NamedWeights, OperatorCache, StatedNames};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
 /// The length, without named factors, up to which an operator is written, even if the region is shorter.
@@ -57,6 +57,24 @@ pub fn operator_of(
     let is_short = sum.without_names().to_string().len() <= MAX_LENGTH;
     (is_short && measured.reads.iter().all(|read| is_allowed(&read.offsets)))
         .then_some(NamedWeights { sum, may_mislead })
+}
+
+/// Returns an inferred operator with the named factors of a stated one, if the array at a position in a computation has
+/// these. Each term takes those of a term with the same derivative, or else of the first.
+pub(super) fn with_factors_of(
+    computation: &Computation,
+    index: usize,
+    inferred: &OperatorSum,
+    stated: &OperatorSum,
+) -> Option<OperatorSum> {
+    let derivatives = |term: &Term| Vec::from_iter(term.operators.iter().map(|own| (own.dimension, own.derivative)));
+    let mut sum = Some(inferred.clone()).filter(|_| !stated.names().is_empty())?;
+    for term in &mut sum.terms {
+        let counterpart = stated.terms.iter().find(|own| derivatives(own) == derivatives(term));
+        term.names = counterpart.or(stated.terms.first())?.names.clone();
+    }
+    let (formula, access) = (computation.formula_for(index).ok()?, computation.arrays[index].as_ref().ok()?);
+    (formula.verdict(access, &sum, &mut Budget::new(MAX_WEIGHT_STEPS)) == Ok(None)).then_some(sum)
 }
 
 /// Returns the meaning of `pointed` without arguments for each dimension of the array at a position in a computation,

@@ -11,16 +11,20 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_syntax::StatementId;
 
-use super::{CoveredArrays, Inference, InferredComputation, InferredSpecification};
+use super::{ComputationKind, CoveredArrays, Inference, InferredComputation, InferredSpecification};
 use crate::computations::{ArrayAccess, specifiable_offsets};
 
 /// The fewest elements of an array that are a scheme although their weights have no name.
 const MIN_SCHEME_ELEMENTS: usize = 3;
 
+/// The words of a specification whose reads are not simply the neighbours of the assigned element.
+const OTHER_ORIGINS: [&[u8]; 4] = [b"along", b"free", b"fixed", b"shifted"];
+
 /// The arrays that get a specification.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Annotation {
-    /// An array of which an assignment combines two elements with an operator, or three or more in any way.
+    /// An array of which an assignment combines two neighbours of its element with an operator, or three or more in any
+    /// way.
     Schemes,
     /// Every array of a statement that reads a neighbour.
     Neighbours,
@@ -121,6 +125,11 @@ impl Inference {
     }
 }
 
+/// Returns whether a specification describes a table look-up, a transform or linear algebra, and not a scheme.
+fn has_other_origin(line: &InferredSpecification) -> bool {
+    camfort_source::words(line.head().as_bytes()).any(|word| OTHER_ORIGINS.contains(&word))
+}
+
 impl InferredComputation {
     /// Keeps the specifications of the arrays that form a scheme, and of the requested ones.
     fn retain_schemes(&mut self, is_requested: impl Fn(&str) -> bool) {
@@ -130,9 +139,17 @@ impl InferredComputation {
         let (with_operator, had_specifications) =
             (self.names_with(|line| line.operator.is_some()), !self.specifications.is_empty());
         let mut removed = self.names_with(|_| true);
+        // A distant part has no left side of its own, but reads the neighbours of its root.
+        let unrelated = self.names_with(if self.is_root {
+            |line| line.kind == ComputationKind::Access || has_other_origin(line)
+        } else {
+            |line| has_other_origin(line)
+        });
         for ArraySource { name, has_many_offsets, .. } in &self.sources {
             let name = name.to_ascii_lowercase();
-            if is_requested(&name) || self.is_assignment && *has_many_offsets {
+            if unrelated.contains(&name) && !is_requested(&name) {
+                continue;
+            } else if is_requested(&name) || self.is_assignment && *has_many_offsets {
                 removed.remove(&name);
             } else if with_operator.contains(&name) && removed.remove(&name) {
                 self.without_region.insert(name);

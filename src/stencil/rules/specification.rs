@@ -11,7 +11,7 @@ pub static MALFORMED_SPECIFICATION: Rule = Rule {
     explanation: "\
 **What it does.** Reports a comment that begins like a specification (`!= stencil`, `!= access` or `!= region`) but
 has a syntax error. The finding points to the exact column and lists the expected tokens. A region that is too large to
-expand is reported too.
+expand is reported too, and so is an operator that names a variable which does not exist.
 
 **Why it matters.** A specification that cannot be parsed is not checked, so it protects nothing.",
     bad_example: Example::File(

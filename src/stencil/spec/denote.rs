@@ -74,12 +74,19 @@ pub struct RegionEnvironment<'m> {
     /// For each dimension of the array, the meaning of `pointed` without arguments. Beyond the end of the slice, it is
     /// offset 0 from the default loop variable.
     pub pointed: &'m [Component<Interval>],
+    /// The dimensions, from 0, in which an operator need not say `free`.
+    pub free_dimensions: &'m [usize],
 }
 
 impl RegionEnvironment<'_> {
     /// The environment without names and without an array.
-    pub const EMPTY: RegionEnvironment<'static> =
-        RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[], pointed: &[] };
+    pub const EMPTY: RegionEnvironment<'static> = RegionEnvironment {
+        regions: &|_| None,
+        constants: &|_| None,
+        default_dimensions: &[],
+        pointed: &[],
+        free_dimensions: &[],
+    };
 
     /// Removes a redundant `along` from an interval in `dimension` (from 0). It is redundant if it names the dimension
     /// of the left side that is already the default there.
@@ -213,6 +220,8 @@ fn points_of(
 ) -> Result<IntervalScheme, DenoteError> {
     let component = |dimension: usize| {
         let Some(direction) = sum.direction(dimension + 1) else { return Ok(Component::Unconstrained) };
+        let is_free = environment.free_dimensions.contains(&dimension);
+        let direction = if is_free && direction == Direction::Usual { Direction::Free } else { direction };
         let operator = term.operators.iter().find(|operator| operator.dimension == dimension + 1);
         let (first, last) =
             operator.map_or(Ok((0, 0)), |operator| operator.extent()).map_err(|_| DenoteError::TooLarge)?;
@@ -394,7 +403,7 @@ mod tests {
                 regions: &regions,
                 constants: &constants,
                 default_dimensions: &[Some(1), Some(2)],
-                pointed: &[],
+                ..RegionEnvironment::EMPTY
             },
             &mut budget(),
         )
@@ -428,7 +437,7 @@ mod tests {
                 regions: &|_| Some(meaning("pointed(along=2, dim=1) + pointed(dim=1)", 2).expect("valid")),
                 constants: &|_| None,
                 default_dimensions: &[Some(2), Some(1)],
-                pointed: &[],
+                ..RegionEnvironment::EMPTY
             },
             &mut budget(),
         );

@@ -13,8 +13,11 @@ use nom::sequence::preceded;
 
 use super::comment::is_word_byte;
 use super::parse::{
-    Parse, Remaining, blanks, designator, expect, fail, integer, is_reserved, join_items, number, sign, word,
+    Parse, Remaining, added_number, blanks, designator, expect, fail, integer, is_reserved, join_items, number, sign,
+    word,
 };
+
+use crate::formula::index_text;
 
 /// The attributes of an operator, as they are written.
 const ATTRIBUTES: [&str; 9] = ["dim=", "at=", "order=", "points=", "cells", "grid=", "widths=", "along=", "free"];
@@ -45,8 +48,10 @@ pub(super) fn is_operator(input: Remaining<'_>) -> bool {
         before.trim_ascii_end().rsplit(|&byte| !is_word_byte(byte)).next().and_then(derivative_of).is_some()
     };
     let words = || text.split(|&byte| !is_word_byte(byte));
+    // The name of the operator may be misspelt.
+    let has_arithmetic = text.contains(&b'(') && text.iter().any(|byte| b"-/".contains(byte));
     memchr::memchr_iter(b'(', text).any(|opening| is_call(&text[..opening]))
-        || words().any(|word| word.eq_ignore_ascii_case(b"value")) && !words().any(is_reserved)
+        || (words().any(|word| word.eq_ignore_ascii_case(b"value")) || has_arithmetic) && !words().any(is_reserved)
 }
 
 /// Returns whether a text can be the name of a factor.
@@ -157,7 +162,7 @@ impl<'a> SumParser<'a> {
         }
     }
 
-    /// primary = DECIMAL | variable | "value" | operator | "(" operator-sum ")"
+    /// primary = DECIMAL | variable [ subscripts ] | "value" | operator | "(" operator-sum ")"
     fn primary(&mut self, input: Remaining<'a>, depth: usize) -> Parse<'a, Vec<Product>> {
         const EXPECTED: &str = "'value', 'interp', 'diff', a name or a number";
         if input.first().is_some_and(u8::is_ascii_digit) {
@@ -180,9 +185,40 @@ impl<'a> SumParser<'a> {
             None if is_reserved(name.as_bytes()) => {
                 fail(input, &format!("{EXPECTED} (an operator has no modifiers or regions)"))
             }
-            None if has_list => fail(input, "'interp', 'diff', or a name without subscripts"),
+            None if has_list => {
+                let list = &rest[..memchr::memchr(b')', rest).unwrap_or(rest.len())];
+                if list.contains(&b'=') {
+                    return fail(input, "'interp', 'diff', or an array with its subscripts");
+                }
+                let (rest, subscripts) = subscripts(rest)?;
+                Ok((
+                    rest,
+                    vec![Product::scalar(
+                        Rational::ONE,
+                        [(&*format!("{name}({subscripts})"), 1)].into_iter().collect(),
+                    )],
+                ))
+            }
             None => Ok((rest, vec![Product::scalar(Rational::ONE, [(&*name, 1)].into_iter().collect())])),
         }
+    }
+}
+
+/// subscripts = "(" subscript { "," subscript } ")". Returns the text between the parentheses, without blanks.
+fn subscripts(input: Remaining<'_>) -> Parse<'_, String> {
+    let (mut input, ()) = expect(sign("("), "'('", input)?;
+    let mut texts = Vec::new();
+    loop {
+        let (rest, name) = opt(designator).parse(input)?;
+        let (rest, offset) = match name {
+            Some(_) => added_number(rest)?,
+            None => integer(blanks(rest)?.0, "a subscript such as 'k', 'k+1' or '2'")?,
+        };
+        texts.push(index_text(&name.unwrap_or_default(), offset));
+        let (rest, Some(())) = opt(sign(",")).parse(rest)? else {
+            return Ok((expect(sign(")"), "',' or ')'", rest)?.0, texts.join(",")));
+        };
+        input = rest;
     }
 }
 

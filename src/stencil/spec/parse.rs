@@ -479,7 +479,7 @@ pub(super) fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64
 }
 
 /// Parses the `+ N` or `- N` after a name. The result is 0 if there is no sign.
-fn added_number(input: Remaining<'_>) -> Parse<'_, i64> {
+pub(super) fn added_number(input: Remaining<'_>) -> Parse<'_, i64> {
     let (rest, factor) = opt(alt((sign("+").map(|()| 1), sign("-").map(|()| -1)))).parse(input)?;
     let Some(factor) = factor else { return Ok((input, 0)) };
     number(blanks(rest)?.0, i64::MAX).map(|(rest, value)| (rest, factor * value))

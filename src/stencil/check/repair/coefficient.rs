@@ -6,7 +6,7 @@ use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Weights};
 
-use super::{CheckedStatement, MAX_HINTS, MAX_REPAIR_STEPS};
+use super::{CheckedStatement, MAX_REPAIR_STEPS};
 use crate::check::input::CheckInput;
 use crate::computations::GridFormula;
 use crate::formula::{ArrayWeights, Comparison, Disagreement, Formula, Reading, TokenEdit};
@@ -46,11 +46,11 @@ fn requirements<'s>(
     Some(requirements)
 }
 
-/// Returns the edits after which all specifications of a statement hold, unless there are too many to choose from.
-pub(super) fn repairs(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -> Vec<TokenEdit> {
-    let Ok(grid_formula) = &statement.computation.formula else { return Vec::new() };
+/// Returns the edit after which all specifications of a statement hold, if only one is plausible.
+pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -> Option<TokenEdit> {
+    let grid_formula = statement.computation.formula.as_ref().ok()?;
     let budget = &mut Budget::new(MAX_REPAIR_STEPS);
-    let Some(requirements) = requirements(statement, grid_formula, budget) else { return Vec::new() };
+    let requirements = requirements(statement, grid_formula, budget)?;
     let (formula, source) = (&grid_formula.formula, &input.scopes.tree.source);
     let first_error = |formula: &Formula| {
         for Requirement { weights, comparison, readings, .. } in &requirements {
@@ -72,35 +72,25 @@ pub(super) fn repairs(input: CheckInput<'_>, statement: &CheckedStatement<'_>) -
                 .iter()
                 .all(|Requirement { weights, operator, .. }| weights.in_formula(formula).agrees_with(operator, budget))
         };
-        edits = formula.name_repairs(&powers, source, is_repaired);
+        edits = formula.name_repairs(&powers, &grid_formula.samples, source, is_repaired);
     }
-    if budget.is_exhausted() {
-        return Vec::new();
-    }
+
     // A written sign or number is a likelier slip than a whole term that lacks its sign.
     let is_token = |edit: &TokenEdit| !edit.clause.ends_with("negated");
     if edits.iter().any(is_token) {
         edits.retain(is_token);
     }
-    if edits.len() > MAX_HINTS { Vec::new() } else { edits }
+    edits.pop().filter(|_| edits.is_empty() && !budget.is_exhausted())
 }
 
-/// Attaches the edits to a finding that they would remove. They are only advice: a sign may also govern terms that no
-/// operator describes.
-pub(crate) fn attach_coefficient_hints(input: CheckInput<'_>, edits: &[TokenEdit], finding: &mut Finding) {
-    let mut clauses = Vec::new();
-    for TokenEdit { span, replacement, label, clause } in edits {
-        let location = Location::from_span(&input.scopes.tree.source.texts, *span);
-        let is_elsewhere = !finding.location.encloses(&location);
-        clauses.push(if is_elsewhere { format!("{clause} in line {}", location.start.line) } else { clause.clone() });
-        finding.blame(
-            location.clone(),
-            if edits.len() == 1 { label.clone() } else { label.replacen("should", "may have to", 1) },
-        );
-        finding.suggestions.extend(replacement.clone().map(|replacement| Suggestion { location, replacement }));
-        finding.has_other_repairs = true;
-    }
-    if !clauses.is_empty() {
-        finding.add_remark(format!("The code matches the specification if {}", clauses.join(", or ")));
-    }
+/// Attaches an edit to a finding that it would remove. It is only advice: a sign may also govern terms that no operator
+/// describes.
+pub(crate) fn attach_coefficient_hint(input: CheckInput<'_>, edit: &TokenEdit, finding: &mut Finding) {
+    let location = Location::from_span(&input.scopes.tree.source.texts, edit.span);
+    let place =
+        if finding.location.encloses(&location) { String::new() } else { format!(" in line {}", location.start.line) };
+    finding.blame(location.clone(), edit.label.clone());
+    finding.suggestions.extend(edit.replacement.clone().map(|replacement| Suggestion { location, replacement }));
+    finding.has_other_repairs = true;
+    finding.add_remark(format!("The code matches the specification if {}{place}", edit.clause));
 }

@@ -33,7 +33,7 @@ use crate::rules;
 use change::{Change, ChangeSite, Mistake};
 use world::{ArrayId, conforms};
 
-pub(super) use coefficient::attach_coefficient_hints;
+pub(super) use coefficient::attach_coefficient_hint;
 pub(super) use confirmed::ConfirmedReads;
 pub(super) use convention::Conventions;
 pub(super) use world::{CheckedGroup, CheckedStatement};
@@ -98,9 +98,9 @@ impl<'j, 's> Repairs<'j, 's> {
         Repairs { checked: statement, candidates }
     }
 
-    /// Returns the signs and numbers whose change would repair the statement.
-    pub(super) fn coefficient_changes(&self, input: CheckInput<'_>) -> Vec<TokenEdit> {
-        coefficient::repairs(input, self.checked)
+    /// Returns the change of one sign, number or name that would repair the statement.
+    pub(super) fn coefficient_change(&self, input: CheckInput<'_>) -> Option<TokenEdit> {
+        coefficient::repair(input, self.checked)
     }
 
     pub(super) fn finding_indices(&self) -> impl Iterator<Item = usize> {

@@ -11,7 +11,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::alignment::{Alignments, operand_alignments};
 use super::{Lowering, ScalarUse};
-use crate::formula::{CONDITIONAL, Node, NodeId, Operation, POWER, TRUNCATION};
+use crate::formula::{CONDITIONAL, CONSTRUCTOR, Node, NodeId, Operation, POWER, TRUNCATION};
 use crate::indices::{Evaluator, Index, OpaqueKey};
 
 impl Lowering<'_, '_> {
@@ -49,9 +49,7 @@ impl Lowering<'_, '_> {
             }),
             ExpressionKind::ArrayConstructor { type_spec, values } => {
                 self.lower_constructor_element(type_spec.as_deref(), values, alignments).unwrap_or_else(|| {
-                    self.opaque("an array constructor", whole, |lowering| {
-                        lowering.collect_constructor(values, alignments)
-                    })
+                    self.opaque(CONSTRUCTOR, whole, |lowering| lowering.collect_constructor(values, alignments))
                 })
             }
             ExpressionKind::ImpliedDo(implied_do) => {
@@ -316,7 +314,9 @@ impl Lowering<'_, '_> {
         let value =
             self.inline_selector(statement, span, |lowering| lowering.lower_expression(selector, alignments))?;
         // An operator may state the associate name as a factor.
-        Some(self.combine(Operation::Named(context.tree.names.text(name.name).into(), value), span))
+        let id = self.combine(Operation::Named(context.tree.names.text(name.name).into(), value), span);
+        self.arithmetic.nodes[id].is_alias = true;
+        Some(id)
     }
 
     /// Runs `lower` on the selector in `statement`, and attributes its reads to the associate name at `span`. Returns

@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
 use camfort_semantics::flow::{canonical_symbol, scalar_variable};
-use camfort_semantics::names::{ExpressionContext, PartClass, PassedObject, SymbolId, SymbolKind, TypeCategory};
+use camfort_semantics::names::{
+    ExpressionContext, PartClass, PassedObject, Symbol, SymbolId, SymbolKind, TypeCategory,
+};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::as_reference;
@@ -302,6 +304,11 @@ impl Lowering<'_, '_> {
                 }
                 _ => {}
             }
+            // The function's own variable may have the name of one in the caller.
+            let namesake = node.name().and_then(|name| resolved.symbol_at(statement, tree.names.get(name)?));
+            let is_own =
+                |own: &Symbol| matches!(own.kind, SymbolKind::Variable) && !own.use_associated && !own.in_common;
+            node.is_outdated |= scalar.is_none() && namesake.is_some_and(|own| is_own(resolved.symbol(own)));
             copies.push(match scalar {
                 Some(scalar) => self.push_scalar(node, scalar),
                 None => self.push_node(node),

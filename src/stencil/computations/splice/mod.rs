@@ -1,18 +1,24 @@
 //! Builds the formula of a root, by replacing the scalars and named constants of its statement with their definitions.
 //!
 //! Each scalar keeps its name beside its definition, so that [`crate::formula`] can read it either way. `stored` finds
-//! the values that the flow of the unit does not show, and `loops` unrolls the loops over the points of a stencil.
+//! the values that the flow of the unit does not show, `coefficients` those of whole arrays, and `loops` unrolls the
+//! loops over the points of a stencil.
 
+mod coefficients;
 mod loops;
+mod nodes;
+mod outdated;
 mod stored;
 
+pub use coefficients::array_in_file;
+pub(super) use outdated::has_other_subscripts;
 pub use stored::{constant_in_module, value_in_file};
 
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 use std::rc::Rc;
 
-use camfort_math::operator::{CheckedArithmetic, Rational};
+use camfort_math::operator::Rational;
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, SsaValue, Use, VariableId};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
@@ -27,7 +33,7 @@ use super::lower::{LoweredStatement, ScalarUse, SubroutineCall, lower_unrolled};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::formula::{
-    CHOICE, ElementId, Formula, LOOP_VARIABLE, MAX_NODES, Node, NodeId, Obstacle, Operation, POWER, TRUNCATION,
+    ArrayDefinition, CHOICE, ElementId, Formula, LOOP_VARIABLE, MAX_NODES, Node, NodeId, Obstacle, Operation, base_name,
 };
 use crate::indices::{Bindings, Distance, ValueContext, add_distances};
 use loops::Iteration;
@@ -36,8 +42,6 @@ use loops::Iteration;
 const MAX_DEFINITIONS: usize = 32;
 /// The maximum nesting of operations, and of the assignments that are inlined.
 const MAX_DEPTH: usize = 128;
-/// The largest exponent that is multiplied out.
-const MAX_EXPONENT: i128 = 8;
 
 /// The formula of a root, with the meaning of its elements and symbols.
 pub struct SplicedFormula {
@@ -46,6 +50,8 @@ pub struct SplicedFormula {
     pub elements: IndexVec<ElementId, Contribution>,
     /// The symbol nodes that are scalars without a known definition.
     pub(super) scalars: Vec<(NodeId, ScalarUse)>,
+    /// The only definition of each array that was searched for one.
+    pub(super) definitions: FxHashMap<ArrayKey, Option<ArrayDefinition>>,
 }
 
 /// The effort that goes into a formula.
@@ -147,7 +153,10 @@ struct Splice<'a, 't> {
     unit: &'a UnitContext<'t>,
     values: &'a ValueContext<'t>,
     root: FlowPosition,
+    /// The statement that uses the formula. It is the root, unless that defines an array.
+    reader: FlowPosition,
     detail: Detail,
+    definitions: FxHashMap<ArrayKey, Option<ArrayDefinition>>,
     nodes: IndexVec<NodeId, Node>,
     facts: IndexVec<NodeId, NodeFacts>,
     elements: IndexVec<ElementId, Contribution>,
@@ -189,7 +198,9 @@ impl<'a, 't> Splice<'a, 't> {
             unit,
             values: &unit.values,
             root,
+            reader: root,
             detail,
+            definitions: FxHashMap::default(),
             nodes,
             facts,
             elements,
@@ -211,7 +222,8 @@ impl<'a, 't> Splice<'a, 't> {
     }
 
     fn finish(self) -> SplicedFormula {
-        SplicedFormula { formula: Formula { nodes: self.nodes }, elements: self.elements, scalars: self.scalars }
+        let Splice { nodes, elements, scalars, definitions, .. } = self;
+        SplicedFormula { formula: Formula { nodes }, elements, scalars, definitions }
     }
 
     /// Copies the nodes of a statement.
@@ -240,7 +252,9 @@ impl<'a, 't> Splice<'a, 't> {
         let mut copies: IndexVec<NodeId, NodeId> = IndexVec::with_capacity(statement.nodes.len());
         let mut scalars = statement.scalars.iter().peekable();
         for (id, original) in statement.nodes.iter_enumerated() {
-            let node = original.with_operands(|operand| copies[operand]);
+            let mut node = original.with_operands(|operand| copies[operand]);
+            node.is_outdated |= (!self.is_in_table || self.reader != self.root)
+                && node.name().is_some_and(|name| self.is_hidden(name, position));
             copies.push(match (&original.operation, scalars.next_if(|(scalar, _)| *scalar == id)) {
                 (Operation::Symbol(name), Some(&(_, scalar))) => self.scalar(node, name, scalar, distance),
                 (&Operation::Element(read), _) => {
@@ -315,7 +329,24 @@ impl<'a, 't> Splice<'a, 't> {
             let indices = read.subscripts.iter().flat_map(Subscript::values).map(|index| &index.form);
             let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
             let text = self.values.expression_context(position).text(read.span);
-            return self.push(Node { operation: Operation::Symbol(text.into()), identity, ..node });
+            let is_outdated = self.is_outdated(read.array.symbol, position, distance);
+            let has_moved = !self.values.is_comparing
+                && has_other_subscripts(self.values, read.span, [position, self.root], distance);
+            let text = if has_moved { format!("{}(?)", base_name(&text)) } else { text };
+            let node = Node { operation: Operation::Symbol(text.into()), identity, is_outdated, ..node };
+            return match (self.detail == Detail::SetUp).then(|| self.array_definition(read, position)).flatten() {
+                Some(definition) => {
+                    self.nested_definition(definition.formula, node, &read.spelling.to_ascii_lowercase())
+                }
+                None => self.push(node),
+            };
+        } else if self.detail == Detail::Full
+            && !self.definitions.contains_key(&read.array)
+            && !matches!(self.values.resolved.symbol(read.array.symbol).kind, SymbolKind::Parameter(_))
+        {
+            let definition = self.array_definition(read, position);
+            self.has_detail |= definition.is_some();
+            self.definitions.insert(read.array.clone(), definition);
         }
         let mut operation = Operation::Element(self.elements.push(contribution(read, position, distance)));
         let flow = self.values.flow;
@@ -415,6 +446,7 @@ impl<'a, 't> Splice<'a, 't> {
                 ..node
             });
         }
+        let node = Node { is_outdated: node.is_outdated || self.is_outdated(symbol, position, distance), ..node };
         let use_index = variable.and_then(|variable| values.use_index(position, variable));
         let sources = use_index.and_then(|index| self.sources(index)).unwrap_or_default();
         if let Some(value) = self.scalar_value(name, scalar, &sources, &node, distance)? {
@@ -517,79 +549,6 @@ impl<'a, 't> Splice<'a, 't> {
         }
         self.open_statements.pop();
         Some(inputs)
-    }
-
-    /// Adds an operation, which is simplified if it is a power or a conversion of a known number.
-    fn folded(&mut self, mut node: Node) -> Option<NodeId> {
-        let Operation::Opaque(name, operands) = &node.operation else { return self.push(node) };
-        let last = operands.last().map(|&last| self.facts[last]);
-        match (&**name, &operands[..], last.and_then(|last| last.value)) {
-            // The size in `n/2` must stay symbolic, or it would be part of a weight.
-            (TRUNCATION, [_], Some(value))
-                if last.is_some_and(|last| !last.has_name) || value.trunc() == Rational::ZERO =>
-            {
-                (node.coefficient, node.operation) = (node.coefficient * value.trunc(), Operation::Number);
-                let id = self.push(node)?;
-                self.facts[id].is_truncated = !value.is_integer();
-                return Some(id);
-            }
-            (POWER, &[base, _], Some(exponent)) if exponent.is_integer() && exponent.numer().abs() <= MAX_EXPONENT => {
-                node.operation = Operation::Product(smallvec![(base, *exponent.numer() as i32)]);
-                if node.is_integer && exponent < Rational::ZERO {
-                    let quotient = self.push(Node::new(node.operation, node.span, false))?;
-                    return self
-                        .folded(Node { operation: Operation::Opaque(TRUNCATION.into(), vec![quotient]), ..node });
-                }
-            }
-            _ => {}
-        }
-        self.push(node)
-    }
-
-    fn push(&mut self, mut node: Node) -> Option<NodeId> {
-        let is_empty_entry = match &node.operation {
-            Operation::Named(name, value) => name.ends_with(')') && self.facts[*value].value == Some(Rational::ZERO),
-            Operation::Sum(terms) => terms.iter().all(|&term| self.facts[term].is_empty_entry),
-            Operation::Product(factors) => {
-                factors.iter().any(|&(id, power)| power > 0 && self.facts[id].is_empty_entry)
-            }
-            Operation::Number | Operation::Symbol(_) | Operation::Element(_) | Operation::Opaque(..) => false,
-        };
-        // A table of weights may be larger than its stencil.
-        let is_varying = |operand: &NodeId| self.facts[*operand].is_varying;
-        if is_empty_entry && self.detail == Detail::Full && node.operation.operands().iter().any(is_varying) {
-            (node.operation, node.coefficient, self.has_detail) = (Operation::Number, Rational::ZERO, true);
-            self.has_empty_entries = true;
-        }
-        let operands = node.operation.operands();
-        let operand_facts = || operands.iter().map(|&operand| self.facts[operand]);
-        let (value, own_hash) = match &node.operation {
-            Operation::Number => (Some(Rational::ONE), 0),
-            Operation::Element(element) => (None, FxBuildHasher.hash_one(element)),
-            Operation::Sum(_) => (operand_facts().try_fold(Rational::ZERO, |sum, facts| sum.plus(facts.value?)), 1),
-            Operation::Product(factors) => {
-                let power = |&(factor, exponent): &(NodeId, i32)| self.facts[factor].value?.power(exponent);
-                let value = factors.iter().try_fold(Rational::ONE, |product, factor| product.times(power(factor)?));
-                (value, factors.iter().fold(2, |hash, (_, exponent)| FxBuildHasher.hash_one((hash, exponent))))
-            }
-            Operation::Symbol(name) | Operation::Opaque(name, _) => (None, FxBuildHasher.hash_one(name)),
-            Operation::Named(name, value) => (self.facts[*value].value, FxBuildHasher.hash_one(name)),
-        };
-        let own_hash =
-            FxBuildHasher.hash_one((own_hash, node.coefficient.numer(), node.coefficient.denom(), node.identity));
-        let facts = NodeFacts {
-            is_varying: matches!(node.operation, Operation::Element(_))
-                || operand_facts().any(|facts| facts.is_varying),
-            value: value.and_then(|value| value.times(node.coefficient)),
-            has_name: matches!(node.operation, Operation::Named(..)) || operand_facts().any(|facts| facts.has_name),
-            is_empty_entry,
-            is_truncated: operand_facts().any(|facts| facts.is_truncated),
-            hash: operand_facts().fold(own_hash, |hash, facts| FxBuildHasher.hash_one((hash, facts.hash))),
-            depth: operand_facts().map(|facts| facts.depth + 1).max().unwrap_or(0),
-        };
-        self.facts.push(facts);
-        let id = self.nodes.push(node);
-        (!limits::exceeds!(self.nodes.len(), MAX_NODES) && !limits::exceeds!(facts.depth, MAX_DEPTH)).then_some(id)
     }
 }
 

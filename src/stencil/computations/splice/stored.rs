@@ -95,16 +95,25 @@ impl<'t> Splice<'_, 't> {
             let relation = functions.library.relation(&variable, indices, &tree.unit_path(flow.unit))?;
             match functions.definitions.by_relation(&relation, (&variable, indices), Some(flow.unit)) {
                 Some(definitions) => definitions,
-                None => return self.import(&functions.library.related_value(&relation, &variable, indices)?, span),
+                None => {
+                    return self.import(
+                        &self.with_namesakes(functions.library.related_value(&relation, &variable, indices)?),
+                        span,
+                    );
+                }
             }
         } else {
             functions.definitions.of_element(symbol, indices)?
         };
         let last = definitions.last()?;
         let value = match tree.unit_of[last.statement].filter(|&unit| unit != flow.unit) {
-            Some(_) if is_shared && !last.is_initial => self.import(&last_value(functions, last)?, span)?,
+            Some(_) if is_shared && !last.is_initial => {
+                self.import(&self.with_namesakes(last_value(functions, last)?), span)?
+            }
             Some(_) if self.detail == Detail::Plain && !last.is_initial => return None,
-            Some(unit) if !last.is_initial => self.import(&value_at_end(functions, unit, symbol, indices)?, span)?,
+            Some(unit) if !last.is_initial => {
+                self.import(&self.with_namesakes(value_at_end(functions, unit, symbol, indices)?), span)?
+            }
             _ => self.lasting_value(self.only_definition(symbol, &definitions, position)?)?,
         };
         self.has_detail = true;
@@ -184,11 +193,11 @@ impl<'t> Splice<'_, 't> {
     fn imported_constant(&mut self, symbol: SymbolId, indices: &[i64], span: Span) -> Option<NodeId> {
         let ValueContext { tree, resolved, .. } = *self.values;
         let origin = (self.detail != Detail::Plain).then(|| resolved.origin(tree, symbol))??;
-        self.import(&self.unit.functions.library.constant_value(&origin, indices)?, span)
+        self.import(&self.with_namesakes(self.unit.functions.library.constant_value(&origin, indices)?), span)
     }
 
     /// Copies a formula without elements from another unit. `span` stands for its text in another file.
-    fn import(&mut self, formula: &Formula, span: Span) -> Option<NodeId> {
+    pub(super) fn import(&mut self, formula: &Formula, span: Span) -> Option<NodeId> {
         let mut copies: IndexVec<NodeId, NodeId> = IndexVec::with_capacity(formula.nodes.len());
         for original in &formula.nodes {
             let node = original.with_operands(|operand| copies[operand]);
@@ -197,10 +206,28 @@ impl<'t> Splice<'_, 't> {
         self.has_detail = true;
         copies.last().copied()
     }
+
+    /// Returns the formula of a stored value, unless that depends on the fields of a statement. `is_foreign` prepares
+    /// it for use in another unit.
+    pub(super) fn into_value(self, value: NodeId, is_foreign: bool) -> Option<Formula> {
+        let (&ValueContext { tree, resolved, flow, .. }, mut nodes) = (self.values, self.nodes);
+        if is_foreign {
+            self.scalars
+                .iter()
+                .for_each(|(id, scalar)| nodes[*id].is_argument = resolved.symbol(scalar.symbol).is_dummy);
+            // A variable may have had another value then.
+            let unit_path = tree.unit_path(flow.unit);
+            for node in nodes.iter_mut().filter(|node| node.identity != 0) {
+                node.identity = FxBuildHasher.hash_one((&unit_path, node.identity));
+            }
+        }
+        nodes.truncate(value.index() + 1);
+        (!self.facts[value].is_varying).then_some(Formula { nodes })
+    }
 }
 
 /// Returns whether a variable can be defined only by statements that name it.
-fn has_only_its_name(variable: &Symbol) -> bool {
+pub(super) fn has_only_its_name(variable: &Symbol) -> bool {
     let has_alias = variable.may_have_aliases() || variable.is_volatile;
     let is_shared = variable.is_dummy || variable.is_result || variable.is_doubtful;
     matches!(variable.kind, SymbolKind::Variable) && !has_alias && !is_shared
@@ -223,6 +250,20 @@ fn set_up_formula(
     unit: UnitId,
     find: &dyn Fn(&mut Splice<'_, '_>) -> Option<NodeId>,
 ) -> Option<Formula> {
+    with_set_up_unit(functions, unit, |context| {
+        let end = context.values.flow.statements.last_idx();
+        let mut splice = Splice { is_in_table: true, ..Splice::new(context, end, Detail::SetUp) };
+        let value = find(&mut splice)?;
+        splice.into_value(value, true)
+    })
+}
+
+/// Analyses another unit for `find`, unless that is being done already.
+pub(super) fn with_set_up_unit<T>(
+    functions: &ReadSummaries<'_>,
+    unit: UnitId,
+    find: impl FnOnce(&UnitContext<'_>) -> Option<T>,
+) -> Option<T> {
     let FileProcedures { tree, resolved, .. } = *functions.procedures;
     // Two set-up routines may depend on each other.
     let _open = functions.open_set_up.try_borrow_mut().ok()?;
@@ -233,22 +274,7 @@ fn set_up_formula(
         functions.procedures.statements(unit).to_vec(),
         functions.conservative_effects(unit),
     );
-    let context = UnitContext::new(ValueContext::new(tree, resolved, &flow, &functions.lower_bounds), functions, false);
-    let end = flow.statements.last_idx();
-    let mut splice = Splice { is_in_table: true, ..Splice::new(&context, end, Detail::SetUp) };
-    let value = find(&mut splice).filter(|&value| !splice.facts[value].is_varying)?;
-    let mut nodes = splice.nodes;
-    for (id, scalar) in splice.scalars {
-        nodes[id].is_argument = resolved.symbol(scalar.symbol).is_dummy;
-    }
-    nodes.truncate(value.index() + 1);
-    // A variable may have had another value then.
-    let unit_path = tree.unit_path(unit);
-    nodes
-        .iter_mut()
-        .filter(|node| node.identity != 0)
-        .for_each(|node| node.identity = FxBuildHasher.hash_one((&unit_path, node.identity)));
-    Some(Formula { nodes })
+    find(&UnitContext::new(ValueContext::new(tree, resolved, &flow, &functions.lower_bounds), functions, false))
 }
 
 /// Returns the value of a named constant, or of one of its elements, given the file of its module.

@@ -1,0 +1,88 @@
+//! Finds the only assignment to a work array or a coefficient array, whose factors an operator may name.
+
+use camfort_project::program::definitions::{Relation, Variable};
+use camfort_semantics::flow::{FlowPosition, assignment_of};
+use camfort_semantics::names::Resolved;
+use camfort_semantics::procedures::FileProcedures;
+use camfort_syntax::{StatementId, Tree};
+
+use super::stored::{has_only_its_name, with_set_up_unit};
+use super::{Detail, Splice};
+use crate::computations::function::{NoLibrary, ReadSummaries};
+use crate::computations::subscript::ArrayReference;
+use crate::computations::unit::UnitContext;
+use crate::formula::{ArrayDefinition, Formula, Node, NodeId, Operation, base_name};
+use crate::indices::{Distance, ValueContext};
+
+impl Splice<'_, '_> {
+    /// Returns the definition of the array that a statement reads at a position, if it has only one.
+    pub(super) fn array_definition(&self, read: &ArrayReference, position: FlowPosition) -> Option<ArrayDefinition> {
+        let (&ValueContext { tree, resolved, flow, .. }, functions) = (self.values, self.unit.functions);
+        let (symbol, array) = (read.array.symbol, resolved.symbol(read.array.symbol));
+        if !read.array.components.is_empty() || !read.is_known_array || !has_only_its_name(array) {
+            return None;
+        } else if !array.use_associated && !array.in_common {
+            let at = flow.position(functions.definitions.only_assignment(symbol)?).filter(|&at| at < position)?;
+            return definition_at(self.unit, at, Some(self.reader));
+        }
+        let variable = Variable::of(tree, resolved, symbol)?;
+        let relation = functions.library.relation(&variable, &[], &tree.unit_path(flow.unit))?;
+        let definition = match only_statement(tree, &relation).map(|statement| (statement, flow.position(statement))) {
+            Some((_, Some(at))) => return definition_at(self.unit, at, Some(self.reader)).filter(|_| at < position),
+            Some((statement, None)) => definition_in_set_up(functions, statement),
+            None => functions.library.related_array(&relation),
+        }?;
+        Some(ArrayDefinition { formula: self.with_namesakes(definition.formula), ..definition })
+    }
+
+    /// Adds the definition of an array that another definition reads, times the unknown value `element`. The subscripts
+    /// in it refer to a third statement, and so are dropped.
+    pub(super) fn nested_definition(&mut self, mut formula: Formula, element: Node, name: &str) -> Option<NodeId> {
+        for node in &mut formula.nodes {
+            if let Operation::Symbol(text) = &mut node.operation
+                && text.ends_with(')')
+            {
+                *text = format!("{}(?)", base_name(text)).into();
+            }
+        }
+        let value = self.import(&formula, element.span)?;
+        let named = self.push(Node::new(Operation::Named(name.into(), value), element.span, false))?;
+        let variation = Node::new(Operation::Symbol("".into()), element.span, false);
+        let variation = self.push(Node { identity: element.identity, ..variation })?;
+        self.push(Node { operation: Operation::Product([(named, 1), (variation, 1)].into()), identity: 0, ..element })
+    }
+}
+
+/// Returns the statement of a relation, if it has only one and that is in this file.
+fn only_statement(tree: &Tree, relation: &Relation) -> Option<StatementId> {
+    relation.sequences.iter().find_map(|sequence| match &sequence[..] {
+        [(place, _)] => place.statement_in(tree),
+        _ => None,
+    })
+}
+
+/// Returns the definition that the assignment at a position makes. `reader` is the statement of the same unit that uses
+/// it. Without one, the unit is a set-up routine.
+fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, reader: Option<FlowPosition>) -> Option<ArrayDefinition> {
+    let ValueContext { tree, flow, .. } = unit.values;
+    let statement = &tree.statements[flow.statements[at]];
+    let (target, ..) = assignment_of(&statement.kind).filter(|_| !tree.source.is_replaceable(statement.span))?;
+    let reader_or_end = reader.unwrap_or(flow.statements.last_idx());
+    let mut splice = Splice { reader: reader_or_end, ..Splice::new(unit, at, Detail::SetUp) };
+    let value = splice.assignment(at, Distance::new())?;
+    let context = unit.values.expression_context(at);
+    let subscripts = target.parts[0].lists.iter().flat_map(|list| &list.items).map(|item| context.text(item.span));
+    Some(ArrayDefinition { formula: splice.into_value(value, reader.is_none())?, subscripts: subscripts.collect() })
+}
+
+fn definition_in_set_up(functions: &ReadSummaries<'_>, statement: StatementId) -> Option<ArrayDefinition> {
+    with_set_up_unit(functions, functions.procedures.tree.unit_of[statement]?, |unit| {
+        definition_at(unit, unit.values.flow.position(statement)?, None)
+    })
+}
+
+/// Returns the definition that the only statement of a relation gives a shared array, given its file.
+pub fn array_in_file(tree: &Tree, resolved: &Resolved, relation: &Relation) -> Option<ArrayDefinition> {
+    let procedures = FileProcedures::new(tree, resolved);
+    definition_in_set_up(&ReadSummaries::new(&procedures, &NoLibrary), only_statement(tree, relation)?)
+}

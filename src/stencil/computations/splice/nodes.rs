@@ -1,0 +1,95 @@
+//! Adds the operations to a formula, and evaluates those of known numbers.
+
+use std::hash::BuildHasher;
+
+use camfort_math::operator::{CheckedArithmetic, Rational};
+use camfort_source::limits;
+use rustc_hash::FxBuildHasher;
+use smallvec::smallvec;
+
+use super::{Detail, MAX_DEPTH, NodeFacts, Splice};
+use crate::formula::{MAX_NODES, Node, NodeId, Operation, POWER, TRUNCATION};
+
+/// The largest exponent that is multiplied out.
+const MAX_EXPONENT: i128 = 8;
+
+impl Splice<'_, '_> {
+    /// Adds an operation, which is simplified if it is a power or a conversion of a known number.
+    pub(super) fn folded(&mut self, mut node: Node) -> Option<NodeId> {
+        let Operation::Opaque(name, operands) = &node.operation else { return self.push(node) };
+        let last = operands.last().map(|&last| self.facts[last]);
+        match (&**name, &operands[..], last.and_then(|last| last.value)) {
+            // The size in `n/2` must stay symbolic, or it would be part of a weight.
+            (TRUNCATION, [_], Some(value))
+                if last.is_some_and(|last| !last.has_name) || value.trunc() == Rational::ZERO =>
+            {
+                (node.coefficient, node.operation) = (node.coefficient * value.trunc(), Operation::Number);
+                let id = self.push(node)?;
+                self.facts[id].is_truncated = !value.is_integer();
+                return Some(id);
+            }
+            (POWER, &[base, _], Some(exponent)) if exponent.is_integer() && exponent.numer().abs() <= MAX_EXPONENT => {
+                node.operation = Operation::Product(smallvec![(base, *exponent.numer() as i32)]);
+                if node.is_integer && exponent < Rational::ZERO {
+                    let quotient = self.push(Node::new(node.operation, node.span, false))?;
+                    return self
+                        .folded(Node { operation: Operation::Opaque(TRUNCATION.into(), vec![quotient]), ..node });
+                }
+            }
+            _ => {}
+        }
+        self.push(node)
+    }
+
+    pub(super) fn push(&mut self, mut node: Node) -> Option<NodeId> {
+        let is_empty_entry = match &node.operation {
+            Operation::Named(name, value) => name.ends_with(')') && self.facts[*value].value == Some(Rational::ZERO),
+            Operation::Sum(terms) => terms.iter().all(|&term| self.facts[term].is_empty_entry),
+            Operation::Product(factors) => {
+                factors.iter().any(|&(id, power)| power > 0 && self.facts[id].is_empty_entry)
+            }
+            Operation::Number | Operation::Symbol(_) | Operation::Element(_) | Operation::Opaque(..) => false,
+        };
+        // A table of weights may be larger than its stencil.
+        let is_varying = |operand: &NodeId| self.facts[*operand].is_varying;
+        if is_empty_entry && self.detail == Detail::Full && node.operation.operands().iter().any(is_varying) {
+            (node.operation, node.coefficient, self.has_detail) = (Operation::Number, Rational::ZERO, true);
+            self.has_empty_entries = true;
+        }
+        // In `1 - m`, an array is a mask only if a search for its definition shows that it is not computed.
+        if let Operation::Sum(terms) = &node.operation
+            && let [first, second] = terms[..]
+        {
+            self.has_detail |= self.facts[first].value == Some(Rational::ONE) && self.facts[second].is_varying;
+        }
+        let operands = node.operation.operands();
+        let operand_facts = || operands.iter().map(|&operand| self.facts[operand]);
+        let (value, own_hash) = match &node.operation {
+            Operation::Number => (Some(Rational::ONE), 0),
+            Operation::Element(element) => (None, FxBuildHasher.hash_one(element)),
+            Operation::Sum(_) => (operand_facts().try_fold(Rational::ZERO, |sum, facts| sum.plus(facts.value?)), 1),
+            Operation::Product(factors) => {
+                let power = |&(factor, exponent): &(NodeId, i32)| self.facts[factor].value?.power(exponent);
+                let value = factors.iter().try_fold(Rational::ONE, |product, factor| product.times(power(factor)?));
+                (value, factors.iter().fold(2, |hash, (_, exponent)| FxBuildHasher.hash_one((hash, exponent))))
+            }
+            Operation::Symbol(name) | Operation::Opaque(name, _) => (None, FxBuildHasher.hash_one(name)),
+            Operation::Named(name, value) => (self.facts[*value].value, FxBuildHasher.hash_one(name)),
+        };
+        let own_hash =
+            FxBuildHasher.hash_one((own_hash, node.coefficient.numer(), node.coefficient.denom(), node.identity));
+        let facts = NodeFacts {
+            is_varying: matches!(node.operation, Operation::Element(_))
+                || operand_facts().any(|facts| facts.is_varying),
+            value: value.and_then(|value| value.times(node.coefficient)),
+            has_name: matches!(node.operation, Operation::Named(..)) || operand_facts().any(|facts| facts.has_name),
+            is_empty_entry,
+            is_truncated: operand_facts().any(|facts| facts.is_truncated),
+            hash: operand_facts().fold(own_hash, |hash, facts| FxBuildHasher.hash_one((hash, facts.hash))),
+            depth: operand_facts().map(|facts| facts.depth + 1).max().unwrap_or(0),
+        };
+        self.facts.push(facts);
+        let id = self.nodes.push(node);
+        (!limits::exceeds!(self.nodes.len(), MAX_NODES) && !limits::exceeds!(facts.depth, MAX_DEPTH)).then_some(id)
+    }
+}

@@ -1,0 +1,76 @@
+//! Finds the names in a formula that mean something else at the statement that uses it. An operator names the latter.
+
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::SymbolId;
+use camfort_source::{Span, contains_word, words};
+
+use super::Splice;
+use crate::formula::Formula;
+use crate::indices::{Distance, ValueContext};
+
+impl Splice<'_, '_> {
+    /// Returns whether a variable that a statement reads at a position may change before the formula's value is used.
+    /// `distance` is the age of the read.
+    pub(super) fn is_outdated(&self, symbol: SymbolId, position: FlowPosition, distance: &Distance) -> bool {
+        let is_structure = self.values.resolved.symbol(symbol).type_.is_some_and(|type_| type_.derived().is_some());
+        !is_structure && may_change_between(self.values, symbol, [position, self.reader], distance)
+    }
+
+    /// Returns whether a name has another declaration at a position than where the formula's value is used.
+    pub(super) fn is_hidden(&self, name: &str, position: FlowPosition) -> bool {
+        let ValueContext { tree, resolved, flow, .. } = self.values;
+        let symbol_at = |own: FlowPosition| resolved.symbol_at(flow.statements[own], tree.names.get(name)?);
+        position != self.reader && symbol_at(self.reader).is_some_and(|own| symbol_at(position) != Some(own))
+    }
+
+    /// Marks the names in the formula of another unit for which this unit has variables of its own.
+    pub(super) fn with_namesakes(&self, mut formula: Formula) -> Formula {
+        let ValueContext { tree, resolved, flow, .. } = self.values;
+        for node in &mut formula.nodes {
+            let name = node.name().and_then(|text| tree.names.get(text.split(['(', '%']).next()?));
+            let symbol = name.and_then(|name| resolved.symbol_at(flow.statements[self.reader], name));
+            let is_own = |own| self.unit.functions.procedures.is_local(flow.unit, own) && !own.in_common;
+            node.is_outdated |= symbol.map(|symbol| resolved.symbol(symbol)).is_some_and(is_own);
+        }
+        formula
+    }
+}
+
+/// Returns whether the text of some subscripts, which is at the first position, may have another value at the second.
+pub(in crate::computations) fn has_other_subscripts(
+    values: &ValueContext<'_>,
+    span: Span,
+    positions: [FlowPosition; 2],
+    distance: &Distance,
+) -> bool {
+    let context = values.expression_context(positions[0]);
+    let symbol =
+        |word| values.resolved.symbol_at(context.statement, values.tree.names.get(str::from_utf8(word).ok()?)?);
+    let has_changed =
+        |own| values.resolved.symbol(own).is_scalar_variable() && may_change_between(values, own, positions, distance);
+    (positions[0] != positions[1] || !distance.is_empty())
+        && words(context.text(span).as_bytes()).filter_map(symbol).any(has_changed)
+}
+
+/// Returns whether a statement that names a variable may change it after one position and before another is reached.
+fn may_change_between(
+    values: &ValueContext<'_>,
+    symbol: SymbolId,
+    [from, to]: [FlowPosition; 2],
+    distance: &Distance,
+) -> bool {
+    let ValueContext { tree, resolved, flow, .. } = values;
+    let first = flow.effects.changes.partition_point(|own| own.0 < symbol);
+    let mut changes = flow.effects.changes[first..].iter().take_while(|own| own.0 == symbol).map(|own| own.1);
+    let is_between = |at: FlowPosition| {
+        let is_in = |id, own| values.begins_in(id, Some(own));
+        from < at && at < to && distance.is_empty()
+            || distance.iter().any(|&(id, _)| is_in(id, at) || flow.position(flow.loops.loops[id].header) == Some(at))
+            || flow.loops.loops.indices().any(|id| at > to && is_in(id, at) && is_in(id, to) && !is_in(id, from))
+    };
+    let is_named = |at: FlowPosition| {
+        let text = tree.source.texts.bytes(tree.statements[flow.statements[at]].span);
+        contains_word(text, tree.names.text(resolved.symbol(symbol).name).as_bytes())
+    };
+    (from != to || !distance.is_empty()) && changes.any(|at| is_between(at) && is_named(at))
+}
