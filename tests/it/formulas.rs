@@ -55,6 +55,7 @@ fn an_operator_describes_the_open_interior() {
             "S018",
         ],
         ["", CURVATURE, &walls("q(i-1)", "merge(q(i+1), q(i), .false.)"), "S018"],
+        ["parameter (k = 1)", CURVATURE, &walls("q(i-1)", "merge(q(i+1), q(i), k == 2)"), "S018"],
         ["", CURVATURE, &walls("q(i-1)", "merge(q(i+1), q(i), q(i+1) > q(i))"), "S018"],
         ["", "value - diff(dim=1, at=-1/2) :: q", "r = u(i)*c\nd(i) = 7*(1 - r)*q(i) + r*q(i-1)", "!all hold"],
         ["w = u*c", "value - diff(dim=1, at=-1/2) :: q", "d(i) = 7*(1 - w(i))*q(i) + w(i)*q(i-1)", "!all hold"],
@@ -88,6 +89,13 @@ fn a_work_array_with_one_definition_shows_its_factors() {
         ["w = 2*c", "value + c*diff2(dim=1) :: q", "d(i) = (1 - w(i))*q(i) + c*(q(i+1) + q(i-1))", HOLDS],
         [&in_loop("k*dx"), "diff(dim=1, at=1/2) :: q", "d(i) = (q(i+1) - q(i))/(w(i+1) - w(i))", HOLDS],
     ]);
+}
+
+#[test]
+fn a_long_chain_of_work_arrays_is_not_followed_to_its_end() {
+    let declarations = String::from_iter((0..=40).map(|k| format!("real a{k}(n)\n")));
+    let chain = String::from_iter((0..40).map(|k| format!("a{} = a{k} + a{k}*a{k}\n", k + 1)));
+    assert_outputs(&[[&(declarations + &chain), SLOPE, "d(i) = a40(i)*(q(i+1) - q(i))", "!all hold"]]);
 }
 
 #[test]
@@ -137,6 +145,12 @@ fn only_the_factor_itself_counts() {
         ["e = dx", SLOPE, &format!("d(i) = {difference}/e"), "divided by 'e'"],
         ["e = dx\nr = 1/e", SLOPE, &format!("d(i) = {difference}*r"), "S030"],
         ["r = 1/dx\ndx = 2*dx", SLOPE, &format!("d(i) = {difference}*r"), "has another value here"],
+        [
+            "type g\nreal dx\nend type\ntype(g) t\nread *, t\nr = 1/t%dx\nt%dx = 2",
+            "diff(dim=1, at=1/2)/t%dx :: q",
+            &format!("d(i) = {difference}*r"),
+            "has another value here",
+        ],
         ["r = 1/dx\nread *, dx", SLOPE, &format!("d(i) = {difference}*r"), "has another value here"],
         ["associate (dx => dy)\nr = 1/dx\nend associate", SLOPE, &format!("d(i) = {difference}*r"), "S018"],
         ["e = dx", SLOPE, &format!("d(i) = {difference}/e"), "!is changed"],
@@ -194,6 +208,7 @@ fn infer_states_the_spacing_or_nothing() {
         ("e(i,j) = (p(i+1,j) - p(i,j))*u(j)/h(i)", "diff(dim=1, at=1/2)/h :: p"),
         ("k = int(u(i))\nd(i) = q(k) + c*(q(k+1) - q(k))", ""),
         ("e(i,j) = p(j+1,i) - p(j,i)", ""),
+        ("d(i) = p(i,n) - p(i,n-1)", "diff(dim=2, free, at=-1/2) :: p"),
         ("d(i) = 2*u(i)*q(i) + 4*c*dy*(q(i+1) - q(i-1))", "readOnce, centered(depth=1, dim=1) :: q"),
     ] {
         let text = procedure("real :: e(n,n)", "", body).replace("!= stencil \n", "");

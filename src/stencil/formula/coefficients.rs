@@ -22,7 +22,8 @@ pub struct ArrayDefinition {
     pub subscripts: Vec<String>,
 }
 
-/// The only definition of each array that was searched for one, by its [fields](Sample::field).
+/// The only definition of each array that was searched for one, by its [fields](Sample::field). It is `None` if the
+/// array has none, or several.
 pub type ArrayDefinitions = BTreeMap<usize, Option<ArrayDefinition>>;
 
 impl ArrayDefinition {

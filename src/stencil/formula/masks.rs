@@ -24,7 +24,7 @@ impl ArrayWeights<'_> {
     ///
     /// # Errors
     ///
-    /// If a mask has no open setting, as the condition of an upwind scheme has not.
+    /// If a mask has no open setting, such as the condition of an upwind scheme.
     pub(super) fn open_interior(&self, definitions: &ArrayDefinitions) -> Result<Option<Formula>, Obstacle> {
         let masks = self.masks(definitions);
         if limits::exceeds!(masks.len(), MAX_MASKS) {
@@ -63,10 +63,13 @@ impl ArrayWeights<'_> {
         };
         // A Courant number is computed, and may occur as `1 + r` too.
         let added = Vec::from_iter(nodes.iter().filter_map(|node| beside_one(node, 1)).map(|id| self.operand(id)));
+        let is_arithmetic = |node: &Node| {
+            matches!(node.operation, Operation::Sum(_) | Operation::Product(_)) && node.operation.operands().len() > 1
+        };
         let may_be_computed = |element: ElementId| {
             let definition = definitions.get(&self.samples[element].field);
             definition.is_none_or(|own| {
-                own.as_ref().is_some_and(|own| own.formula.nodes.iter().all(|node| branches(node).is_none()))
+                own.as_ref().is_some_and(|own| own.formula.used_nodes().any(|(_, node)| is_arithmetic(node)))
             })
         };
         let is_mask_array = |&id: &NodeId| {
@@ -77,8 +80,10 @@ impl ArrayWeights<'_> {
         let mask = |(_, node): (NodeId, &Node)| {
             let condition = branches(node).map(|[condition, ..]| self.condition(condition).0);
             let id = condition.or_else(|| beside_one(node, -1).filter(is_mask_array))?;
-            let is_literal = nodes[id].name().is_some_and(|text| text.starts_with('.'));
-            (!self.structure.roles[id].varies && !is_literal).then(|| (self.operand(id), id))
+            let operands = nodes[id].operation.operands();
+            let is_constant = nodes[id].name().is_some_and(|text| text.starts_with('.'))
+                || !operands.is_empty() && operands.iter().all(|&own| self.structure.roles[own].is_number);
+            (!self.structure.roles[id].varies && !is_constant).then(|| (self.operand(id), id))
         };
         let mut masks = Vec::from_iter(self.formula.used_nodes().filter_map(mask));
         masks.sort_unstable();

@@ -18,14 +18,12 @@
 
 mod changes;
 mod coefficients;
-
 mod derivatives;
 mod fingerprint;
 mod masks;
 mod names;
 mod naming;
 mod spacing;
-
 mod structure;
 mod verdict;
 mod weights;

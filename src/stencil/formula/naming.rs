@@ -78,7 +78,6 @@ impl<'f> ArrayWeights<'f> {
                 is_argument,
                 is_outdated,
                 is_alias,
-
                 identity,
             } = node;
             let flags = [is_term, is_integer, is_foreign, is_argument, is_outdated, is_alias];

@@ -31,8 +31,8 @@ pub(super) struct Role {
     pub has_varying_sum: bool,
     /// Whether the node is a scalar that the operator names. It is never replaced.
     pub is_stated: bool,
-    /// Whether the node is a scalar that only copies such a name. It is never replaced either, because its value may
-    /// become another.
+    /// Whether the node is a scalar that only copies such a name. It is never replaced either, because the two may
+    /// differ later.
     pub is_copy: bool,
     /// The bit of the part that the node is, or 0.
     pub part: Reading,
@@ -45,11 +45,11 @@ pub(super) struct Role {
     has_difference: bool,
     /// Whether a condition selects a part of the value.
     pub has_selection: bool,
-    /// Whether an element of a stated grid does. Its effect on the weights must not hide in a symbolic factor.
+    /// Whether an element of a stated grid occurs. Its effect on the weights must not hide in a symbolic factor.
     has_grid: bool,
     /// Whether the value consists of literals, and whether it consists of literals and names for them.
     is_literal: bool,
-    is_number: bool,
+    pub is_number: bool,
     /// Whether the node is a product with a sign or a number other than 1 outside its scalars and sums.
     has_number: bool,
 }

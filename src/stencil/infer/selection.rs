@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_syntax::StatementId;
 
 use super::{ComputationKind, CoveredArrays, Inference, InferredComputation, InferredSpecification};
-use crate::computations::{ArrayAccess, specifiable_offsets};
+use crate::computations::{ArrayAccess, Coordinate, specifiable_offsets};
 
 /// The fewest elements of an array that are a scheme although their weights have no name.
 const MIN_SCHEME_ELEMENTS: usize = 3;
@@ -42,6 +42,8 @@ pub(super) struct ArraySource {
     reads_neighbour: bool,
     /// Whether the array is read at enough offsets for its region to be a scheme.
     has_many_offsets: bool,
+    /// Whether the array follows the left side, apart from subscripts that no loop changes, such as time levels.
+    has_only_levels: bool,
 }
 
 impl ArraySource {
@@ -51,6 +53,15 @@ impl ArraySource {
             statements: access.reads.iter().map(|read| read.statement).collect(),
             is_distant: access.is_distant_from(statement),
             reads_neighbour: access.reads_neighbour(),
+            has_only_levels: access.classified.first().is_some_and(|read| {
+                let is_level = |own: &Coordinate| matches!(own, Coordinate::Absolute(_));
+                !read.coordinates.iter().all(is_level)
+                    && read
+                        .coordinates
+                        .iter()
+                        .zip(&access.default_dimensions)
+                        .all(|(own, default)| is_level(own) || own.axis().is_some() && default.is_some())
+            }),
             has_many_offsets: access.reads.len() >= MIN_SCHEME_ELEMENTS
                 && BTreeSet::from_iter(specifiable_offsets(&access.reads, |_| false)).len() >= MIN_SCHEME_ELEMENTS,
         }
@@ -145,9 +156,12 @@ impl InferredComputation {
         } else {
             |line| has_other_origin(line)
         });
-        for ArraySource { name, has_many_offsets, .. } in &self.sources {
+        let blends = self.names_with(|line| {
+            line.kind == ComputationKind::Stencil && line.operator.is_some() && !line.head().contains("along")
+        });
+        for ArraySource { name, has_many_offsets, has_only_levels, .. } in &self.sources {
             let name = name.to_ascii_lowercase();
-            if unrelated.contains(&name) && !is_requested(&name) {
+            if unrelated.contains(&name) && !is_requested(&name) && !(*has_only_levels && blends.contains(&name)) {
                 continue;
             } else if is_requested(&name) || self.is_assignment && *has_many_offsets {
                 removed.remove(&name);

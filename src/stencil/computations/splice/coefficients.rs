@@ -2,8 +2,9 @@
 
 use camfort_project::program::definitions::{Relation, Variable};
 use camfort_semantics::flow::{FlowPosition, assignment_of};
-use camfort_semantics::names::Resolved;
+use camfort_semantics::names::{Resolved, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
+use camfort_source::limits;
 use camfort_syntax::{StatementId, Tree};
 
 use super::stored::{has_only_its_name, with_set_up_unit};
@@ -14,21 +15,39 @@ use crate::computations::unit::UnitContext;
 use crate::formula::{ArrayDefinition, Formula, Node, NodeId, Operation, base_name};
 use crate::indices::{Distance, ValueContext};
 
+/// The maximum number of arrays in a chain of definitions.
+const MAX_NESTING: usize = 3;
+
 impl Splice<'_, '_> {
     /// Returns the definition of the array that a statement reads at a position, if it has only one.
-    pub(super) fn array_definition(&self, read: &ArrayReference, position: FlowPosition) -> Option<ArrayDefinition> {
+    pub(super) fn array_definition(
+        &mut self,
+        read: &ArrayReference,
+        position: FlowPosition,
+    ) -> Option<ArrayDefinition> {
+        let is_constant = matches!(self.values.resolved.symbol(read.array.symbol).kind, SymbolKind::Parameter(_));
+        if !is_constant
+            && !limits::reached!(MAX_NESTING, self.nesting >= MAX_NESTING)
+            && !self.definitions.contains_key(&read.array)
+        {
+            self.definitions.insert(read.array.clone(), self.find_definition(read, position));
+        }
+        self.definitions.get(&read.array)?.clone()
+    }
+
+    fn find_definition(&self, read: &ArrayReference, position: FlowPosition) -> Option<ArrayDefinition> {
         let (&ValueContext { tree, resolved, flow, .. }, functions) = (self.values, self.unit.functions);
         let (symbol, array) = (read.array.symbol, resolved.symbol(read.array.symbol));
         if !read.array.components.is_empty() || !read.is_known_array || !has_only_its_name(array) {
             return None;
         } else if !array.use_associated && !array.in_common {
             let at = flow.position(functions.definitions.only_assignment(symbol)?).filter(|&at| at < position)?;
-            return definition_at(self.unit, at, Some(self.reader));
+            return definition_at(self.unit, at, Some(self));
         }
         let variable = Variable::of(tree, resolved, symbol)?;
         let relation = functions.library.relation(&variable, &[], &tree.unit_path(flow.unit))?;
         let definition = match only_statement(tree, &relation).map(|statement| (statement, flow.position(statement))) {
-            Some((_, Some(at))) => return definition_at(self.unit, at, Some(self.reader)).filter(|_| at < position),
+            Some((_, Some(at))) => return definition_at(self.unit, at, Some(self)).filter(|_| at < position),
             Some((statement, None)) => definition_in_set_up(functions, statement),
             None => functions.library.related_array(&relation),
         }?;
@@ -61,18 +80,18 @@ fn only_statement(tree: &Tree, relation: &Relation) -> Option<StatementId> {
     })
 }
 
-/// Returns the definition that the assignment at a position makes. `reader` is the statement of the same unit that uses
+/// Returns the definition that the assignment at a position makes. `user` is the formula in the same unit that uses
 /// it. Without one, the unit is a set-up routine.
-fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, reader: Option<FlowPosition>) -> Option<ArrayDefinition> {
+fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, user: Option<&Splice<'_, '_>>) -> Option<ArrayDefinition> {
     let ValueContext { tree, flow, .. } = unit.values;
     let statement = &tree.statements[flow.statements[at]];
     let (target, ..) = assignment_of(&statement.kind).filter(|_| !tree.source.is_replaceable(statement.span))?;
-    let reader_or_end = reader.unwrap_or(flow.statements.last_idx());
-    let mut splice = Splice { reader: reader_or_end, ..Splice::new(unit, at, Detail::SetUp) };
+    let (reader, nesting) = user.map_or((flow.statements.last_idx(), 1), |own| (own.reader, own.nesting + 1));
+    let mut splice = Splice { reader, nesting, ..Splice::new(unit, at, Detail::SetUp) };
     let value = splice.assignment(at, Distance::new())?;
     let context = unit.values.expression_context(at);
     let subscripts = target.parts[0].lists.iter().flat_map(|list| &list.items).map(|item| context.text(item.span));
-    Some(ArrayDefinition { formula: splice.into_value(value, reader.is_none())?, subscripts: subscripts.collect() })
+    Some(ArrayDefinition { formula: splice.into_value(value, user.is_none())?, subscripts: subscripts.collect() })
 }
 
 fn definition_in_set_up(functions: &ReadSummaries<'_>, statement: StatementId) -> Option<ArrayDefinition> {

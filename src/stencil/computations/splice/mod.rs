@@ -155,6 +155,8 @@ struct Splice<'a, 't> {
     root: FlowPosition,
     /// The statement that uses the formula. It is the root, unless that defines an array.
     reader: FlowPosition,
+    /// The number of array definitions through which the root was reached.
+    nesting: usize,
     detail: Detail,
     definitions: FxHashMap<ArrayKey, Option<ArrayDefinition>>,
     nodes: IndexVec<NodeId, Node>,
@@ -199,6 +201,7 @@ impl<'a, 't> Splice<'a, 't> {
             values: &unit.values,
             root,
             reader: root,
+            nesting: 0,
             detail,
             definitions: FxHashMap::default(),
             nodes,
@@ -329,7 +332,7 @@ impl<'a, 't> Splice<'a, 't> {
             let indices = read.subscripts.iter().flat_map(Subscript::values).map(|index| &index.form);
             let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
             let text = self.values.expression_context(position).text(read.span);
-            let is_outdated = self.is_outdated(read.array.symbol, position, distance);
+            let is_outdated = self.is_outdated(read.array.symbol, &read.spelling, position, distance);
             let has_moved = !self.values.is_comparing
                 && has_other_subscripts(self.values, read.span, [position, self.root], distance);
             let text = if has_moved { format!("{}(?)", base_name(&text)) } else { text };
@@ -340,13 +343,8 @@ impl<'a, 't> Splice<'a, 't> {
                 }
                 None => self.push(node),
             };
-        } else if self.detail == Detail::Full
-            && !self.definitions.contains_key(&read.array)
-            && !matches!(self.values.resolved.symbol(read.array.symbol).kind, SymbolKind::Parameter(_))
-        {
-            let definition = self.array_definition(read, position);
-            self.has_detail |= definition.is_some();
-            self.definitions.insert(read.array.clone(), definition);
+        } else if self.detail == Detail::Full {
+            self.has_detail |= self.array_definition(read, position).is_some();
         }
         let mut operation = Operation::Element(self.elements.push(contribution(read, position, distance)));
         let flow = self.values.flow;
@@ -446,7 +444,7 @@ impl<'a, 't> Splice<'a, 't> {
                 ..node
             });
         }
-        let node = Node { is_outdated: node.is_outdated || self.is_outdated(symbol, position, distance), ..node };
+        let node = Node { is_outdated: node.is_outdated || self.is_outdated(symbol, name, position, distance), ..node };
         let use_index = variable.and_then(|variable| values.use_index(position, variable));
         let sources = use_index.and_then(|index| self.sources(index)).unwrap_or_default();
         if let Some(value) = self.scalar_value(name, scalar, &sources, &node, distance)? {

@@ -60,7 +60,13 @@ impl Splice<'_, '_> {
         if let Operation::Sum(terms) = &node.operation
             && let [first, second] = terms[..]
         {
-            self.has_detail |= self.facts[first].value == Some(Rational::ONE) && self.facts[second].is_varying;
+            let mut copies =
+                std::iter::successors(Some(second), |&own| match self.nodes[own].operation.operands()[..] {
+                    [operand] => Some(operand),
+                    _ => None,
+                });
+            self.has_detail |=
+                self.facts[first].value == Some(Rational::ONE) && copies.any(|own| self.nodes[own].element().is_some());
         }
         let operands = node.operation.operands();
         let operand_facts = || operands.iter().map(|&operand| self.facts[operand]);

@@ -1,8 +1,10 @@
-//! Finds the names in a formula that mean something else at the statement that uses it. An operator names the latter.
+//! Finds the names in a formula that mean something else at the statement that uses it. A name in an operator
+//! has its meaning at that statement.
 
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolId;
 use camfort_source::{Span, contains_word, words};
+use camfort_syntax::Part;
 
 use super::Splice;
 use crate::formula::Formula;
@@ -10,10 +12,22 @@ use crate::indices::{Distance, ValueContext};
 
 impl Splice<'_, '_> {
     /// Returns whether a variable that a statement reads at a position may change before the formula's value is used.
-    /// `distance` is the age of the read.
-    pub(super) fn is_outdated(&self, symbol: SymbolId, position: FlowPosition, distance: &Distance) -> bool {
-        let is_structure = self.values.resolved.symbol(symbol).type_.is_some_and(|type_| type_.derived().is_some());
-        !is_structure && may_change_between(self.values, symbol, [position, self.reader], distance)
+    /// `symbol` is the first name in its `designator`, and `distance` is the age of the read.
+    pub(super) fn is_outdated(
+        &self,
+        symbol: SymbolId,
+        designator: &str,
+        position: FlowPosition,
+        distance: &Distance,
+    ) -> bool {
+        let values = self.values;
+        let mut changes = changes_between(values, symbol, [position, self.reader], distance);
+        let Some((_, component)) = designator.rsplit_once('%') else { return changes.next().is_some() };
+        // A structure is passed to many procedures that change only its other components.
+        let is_assigned = |part: &Part| values.tree.names.text(part.name.name).eq_ignore_ascii_case(component);
+        changes
+            .filter_map(|at| values.assignment(at))
+            .any(|(target, _)| target.parts.len() == 1 || target.parts.iter().any(is_assigned))
     }
 
     /// Returns whether a name has another declaration at a position than where the formula's value is used.
@@ -46,31 +60,35 @@ pub(in crate::computations) fn has_other_subscripts(
     let context = values.expression_context(positions[0]);
     let symbol =
         |word| values.resolved.symbol_at(context.statement, values.tree.names.get(str::from_utf8(word).ok()?)?);
-    let has_changed =
-        |own| values.resolved.symbol(own).is_scalar_variable() && may_change_between(values, own, positions, distance);
+    let has_changed = |own| {
+        values.resolved.symbol(own).is_scalar_variable()
+            && changes_between(values, own, positions, distance).next().is_some()
+    };
     (positions[0] != positions[1] || !distance.is_empty())
         && words(context.text(span).as_bytes()).filter_map(symbol).any(has_changed)
 }
 
-/// Returns whether a statement that names a variable may change it after one position and before another is reached.
-fn may_change_between(
+/// Returns the statements that name a variable, and may change it after one position and before another is reached.
+fn changes_between(
     values: &ValueContext<'_>,
     symbol: SymbolId,
     [from, to]: [FlowPosition; 2],
     distance: &Distance,
-) -> bool {
+) -> impl Iterator<Item = FlowPosition> {
     let ValueContext { tree, resolved, flow, .. } = values;
     let first = flow.effects.changes.partition_point(|own| own.0 < symbol);
-    let mut changes = flow.effects.changes[first..].iter().take_while(|own| own.0 == symbol).map(|own| own.1);
-    let is_between = |at: FlowPosition| {
+    let is_earlier = from != to || !distance.is_empty();
+    let changes =
+        flow.effects.changes[first..].iter().take_while(move |own| is_earlier && own.0 == symbol).map(|own| own.1);
+    let is_between = move |&at: &FlowPosition| {
         let is_in = |id, own| values.begins_in(id, Some(own));
         from < at && at < to && distance.is_empty()
             || distance.iter().any(|&(id, _)| is_in(id, at) || flow.position(flow.loops.loops[id].header) == Some(at))
-            || flow.loops.loops.indices().any(|id| at > to && is_in(id, at) && is_in(id, to) && !is_in(id, from))
+            || at > to && flow.loops.loops.indices().any(|id| is_in(id, at) && is_in(id, to) && !is_in(id, from))
     };
-    let is_named = |at: FlowPosition| {
+    let is_named = move |&at: &FlowPosition| {
         let text = tree.source.texts.bytes(tree.statements[flow.statements[at]].span);
         contains_word(text, tree.names.text(resolved.symbol(symbol).name).as_bytes())
     };
-    (from != to || !distance.is_empty()) && changes.any(|at| is_between(at) && is_named(at))
+    changes.filter(is_between).filter(is_named)
 }
