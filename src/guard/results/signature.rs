@@ -16,7 +16,7 @@ use crate::snapshot::affine::{SymbolicSubscript, TextualSum, shifted, sum_of};
 use crate::snapshot::outline::Lifetime;
 use crate::snapshot::unqualified_name;
 
-/// What the other version has in place of a dummy argument.
+/// The counterpart of a dummy argument in the other version.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Fate<'p> {
     /// The dummy argument at this position.

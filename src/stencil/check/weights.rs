@@ -36,10 +36,14 @@ pub(super) fn unknowns_text(unknowns: &BTreeSet<String>) -> String {
 pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Option<Finding> {
     let (&RegionScopes { tree, resolved, .. }, sum) = (input.scopes, claim.attached.specification.operator()?);
     let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(|name| base_name(name).to_ascii_lowercase()));
-    let is_unknown = |name: &str| {
-        let (name, mut names) = (name.to_ascii_lowercase(), tree.names.clone());
+    let is_absent = |name: &str| {
+        let mut names = tree.names.clone();
         let variable = names.intern(name.split('%').next().unwrap_or_default());
-        !used.contains(&name) && resolved.is_absent(claim.attached.statement, variable, &names)
+        resolved.is_absent(claim.attached.statement, variable, &names)
+    };
+    let is_unknown = |name: &str| {
+        let name = name.to_ascii_lowercase();
+        !used.contains(&name) && is_absent(&name)
     };
     let grids = sum.operators().filter_map(|operator| Some(&*operator.grid.as_ref()?.array));
     let name = sum.names().into_iter().chain(grids).map(base_name).find(|name| is_unknown(name))?;

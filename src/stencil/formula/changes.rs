@@ -7,6 +7,7 @@ use camfort_source::{Prescanned, Span, limits};
 use oxc_index::IndexSlice;
 use smallvec::smallvec;
 
+use super::spacing::last_name;
 use super::structure::name_in;
 use super::{ElementId, Formula, Node, NodeId, Operation, Sample, base_name};
 
@@ -90,8 +91,7 @@ impl Formula {
             name_in(base, samples).filter(|_| base.literal == 0.0).map(|name| base_name(name).to_ascii_lowercase())
         };
         let resembles = |old: &str, new: &str| {
-            let [old, new] =
-                [old, new].map(|name| base_name(name).rsplit('%').next().unwrap_or_default().to_ascii_lowercase());
+            let [old, new] = [old, new].map(last_name);
             2 * strsim::levenshtein(&old, &new) <= old.len().max(new.len())
         };
         let replacements =

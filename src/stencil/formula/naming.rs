@@ -116,7 +116,6 @@ impl<'f> ArrayWeights<'f> {
                 && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_number)
         };
         let has_other_numbers = sum.terms.iter().any(|term| magnitude(term) != magnitude(&sum.terms[0]));
-
         let has_two_numbers = sum.terms.iter().filter(|term| magnitude(term) > Rational::ONE).count() > 1;
         if has_other_numbers
             && has_two_numbers

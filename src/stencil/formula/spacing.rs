@@ -15,7 +15,7 @@ const RECIPROCAL_PREFIXES: [&str; 8] = ["one_over_", "over_", "recip_", "rec_", 
 const RECIPROCAL_SUFFIXES: [&str; 3] = ["_inv", "inv", "_1"];
 
 /// Returns the last part of a designator, in lower case and without its subscripts.
-fn last_name(designator: &str) -> String {
+pub(super) fn last_name(designator: &str) -> String {
     super::base_name(designator).rsplit('%').next().unwrap_or_default().to_ascii_lowercase()
 }
 

@@ -106,8 +106,6 @@ impl Structure {
         is_own: impl Fn(ElementId) -> bool,
         names: &StatedNames<'_>,
     ) -> Self {
-        let is_among =
-            |names: &[&str], text: &str| names.iter().any(|name| name.eq_ignore_ascii_case(&base_name(text)));
         let stated_powers = |node: &Node| {
             let text = names.element_text(node, samples).or_else(|| name_in(node, samples).map(base_name));
             let is_stated = |name: &&str| text.as_ref().is_some_and(|text| name.eq_ignore_ascii_case(text));
@@ -154,7 +152,7 @@ impl Structure {
                 Operation::Element(element) => {
                     (role.varies, role.stated_powers) = (is_own(*element), stated_powers(node));
                     role.fields = bit(samples[*element].field);
-                    role.has_grid = is_among(&names.grids, &samples[*element].array);
+                    role.has_grid = names.is_grid(&samples[*element].array);
                 }
                 Operation::Opaque(..) => role.stated_powers = [false; 2],
                 Operation::Named(name, definition) => {
@@ -297,10 +295,8 @@ impl Structure {
         let varies = |operand: NodeId| self.roles[operand].varies;
         match &node.operation {
             Operation::Sum(terms) => {
-                self.has_divisor_sum |= usage.divides
-                    && terms.len() > 1
-                    && self.roles[id].fields != 0
-                    && terms.iter().all(|&term| self.roles[term].fields != 0);
+                self.has_divisor_sum |=
+                    usage.divides && terms.len() > 1 && terms.iter().all(|&term| self.roles[term].fields != 0);
                 self.has_sum |= usage.is_differentiated && terms.iter().filter(|&&term| varies(term)).count() > 1;
                 terms.iter().for_each(|&term| add(term, Usage { divides: usage.divides && terms.len() == 1, ..usage }));
             }

@@ -16,7 +16,6 @@ use super::parse::{
     Parse, Remaining, added_number, blanks, designator, expect, fail, integer, is_reserved, join_items, number, sign,
     word,
 };
-
 use crate::formula::index_text;
 
 /// The attributes of an operator, as they are written.

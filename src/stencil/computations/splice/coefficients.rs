@@ -24,7 +24,7 @@ impl Splice<'_, '_> {
         &mut self,
         read: &ArrayReference,
         position: FlowPosition,
-    ) -> Option<ArrayDefinition> {
+    ) -> Option<&ArrayDefinition> {
         let is_constant = matches!(self.values.resolved.symbol(read.array.symbol).kind, SymbolKind::Parameter(_));
         if !is_constant
             && !limits::reached!(MAX_NESTING, self.nesting >= MAX_NESTING)
@@ -32,7 +32,7 @@ impl Splice<'_, '_> {
         {
             self.definitions.insert(read.array.clone(), self.find_definition(read, position));
         }
-        self.definitions.get(&read.array)?.clone()
+        self.definitions.get(&read.array)?.as_ref()
     }
 
     fn find_definition(&self, read: &ArrayReference, position: FlowPosition) -> Option<ArrayDefinition> {

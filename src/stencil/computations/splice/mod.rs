@@ -337,7 +337,10 @@ impl<'a, 't> Splice<'a, 't> {
                 && has_other_subscripts(self.values, read.span, [position, self.root], distance);
             let text = if has_moved { format!("{}(?)", base_name(&text)) } else { text };
             let node = Node { operation: Operation::Symbol(text.into()), identity, is_outdated, ..node };
-            return match (self.detail == Detail::SetUp).then(|| self.array_definition(read, position)).flatten() {
+            return match (self.detail == Detail::SetUp)
+                .then(|| self.array_definition(read, position).cloned())
+                .flatten()
+            {
                 Some(definition) => {
                     self.nested_definition(definition.formula, node, &read.spelling.to_ascii_lowercase())
                 }
