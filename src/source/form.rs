@@ -12,6 +12,7 @@ use std::path::Path;
 
 use memchr::memmem;
 
+use super::c_comments::CommentState;
 use super::classes::{first_nonblank, trim_end};
 use super::prescanned::SourceForm;
 use super::span::line_end;
@@ -149,24 +150,18 @@ impl FormEvidence {
         let mut is_continued = false;
         // Whether the last line ends in a character that needs something after it.
         let mut is_unfinished = false;
-        // Whether the rest of the text may still contain the end of a C comment.
-        let mut c_comments = true;
+        let mut comments = CommentState::new(bytes);
         while position < bytes.len() && !is_enough(evidence, code_lines) {
             let end = memchr::memchr(line_end, &bytes[position..]).map_or(bytes.len(), |length| position + length);
             let line = trim_end(&bytes[position..end]);
             position = end + 1;
             let Some(first) = first_nonblank(line) else { continue };
-            // A C comment in a preprocessed file is not evidence.
-            if c_comments && line[first..].starts_with(b"/*") && memmem::find(&line[first..], b"*/").is_none() {
-                let rest = bytes.get(position..).unwrap_or_default();
-                if let Some(length) = memmem::find(rest, b"*/") {
-                    let line_length = memchr::memchr(line_end, &rest[length..]).unwrap_or(rest.len());
-                    position += length + line_length + 1;
-                    continue;
-                }
-                c_comments = false;
-            }
-            if line[first] == b'!' || line[0] == b'#' {
+            // A C comment of several lines is not evidence, but a single line may go on with code.
+            let was_open = comments.is_open;
+            if comments.skips(line, position) && (was_open || comments.is_open)
+                || line[first] == b'!'
+                || line[0] == b'#'
+            {
                 continue;
             }
             code_lines += 1;

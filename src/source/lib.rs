@@ -11,6 +11,7 @@
 
 #![warn(missing_docs)]
 
+pub mod c_comments;
 mod classes;
 mod comments;
 mod configuration;

@@ -7,6 +7,7 @@
 
 use std::ops::Range;
 
+use super::c_comments;
 use super::classes::{ByteClass, classify_byte, first_nonblank, trim_end};
 use super::comments::{is_conditional_line, is_directive};
 use super::fixed::{Card, read_card};
@@ -88,7 +89,7 @@ impl Reader<'_> {
         let sentinel = self.sentinel(&line);
         line[sentinel].fill(b' ');
         let Some(first) = first_nonblank(&line) else { return };
-        if number > self.c_comment_end && line[first..].starts_with(b"/*") {
+        if number > self.c_comment_end && c_comments::begins(&line) {
             self.c_comment_end = self.last_line_of_c_comment(first).unwrap_or_default();
         }
         if number <= self.c_comment_end {
@@ -115,11 +116,13 @@ impl Reader<'_> {
         if is_continuation {
             return None;
         }
-        let first = (self.line, &self.source.line(self.line)[offset + 2..]);
+        let first = (self.line, c_comments::end_of(self.source.line(self.line), offset));
         let others = (self.line + 1..=self.source.line_count()).map(|number| (number, self.source.line(number)));
-        let others = others.take_while(|(_, text)| !matches!(text.trim_ascii_start(), [b'#', ..] | [b'/', b'*', ..]));
-        [first].into_iter().chain(others).find_map(|(number, text)| {
-            let rest = &text[memchr::memmem::find(text, b"*/")? + 2..];
+        let others = others
+            .take_while(|(_, text)| !text.trim_ascii_start().starts_with(b"#") && !c_comments::begins(text))
+            .map(|(number, text)| (number, c_comments::end(text)));
+        [first].into_iter().chain(others).find_map(|(number, end)| {
+            let rest = &self.source.line(number)[end?..];
             Some(if first_nonblank(rest).is_none() { number } else { number - 1 })
         })
     }

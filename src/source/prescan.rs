@@ -14,6 +14,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use super::c_comments::CommentState;
 use super::comments::{is_conditional_line, is_directive};
 use super::configuration::Configuration;
 use super::cook::{Cooker, CookingEnd};
@@ -145,14 +146,9 @@ pub(super) struct ScanFrame {
     is_finished: bool,
     /// The number of conditionals that were open when the file was entered.
     pub conditionals_before: usize,
-    /// Whether a C comment that began in a preprocessor directive or a header file is still open.
-    pub in_c_comment: bool,
+    pub c_comments: CommentState,
     /// Whether a backslash has joined the next line to a comment.
     comment_continues: bool,
-    /// Whether the file may contain C comments.
-    pub has_c_comments: bool,
-    /// Whether it is known that no C comment ends after `position`. This avoids repeated searches.
-    pub lacks_c_comment_end: bool,
 }
 
 impl ScanFrame {
@@ -165,15 +161,6 @@ impl ScanFrame {
         self.line += 1;
         let line = &rest[..length];
         (line.strip_suffix(b"\r").unwrap_or(line), self.base + start as u32)
-    }
-
-    /// Opens a C comment that continues after the current line, provided that a `*/` follows somewhere. Returns whether
-    /// the comment was opened.
-    pub(super) fn begin_c_comment(&mut self, bytes: &[u8]) -> bool {
-        let rest = bytes.get(self.position..).unwrap_or_default();
-        self.in_c_comment = !self.lacks_c_comment_end && memchr::memmem::find(rest, b"*/").is_some();
-        self.lacks_c_comment_end |= !self.in_c_comment;
-        self.in_c_comment
     }
 }
 
@@ -249,7 +236,7 @@ impl<'o> Prescanner<'o> {
             form: header.as_ref().map_or(self.form, |header| header.form(self.form)),
             header,
             text_index: self.texts.len(),
-            has_c_comments: memchr::memmem::find(bytes, b"/*").is_some(),
+            c_comments: CommentState::new(bytes),
             bytes: Arc::clone(bytes),
             base,
             position: byte_order_mark,
@@ -258,9 +245,7 @@ impl<'o> Prescanner<'o> {
             by_include_line,
             is_finished: false,
             conditionals_before: self.preprocessor.conditionals.len(),
-            in_c_comment: false,
             comment_continues: false,
-            lacks_c_comment_end: false,
         });
         self.texts.push(text);
     }
@@ -316,7 +301,7 @@ impl<'o> Prescanner<'o> {
         if spliced_columns.is_none() && self.preprocess(&line, offset, bytes, frame) {
             return;
         }
-        let line = self.without_c_comments(line, bytes, frame);
+        let line = self.without_c_comments(line, frame);
         let line = self.replace_inline_expressions(line);
         match (self.form, spliced_columns) {
             (SourceForm::Fixed, None) => self.scan_fixed_line(&line, offset),

@@ -8,6 +8,7 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::edit::{LineChange, LineInsertion, apply_changes, apply_insertions};
+use camfort_source::c_comments;
 use camfort_source::{LineRole, SourceForm, SourceTexts, line_role};
 
 use crate::StencilOptions;
@@ -66,8 +67,7 @@ impl CommentedText {
         for number in 1..=root.line_count() {
             let line = root.line(number);
             // Deleting the end of a C comment would change the program.
-            if let Some(sign) = comment_sign_offset(form, line).filter(|_| memchr::memmem::find(line, b"*/").is_none())
-            {
+            if let Some(sign) = comment_sign_offset(form, line).filter(|_| c_comments::end(line).is_none()) {
                 let (start, statements_before) = (root.line_start(number) + sign as u32 + 1, code_lines.len() as u32);
                 lines.push(CommentText { text: &line[sign + 1..], start, has_own_line: true, statements_before });
             } else {

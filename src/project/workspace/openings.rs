@@ -1,5 +1,6 @@
 //! A quick scan of line beginnings for statements that may matter to other files.
 
+use camfort_source::c_comments;
 use camfort_source::{contains_word, indentation, is_name_byte};
 use memchr::memmem;
 
@@ -142,7 +143,7 @@ fn begins_with(text: &[u8], prefix: &[u8]) -> bool {
 
 /// Returns whether the macros in `text` use token pasting.
 fn uses_token_pasting(text: &[u8]) -> bool {
-    memmem::find(text, b"##").is_some() || memmem::find(text, b"/**/").is_some()
+    memmem::find(text, b"##").is_some() || memmem::find(text, c_comments::EMPTY).is_some()
 }
 
 #[cfg(test)]

@@ -2,9 +2,8 @@
 
 use std::borrow::Cow;
 
-use memchr::memmem;
-
 use super::identifier::is_word_byte;
+use crate::c_comments;
 use crate::classes::first_nonblank;
 use crate::cook::LexicalContext;
 use crate::prescan::{Prescanner, ScanFrame};
@@ -18,11 +17,10 @@ impl Prescanner<'_> {
     /// Blanks out the end of a C comment that began on an earlier line. Returns `None` if the line contains nothing
     /// else.
     pub(crate) fn after_c_comment<'l>(&self, line: &'l [u8], frame: &mut ScanFrame) -> Option<Cow<'l, [u8]>> {
-        if !frame.in_c_comment {
+        if !frame.c_comments.is_open {
             return Some(Cow::Borrowed(line));
         }
-        let comment_end = memmem::find(line, b"*/")? + 2;
-        frame.in_c_comment = false;
+        let comment_end = frame.c_comments.close(line)?;
         first_nonblank(&line[comment_end..])?;
         let mut rest = line.to_vec();
         rest[..comment_end].fill(b' ');
@@ -31,17 +29,11 @@ impl Prescanner<'_> {
 
     /// Blanks out the C comments in a line of code. In a file that is not preprocessed, only a comment at the start of
     /// a line is recognised, because no Fortran can begin like that.
-    pub(crate) fn without_c_comments<'l>(
-        &self,
-        line: Cow<'l, [u8]>,
-        bytes: &[u8],
-        frame: &mut ScanFrame,
-    ) -> Cow<'l, [u8]> {
-        if !frame.has_c_comments || self.begins_as_comment(&line) {
-            return line;
-        }
-        let begins_so = first_nonblank(&line).is_some_and(|first| line[first..].starts_with(b"/*"));
-        if !self.preprocessor.is_preprocessed && !begins_so {
+    pub(crate) fn without_c_comments<'l>(&self, mut line: Cow<'l, [u8]>, frame: &mut ScanFrame) -> Cow<'l, [u8]> {
+        if !frame.c_comments.may_have_comments
+            || self.begins_as_comment(&line)
+            || !self.preprocessor.is_preprocessed && !c_comments::begins(&line)
+        {
             return line;
         }
         let mut quote = match self.cooker.context {
@@ -49,29 +41,16 @@ impl Prescanner<'_> {
             LexicalContext::Quoted(quote) => Some(quote),
             LexicalContext::Hollerith(_) => return line,
         };
-        let mut line = line;
         let mut position = 0;
-        while let Some(&byte) = line.get(position) {
-            match (quote, byte) {
-                (Some(delimiter), _) => quote = (byte != delimiter).then_some(delimiter),
-                (None, b'\'' | b'"') => quote = Some(byte),
-                (None, b'!') => break,
-                // Nothing in Fortran looks like this, except `/*(…)` at the end of a FORMAT.
-                (None, b'/') if line[position..].starts_with(b"/*") && line.get(position + 2) != Some(&b'(') => {
-                    let comment_end = memmem::find(&line[position + 2..], b"*/").map(|length| position + length + 4);
-                    let Some(end) = comment_end.or_else(|| frame.begin_c_comment(bytes).then_some(line.len())) else {
-                        break;
-                    };
-                    let joins_words = self.form == SourceForm::Free
-                        && line[..position].last().is_some_and(|&byte| is_word_byte(byte) || byte == JOINT)
-                        && line.get(end).is_some_and(|&byte| is_word_byte(byte) || byte == b'/');
-                    line.to_mut()[position..end].fill(if joins_words { JOINT } else { b' ' });
-                    position = end;
-                    continue;
-                }
-                _ => {}
-            }
-            position += 1;
+        while let Some(offset) = c_comments::find_in_code(&line[position..], quote.take()) {
+            let start = position + offset;
+            let continues = || frame.c_comments.open(frame.position).then_some(line.len());
+            let Some(end) = c_comments::end_of(&line, start).or_else(continues) else { break };
+            let joins_words = self.form == SourceForm::Free
+                && line[..start].last().is_some_and(|&byte| is_word_byte(byte) || byte == JOINT)
+                && line.get(end).is_some_and(|&byte| is_word_byte(byte) || byte == b'/');
+            line.to_mut()[start..end].fill(if joins_words { JOINT } else { b' ' });
+            position = end;
         }
         line
     }

@@ -22,7 +22,7 @@ impl Prescanner<'_> {
     pub(super) fn skip_inactive_text(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let preprocessor = &self.preprocessor;
         // Other preprocessors have directives of their own.
-        if !preprocessor.is_skipping() || frame.in_c_comment || preprocessor.is_fypp || preprocessor.is_pfunit {
+        if !preprocessor.is_skipping() || frame.c_comments.is_open || preprocessor.is_fypp || preprocessor.is_pfunit {
             return;
         }
         let find = || self.inactive_text(bytes, frame.clone()).map(Arc::new);
@@ -40,14 +40,15 @@ impl Prescanner<'_> {
         // The start of each open conditional, and whether it has had its `#else`.
         let mut open_conditionals: Vec<(u32, bool)> = Vec::new();
         while frame.position < bytes.len() {
-            let (start, line_count, follows_comment) = (frame.position, frame.line - first_line, frame.in_c_comment);
+            let (start, line_count, follows_comment) =
+                (frame.position, frame.line - first_line, frame.c_comments.is_open);
             let (line, _) = frame.next_line(bytes);
             let Some(line) = self.after_c_comment(line, &mut frame) else { continue };
             if !is_directive_line(&line, self.form) {
                 continue;
             }
             let text = join_lines(&line, bytes, &mut frame);
-            let (name, _) = directive_parts(&text, bytes, &mut frame);
+            let (name, _) = directive_parts(&text, &mut frame);
             match (name, open_conditionals.last_mut()) {
                 (b"elif" | b"else" | b"endif", None) => {
                     return (!follows_comment).then_some(InactiveText { end: start, line_count, conditionals });

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::identifier::is_word_byte;
+use crate::c_comments;
 use crate::classes::{first_nonblank, trim_end};
 
 /// A part of a macro's body.
@@ -82,8 +83,8 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
         let rest = &text[position..];
         let paste_length = if rest.starts_with(b"##") {
             2
-        } else if rest.starts_with(b"/**/") {
-            4
+        } else if rest.starts_with(c_comments::EMPTY) {
+            c_comments::EMPTY.len()
         } else {
             0
         };

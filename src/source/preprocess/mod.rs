@@ -35,6 +35,7 @@ use std::path::Path;
 
 use memchr::memmem;
 
+use super::c_comments;
 use super::classes::{first_nonblank, trim_end};
 use super::configuration::MacroSetting;
 use super::preprocess::conditionals::Conditional;
@@ -168,7 +169,7 @@ impl Prescanner<'_> {
     fn process_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
         let span = Span::new(offset, offset + line.len() as u32);
         let text = join_lines(line, bytes, frame);
-        let (name, rest) = directive_parts(&text, bytes, frame);
+        let (name, rest) = directive_parts(&text, frame);
         let rest = trim_end(&rest);
         let rest = &rest[first_nonblank(rest).unwrap_or(rest.len())..];
         let next_line = frame.base + frame.position.min(bytes.len()) as u32;
@@ -244,11 +245,11 @@ const DIRECTIVES: [&[u8]; 13] = [
 
 /// Returns the name of a directive, and the text after it without C comments. An unclosed comment is recorded in
 /// `frame`.
-fn directive_parts<'t>(text: &'t [u8], bytes: &[u8], frame: &mut ScanFrame) -> (&'t [u8], Cow<'t, [u8]>) {
+fn directive_parts<'t>(text: &'t [u8], frame: &mut ScanFrame) -> (&'t [u8], Cow<'t, [u8]>) {
     let (name, rest) = split_word(first_nonblank(text).map_or(&b""[..], |sign| &text[sign + 1..]));
-    let (rest, is_unclosed) = without_c_comments(rest, name == b"define");
+    let (rest, is_unclosed) = c_comments::remove_from_directive(rest, name == b"define");
     if is_unclosed {
-        frame.begin_c_comment(bytes);
+        frame.c_comments.open(frame.position);
     }
     (name, rest)
 }
@@ -269,34 +270,4 @@ fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow
         }
     }
     Cow::Owned(joined_text)
-}
-
-/// Removes C comments from `text`, and returns whether the last comment is unclosed. With `keep_empty`, the empty
-/// comment `/**/` is preserved, because it pastes two tokens together in a macro's body.
-fn without_c_comments(text: &[u8], keep_empty: bool) -> (Cow<'_, [u8]>, bool) {
-    if !text.contains(&b'*') {
-        return (Cow::Borrowed(text), false);
-    }
-    let mut output = Vec::with_capacity(text.len());
-    let mut position = 0;
-    while position < text.len() {
-        let rest = &text[position..];
-        match rest[0] {
-            quote @ (b'\'' | b'"') => {
-                let length = memchr::memchr(quote, &rest[1..]).map_or(1, |length| length + 2);
-                output.extend_from_slice(&rest[..length]);
-                position += length;
-            }
-            b'/' if rest.starts_with(b"/*") => {
-                let Some(length) = memmem::find(&rest[2..], b"*/") else { return (Cow::Owned(output), true) };
-                output.extend_from_slice(if length == 0 && keep_empty { b"/**/" } else { b" " });
-                position += length + 4;
-            }
-            byte => {
-                output.push(byte);
-                position += 1;
-            }
-        }
-    }
-    (Cow::Owned(output), false)
 }

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use camfort_project::workspace::FileView;
+use camfort_source::c_comments;
 
 /// The lines of one branch of an `#if`.
 #[derive(Clone, Debug)]
@@ -31,8 +32,9 @@ pub(super) fn undecided_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
     let (mut branches, mut open_branches) = (Vec::new(), Vec::<(u32, String)>::new());
     for number in 1..=text.line_count() {
         let Some(directive) = text.line(number).trim_ascii().strip_prefix(b"#") else { continue };
-        let directive = String::from_utf8_lossy(directive);
-        let directive = directive.split("/*").next().unwrap_or_default().trim();
+        let (directive, _) = c_comments::remove_from_directive(directive, false);
+        let directive = String::from_utf8_lossy(&directive);
+        let directive = directive.trim();
         if directive.starts_with("if") {
             open_branches.push((number, directive.to_owned()));
         } else if (directive.starts_with("el") || directive.starts_with("endif"))

@@ -6,9 +6,10 @@ use memchr::memmem;
 use rustc_hash::FxHashMap;
 
 use super::condition::BranchCondition;
+use crate::c_comments::{self, CommentState};
 use crate::preprocess::conditionals::stops_compiler;
 use crate::preprocess::identifier::split_word;
-use crate::preprocess::{is_directive_line, without_c_comments};
+use crate::preprocess::is_directive_line;
 use crate::prescanned::{SourceForm, contains_word};
 use crate::span::line_end;
 
@@ -96,13 +97,12 @@ impl TextOutline {
     pub(crate) fn new(bytes: &[u8], form: SourceForm) -> Self {
         let mut outline = TextOutline::default();
         let line_end = line_end(bytes);
-        let (mut offset, mut in_c_comment, mut is_continued) = (0, false, false);
+        let (mut offset, mut comments, mut is_continued) = (0, CommentState::new(bytes), false);
         let mut lines = (1..).zip(bytes.split(|&byte| byte == line_end));
         while let Some((number, line)) = lines.next() {
             let start = offset;
             offset += line.len() + 1;
-            if in_c_comment || line.trim_ascii_start().starts_with(b"/*") {
-                in_c_comment = memmem::find(line, b"*/").is_none();
+            if comments.skips(line, offset) {
                 continue;
             }
             match line_role(line, form) {
@@ -124,8 +124,10 @@ impl TextOutline {
                         text.extend_from_slice(next.trim_ascii_end());
                     }
                     let (name, rest) = split_word(&text[1..]);
-                    let (rest, is_unclosed) = without_c_comments(rest, name == b"define");
-                    in_c_comment = is_unclosed;
+                    let (rest, is_unclosed) = c_comments::remove_from_directive(rest, name == b"define");
+                    if is_unclosed {
+                        comments.open(offset);
+                    }
                     outline.add_directive(name, rest.trim_ascii(), start as u32, number);
                 }
             }
