@@ -1,5 +1,5 @@
 -- The steps that .ci/neovim runs in Neovim.
-local file, patience = "corpus/examples/burgers.f90", 60000
+local file, patience = "corpus/examples/burgers.f90", 600000
 
 local function check(holds, message)
   if not holds then

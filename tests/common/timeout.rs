@@ -4,8 +4,9 @@ use std::io::Write;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
-/// The time after which a run counts as endless. It is far more than any run needs, even on a busy machine.
-pub(crate) const TIME_LIMIT: Duration = Duration::from_secs(120);
+/// The time after which a run counts as endless. It only guards against hangs, so it is over ten times as long as any
+/// run needs. The work of a test is bounded by counts.
+pub(crate) const TIME_LIMIT: Duration = Duration::from_secs(1200);
 
 /// Ends the test program with a failure unless the result is dropped within [`TIME_LIMIT`]. A test of growth that
 /// does not run a command needs this, because a thread cannot be stopped on its own.

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
+use crate::common::timeout::TIME_LIMIT;
 use crate::common::{Folder, KERNEL, report_skipped};
 
 const SIGABRT: i32 = 6;
@@ -74,7 +75,7 @@ fn devices_and_pipes_are_written_to_and_stay() {
     assert!(direct.output.starts_with('{'), "{}", direct.output);
     let started = Instant::now();
     while folder.text("copy") != direct.output {
-        assert!(started.elapsed() < Duration::from_secs(60), "nothing came out of the pipe");
+        assert!(started.elapsed() < TIME_LIMIT, "nothing came out of the pipe");
         std::thread::sleep(Duration::from_millis(10));
     }
 }
@@ -170,7 +171,7 @@ fn without_memory_a_run_fails_and_ends() {
             if let Some(status) = child.try_wait().unwrap() {
                 break status;
             }
-            assert!(started.elapsed() < Duration::from_secs(60), "{kilobytes} KB: the run hangs");
+            assert!(started.elapsed() < TIME_LIMIT, "{kilobytes} KB: the run hangs");
             std::thread::sleep(Duration::from_millis(5));
         };
         // Without enough memory, the run must either fail or report the finding. Z3 may also crash on a failed

@@ -16,7 +16,7 @@ pub enum End {
     Normal,
     /// At the failing statement in this line.
     At(usize),
-    /// With a run-time error or a timeout.
+    /// With a run-time error or after five seconds of CPU time.
     Other(String),
 }
 
@@ -54,13 +54,32 @@ subroutine oracle_unknown(number)
 end subroutine
 ";
 
+/// The main program, up to the cases that call each entry. Resource 0 is the CPU time.
+const MAIN_PROGRAM_START: &str = "\
+program oracle
+  use iso_c_binding
+  interface
+    integer(c_int) function setrlimit(resource, limits) bind(c)
+      import
+      integer(c_int), value :: resource
+      integer(c_long), intent(in) :: limits(2)
+    end function
+  end interface
+  character(20) :: text
+  integer :: number
+  number = setrlimit(0, [5_c_long, 5_c_long])
+  call get_command_argument(1, text)
+  read (text, *) number
+  select case (number)
+";
+
 /// Compiles programs together.
 pub fn compile(programs: &[Program], directory: &Path) -> Result<PathBuf, String> {
     let mut source = OUTSIDE.to_owned();
     for program in programs {
         let _ = write!(source, "# 1 \"{}\"\n{}", program.file(), program.probed());
     }
-    source.push_str("program oracle\n  interface\n    function alarm(seconds) bind(c)\n      use iso_c_binding\n      integer(c_int), value :: seconds\n      integer(c_int) :: alarm\n    end function\n  end interface\n  character(20) :: text\n  integer :: number\n  number = alarm(5)\n  call get_command_argument(1, text)\n  read (text, *) number\n  select case (number)\n");
+    source.push_str(MAIN_PROGRAM_START);
     for (program, number) in programs.iter().zip(1..) {
         let _ = writeln!(source, "  case ({number})\n    call drive_{}()", program.name);
     }

@@ -201,9 +201,10 @@ module oracle_trace
       import
       type(c_funptr), value :: action
     end function
-    integer(c_int) function oracle_alarm(seconds) bind(c, name='alarm')
+    integer(c_int) function oracle_limit(resource, limits) bind(c, name='setrlimit')
       import
-      integer(c_int), value :: seconds
+      integer(c_int), value :: resource
+      integer(c_long), intent(in) :: limits(2)
     end function
   end interface
 contains

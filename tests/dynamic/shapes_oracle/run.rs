@@ -65,8 +65,8 @@ impl Compiled {
                 error = Some(text.to_owned());
             }
         }
-        // A run without a trace was killed by a signal, such as the timeout. Some functions of gfortran's runtime never
-        // return for negative extents.
+        // A run without a trace was killed by a signal, as after five seconds of CPU time. Some functions of
+        // gfortran's runtime never return for negative extents.
         let current = current?;
         // Ignore two kinds of message. Two empty arrays conform whatever their bounds are, and allocation status is not
         // a question of shape.
@@ -87,7 +87,7 @@ fn main_program(texts: &Texts) -> String {
     }
     out.push_str(
         "  implicit none\n  character(20) :: text\n  integer :: arguments(5), number\n  \
-         number = oracle_atexit(c_funloc(oracle_finish)) + oracle_alarm(5)\n  do number = 1, 5\n    \
+         number = oracle_atexit(c_funloc(oracle_finish)) + oracle_limit(0, [5_c_long, 5_c_long])\n  do number = 1, 5\n    \
          call get_command_argument(number, text)\n    read (text, *) arguments(number)\n  end do\n  \
          select case (arguments(1))\n",
     );

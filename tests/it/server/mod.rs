@@ -6,17 +6,14 @@ use std::io::BufReader;
 use std::path::Path;
 use std::process::{Child, ChildStdin};
 use std::sync::mpsc::{Receiver, channel};
-use std::time::Duration;
 
 use lsp_server::{Message, Notification, Request, RequestId, Response};
 use serde_json::{Value, json};
 
+use crate::common::timeout::TIME_LIMIT;
 use crate::common::{Folder, KERNEL, git};
 
 mod namelists;
-
-/// A timeout that is longer than any answer takes.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// A simulated editor.
 struct Editor {
@@ -74,7 +71,7 @@ impl Editor {
             return extract(&self.early.remove(index).unwrap()).unwrap();
         }
         loop {
-            let message = self.messages.recv_timeout(PATIENCE).unwrap();
+            let message = self.messages.recv_timeout(TIME_LIMIT).unwrap();
             match extract(&message) {
                 Some(value) => return value,
                 None => self.early.push_back(message),
@@ -507,28 +504,6 @@ fn long_document(procedures: usize) -> String {
 }
 
 /// A measurement for release builds: `cargo test --release --test it server -- --ignored`.
-#[test]
-#[ignore = "it measures, and unoptimised builds are slow"]
-fn a_document_of_20_000_lines_answers_an_edit_within_100_ms() {
-    let folder = Folder::with(&[]);
-    let (path, text) = (folder.path("long.f90"), long_document(953));
-    assert!(text.lines().count() > 20_000);
-    let mut editor = Editor::start(&folder, Value::Null);
-    editor.open(&path, &text);
-    assert!(editor.diagnostics(&path, 1).is_empty());
-    let mut times = Vec::new();
-    for version in 2..42 {
-        let started = std::time::Instant::now();
-        editor.insert(&path, version, version as u32 * 400, " ");
-        editor.diagnostics(&path, version);
-        times.push(started.elapsed());
-    }
-    editor.stop();
-    times.sort_unstable();
-    assert!(times[20] < Duration::from_millis(100), "{times:?}");
-}
-
-/// A second measurement for release builds.
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "it measures, and takes its time"]

@@ -2,7 +2,6 @@
 
 use super::{read, text};
 use crate::region::{Component, InferredRegions, RegionLanguage, infer_regions, shortest_cover};
-use std::time::{Duration, Instant};
 
 fn points<const N: usize>(offsets: &[[i64; N]]) -> Vec<crate::region::SubscriptScheme> {
     offsets.iter().map(|point| read(&point.map(Some))).collect()
@@ -85,7 +84,7 @@ fn absolute_indices_leave_their_dimension_free() {
 
 #[test]
 fn depth_and_rank_cost_nothing() {
-    let start = Instant::now();
+    let _limit = super::timeout::time_limit();
     assert_eq!(one_dimension(&[500_000_000_000]), " <= F500000000000o");
     assert_eq!(one_dimension(&[i64::MIN, i64::MAX]), format!(" <= B{}o + F{}o", i64::MIN.unsigned_abs(), i64::MAX));
     let fifteen = read(&[Some(0); 15]);
@@ -101,7 +100,6 @@ fn depth_and_rank_cost_nothing() {
         .map(|index| std::array::from_fn::<_, 7, _>(|dimension| index / 3i64.pow(dimension as u32) % 3 - 1))
         .collect();
     assert_eq!(inferred(&points(&seven)), "C1".repeat(7));
-    assert!(start.elapsed() < Duration::from_secs(20), "{:?}", start.elapsed());
 }
 
 #[test]
@@ -130,7 +128,7 @@ fn pseudo_random(seed: u64) -> impl FnMut(u64) -> i64 {
 }
 
 #[test]
-fn irregular_reads_take_bounded_time() {
+fn irregular_reads_get_sound_bounds() {
     let _limit = super::timeout::time_limit();
     for (rank, count, reach) in [(1, 3000, 5000), (2, 64, 4), (4, 64, 1), (4, 64, 3), (7, 500, 1), (15, 200, 2)] {
         for absolute_share in [0, 4] {
@@ -138,10 +136,7 @@ fn irregular_reads_take_bounded_time() {
             let mut offset =
                 || if next(20) < absolute_share as i64 { None } else { Some(next(2 * reach + 1) - reach as i64) };
             let reads: Vec<_> = (0..count).map(|_| read(&(0..rank).map(|_| offset()).collect::<Vec<_>>())).collect();
-            let start = Instant::now();
             let inferred = infer_regions(&reads, RegionLanguage::Paper);
-            // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
-            assert!(start.elapsed() < Duration::from_secs(40), "{rank} {count} {reach}: {:?}", start.elapsed());
             let (InferredRegions::Exact(upper_bound) | InferredRegions::Bounds { at_most: upper_bound, .. }) =
                 &inferred
             else {

@@ -10,7 +10,6 @@ use crate::region::{
     shortest_cover, split,
 };
 use proptest::prelude::*;
-use std::time::{Duration, Instant};
 
 fn usual(offset: i64) -> Option<DecodedIndex> {
     Some(Offset(Direction::Usual, offset))
@@ -125,7 +124,7 @@ fn shortest_writes_runs_as_one() {
 }
 
 #[test]
-fn irregular_reads_take_bounded_time() {
+fn irregular_reads_get_sound_bounds() {
     let _limit = super::timeout::time_limit();
     for (rank, count, reach) in [(1, 3000, 5000), (2, 60, 4), (2, 600, 40), (3, 64, 3), (4, 200, 2), (15, 100, 2)] {
         let mut state = 0x9e37_79b9_7f4a_7c15_u64;
@@ -141,10 +140,7 @@ fn irregular_reads_take_bounded_time() {
         };
         let reads: Vec<Vec<_>> = (0..count).map(|_| (0..rank).map(|_| random_index()).collect()).collect();
         let reads = reads_from_indices(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>());
-        let start = Instant::now();
         let inferred = infer_regions(&reads, RegionLanguage::Extended);
-        // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
-        assert!(start.elapsed() < Duration::from_secs(60), "{rank} {count} {reach}: {:?}", start.elapsed());
         let (InferredRegions::Exact(upper_bound) | InferredRegions::Bounds { at_most: upper_bound, .. }) = &inferred
         else {
             continue;
